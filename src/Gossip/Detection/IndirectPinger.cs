@@ -120,20 +120,21 @@ internal sealed class IndirectPinger(
     /// <summary>Lifeguard §IV-C, the buddy system: a suspect learns of the suspicion from the ping that it should answer.</summary>
     private void TellSuspicion(in NodeAddress target)
     {
-        if (node.Options.Rules.BuddyOnRelays && MemberAt(target) is { State: MemberState.Suspect } suspect)
+        if (node.Options.Rules.BuddyOnRelays && node.Table.Find(target) is { State: MemberState.Suspect } suspect)
         {
             AccusationMessage.Write(sender.Message, MessageType.Suspect, suspect.Incarnation, suspect.Name, node.Local.Name);
             sender.AddMessage();
         }
     }
 
-    /// <summary>Tells the asker that the target is dead here. An asker that still wants to know has missed that news.</summary>
+    /// <summary>Tells the asker that the target has failed or left. An asker that still wants to know has missed that news.</summary>
     private void TellVerdict(in IndirectPingRequest request)
     {
-        if (node.Options.Rules.VerdictOnNacks && MemberAt(request.Asker) is not null
-            && MemberAt(request.Target) is { State: MemberState.Failed } dead)
+        if (node.Options.Rules.VerdictOnNacks && node.Table.Find(request.Asker) is not null
+            && node.Table.Find(request.Target) is { IsLive: false } dead)
         {
-            AccusationMessage.Write(sender.Message, MessageType.Dead, dead.Incarnation, dead.Name, node.Local.Name);
+            string from = dead.State == MemberState.Left ? dead.Name : node.Local.Name;
+            AccusationMessage.Write(sender.Message, MessageType.Dead, dead.Incarnation, dead.Name, from);
             sender.AddMessage();
         }
     }
@@ -143,7 +144,7 @@ internal sealed class IndirectPinger(
     /// </summary>
     private void Send(in NodeAddress destination)
     {
-        Member? member = MemberAt(destination);
+        Member? member = node.Table.Find(destination);
         if (member is not null)
         {
             sender.PiggybackOnAnswer();
@@ -151,9 +152,6 @@ internal sealed class IndirectPinger(
 
         sender.Send(destination, member?.Versions.ProtocolMaximum ?? 0);
     }
-
-    private Member? MemberAt(in NodeAddress address) =>
-        node.Table.TryFind(address.Name, out MemberRecord? record) && record.Current.EndPoint.Equals(address.EndPoint) ? record.Current : null;
 }
 
 /// <summary>A request to ping a node for a member that got no answer from it.</summary>

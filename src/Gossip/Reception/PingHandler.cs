@@ -67,9 +67,8 @@ internal sealed class PingHandler(
             return DropReason.Malformed;
         }
 
-        NodeAddress asker = ReplyAddress(request, source);
-        TellGoodbye(request, asker);
-        indirectPinger.Ping(new IndirectPingRequest(new NodeAddress(news.Name(request.Node), target), asker, request.SequenceNumber, request.WantsNack));
+        indirectPinger.Ping(new IndirectPingRequest(
+            new NodeAddress(news.Name(request.Node), target), ReplyAddress(request, source), request.SequenceNumber, request.WantsNack));
         return null;
     }
 
@@ -127,20 +126,6 @@ internal sealed class PingHandler(
                 ? record.Current.EndPoint.Equals(source)
                 : NetworkAddresses.Matches(record.Current.EndPoint, ping.SourceAddress, ping.SourcePort));
         return isOfMember ? record!.Current.Address : new NodeAddress("", source);
-    }
-
-    /// <summary>
-    /// Tells a member that looks for another one that this one has left. The goodbye has not reached it, and it would report a failure.
-    /// </summary>
-    private void TellGoodbye(in PingMessage request, in NodeAddress asker)
-    {
-        if (node.Table.TryFind(request.Node, out MemberRecord? record) && record.Current.State == MemberState.Left && node.Table.Find(asker) is { } member)
-        {
-            sender.Begin();
-            AccusationMessage.Write(sender.Message, MessageType.Dead, record.Current.Incarnation, record.Current.Name, record.Current.Name);
-            sender.AddMessage();
-            sender.Send(asker, member.Versions.ProtocolMaximum);
-        }
     }
 
     /// <summary>

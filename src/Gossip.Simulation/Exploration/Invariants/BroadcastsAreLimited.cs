@@ -85,8 +85,8 @@ internal sealed class BroadcastsAreLimited : Invariant
     private static bool IsToldWithNack(WatchedNode node, SentPacket packet, int place) =>
         place == 1
         && packet.Messages[0].Type == MessageType.Nack
-        && packet.Messages[1].Type == MessageType.Dead
-        && string.Equals(packet.Messages[1].From, node.Name, StringComparison.Ordinal);
+        && packet.Messages[1] is { Type: MessageType.Dead } verdict
+        && (verdict.From == node.Name || verdict.From == verdict.Subject);
 
     private static int PlaceOfPing(SentPacket packet)
     {
