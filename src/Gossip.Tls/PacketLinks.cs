@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Gossip.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Transports.Tls;
@@ -101,11 +100,12 @@ internal sealed class PacketLinks
     /// <summary>Ends links that are old, idle, dead or stuck, until this transport stops.</summary>
     public async Task TendAsync(CancellationToken stopping)
     {
+        using var rounds = new PeriodicTimer(Round, _options.TimeProvider);
         while (!stopping.IsCancellationRequested)
         {
             try
             {
-                await _options.TimeProvider.DelayAsync(Round, stopping);
+                await rounds.WaitForNextTickAsync(stopping);
                 Array.ForEach(Snapshot(), Tend);
             }
             catch (Exception exception)

@@ -24,6 +24,9 @@ public sealed class RedisDifferenceTests
         await commands.ExecuteAsync("ACL", "SETUSER", "reader", "off");
         await commands.ExecuteAsync("CLIENT", "KILL", "USER", "reader");
         await writer.RemoveAsync("price", options => options.AllowBackgroundBackplaneOperations = false);
+
+        // The writer does not wait until Redis has its notice.
+        await Eventually.IsTrue(() => $"{commands.Execute("INFO", "commandstats")}".Contains("cmdstat_publish", StringComparison.Ordinal));
         await commands.ExecuteAsync("ACL", "SETUSER", "reader", "on");
         await Eventually.IsTrue(() =>
         {
