@@ -98,11 +98,17 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <param name="options">The options; copied.</param>
     /// <returns>The messenger. Dispose it before the cluster, so that queued messages are still sent.</returns>
     /// <exception cref="ArgumentException">An option is not valid. The message names it.</exception>
+    /// <exception cref="InvalidOperationException">The cluster has a messenger that is not disposed.</exception>
     public static Messenger Start(Cluster cluster, MessengerOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         options = (options ?? new MessengerOptions()) with { };
         options.Validate();
+        if (cluster.SetHasMessenger(true))
+        {
+            throw new InvalidOperationException("This cluster has a messenger already. Use that one, or dispose it first.");
+        }
+
         var messenger = new Messenger(cluster, options);
         messenger._host.Start("errands", messenger._errands.RunAsync);
         messenger._host.Start("maps", messenger._maps.RunAsync);
@@ -290,6 +296,8 @@ public sealed partial class Messenger : IAsyncDisposable
         {
             _cluster.Context.Diagnostics.Log.HeldUp(string.Join(", ", heldUp), _cluster.Context.Options.Limits.LeaveTimeout);
         }
+
+        _cluster.SetHasMessenger(false);
     }
 
     /// <summary>Ends all subscriptions and requests.</summary>

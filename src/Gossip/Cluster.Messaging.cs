@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Threading.Channels;
 using Gossip.Links;
 using Gossip.Scheduling;
 using Gossip.Transports;
@@ -11,7 +10,7 @@ namespace Gossip;
 public sealed partial class Cluster
 {
     /// <summary>The broadcasts that this node is sending, to inspect and drop them.</summary>
-    public BroadcastQueue Broadcasts => _node.Broadcasts;
+    public BroadcastQueue Broadcasts => _node.Messages.Broadcasts;
 
     /// <summary>
     /// The bytes that this node adds to each answer to a member's ping, for that member's <see cref="IPingObserver"/>. 0 to 512 bytes,
@@ -65,7 +64,7 @@ public sealed partial class Cluster
             throw new ArgumentOutOfRangeException(nameof(message), message.Length, $"A {delivery} message must have 1 to {longest:N0} bytes.");
         }
 
-        return RunAsync(stopping => _node.MessageSender.SendAsync(address, message, delivery, stopping), cancellationToken);
+        return RunAsync(stopping => _node.Messages.Sender.SendAsync(address, message, delivery, stopping), cancellationToken);
     }
 
     /// <summary>
@@ -101,13 +100,13 @@ public sealed partial class Cluster
     {
         do
         {
-            while (_node.Inbox.TryTake() is { } message)
+            while (_node.Messages.Inbox.TryTake() is { } message)
             {
                 yield return message;
                 cancellationToken.ThrowIfCancellationRequested();
             }
         }
-        while (await _node.Inbox.WaitAsync(cancellationToken));
+        while (await _node.Messages.Inbox.WaitAsync(cancellationToken));
     }
 
     /// <summary>Pings a node over the packet channel.</summary>
@@ -123,7 +122,7 @@ public sealed partial class Cluster
     public Task<TimeSpan> PingAsync(NodeAddress address, CancellationToken cancellationToken = default)
     {
         address = Checked(address);
-        return RunAsync(stopping => _node.Pinger.PingAsync(address, stopping), cancellationToken);
+        return RunAsync(stopping => _node.Network.Pinger.PingAsync(address, stopping), cancellationToken);
     }
 
     /// <summary>
@@ -134,20 +133,13 @@ public sealed partial class Cluster
     /// <summary>The options, the clock and the diagnostics of this node.</summary>
     internal NodeContext Context => _node.Context;
 
-    /// <inheritdoc cref="MemberStreams.OpenAsync"/>
-    internal Task<Stream?> OpenStreamAsync(Member member, string protocol, CancellationToken cancellationToken) =>
-        RunAsync(stopping => _node.Links.OpenAsync(member, protocol, stopping), cancellationToken);
+    /// <inheritdoc cref="MemberLinks.KeepAsync"/>
+    internal Task KeepLinkAsync(string member, LinkUse use, CancellationToken cancellationToken) =>
+        RunAsync(stopping => _node.Network.Links.KeepAsync(member, use, stopping), cancellationToken);
 
-    /// <inheritdoc cref="MemberStreams.Listen"/>
-    internal Task<ChannelReader<MemberStream>> ListenAsync(string protocol) =>
-        RunAsync(_ => Task.FromResult(_node.Links.Listen(protocol)), CancellationToken.None);
-
-    /// <inheritdoc cref="MemberStreams.StopListeningAsync"/>
-    internal Task StopListeningAsync(string protocol) => _host.RunAsync(async () =>
-    {
-        await _node.Links.StopListeningAsync(protocol);
-        return true;
-    });
+    /// <summary>Records whether a messenger runs. A link carries the data of only one.</summary>
+    /// <returns>Whether one ran before the call.</returns>
+    internal bool SetHasMessenger(bool value) => Interlocked.Exchange(ref _hasMessenger, value);
 
     private NodeAddress Checked(NodeAddress address)
     {

@@ -27,6 +27,7 @@ public sealed partial class Cluster : IAsyncDisposable
     private Exception? _failure;
     private Task _lifetime = Task.CompletedTask;
     private CancellationToken _leave;
+    private bool _hasMessenger;
 
     private Cluster(GossipOptions options, ITransport transport)
     {
@@ -79,7 +80,7 @@ public sealed partial class Cluster : IAsyncDisposable
     public int HealthScore => Context.Health.Score;
 
     /// <summary>Whether this node's packets reach the other members, judged by the latest probes.</summary>
-    public PacketReachability PacketReachability => _node.ProbeAnswers.Reachability;
+    public PacketReachability PacketReachability => _node.Detection.Answers.Reachability;
 
     /// <summary>
     /// Whether the other members know another node by this node's name. They do not see this node until that one is gone. Give each node
@@ -90,20 +91,20 @@ public sealed partial class Cluster : IAsyncDisposable
     /// <summary>
     /// Whether there are other members, and whether this node is looking for them. <see cref="JoinStateChanged"/> reports changes.
     /// </summary>
-    public JoinState JoinState => _node.JoinStatus.State;
+    public JoinState JoinState => _node.Joining.Status.State;
 
     /// <summary>
     /// Why the last attempt to join in the background reached no node: each address and its error. Nodes that answered and did not fit
     /// come first. Empty once an attempt succeeds.
     /// </summary>
-    public IReadOnlyList<JoinFailure> JoinFailures => _node.JoinStatus.Failures;
+    public IReadOnlyList<JoinFailure> JoinFailures => _node.Joining.Status.Failures;
 
     /// <summary>
     /// Whether this node has had no other members since it started, and a node that it tried to join in the background refused it, or was
     /// refused: its key, label, name or versions do not fit. <see cref="JoinFailures"/> says why. Not true while seeds only do not answer,
     /// nor for a node whose seeds did not answer at first: it was there before the ones that refuse it.
     /// </summary>
-    public bool IsRefused => _node.JoinStatus.IsRefused;
+    public bool IsRefused => _node.Joining.Status.IsRefused;
 
     /// <summary>
     /// Completes when the node has shut down, for any reason. Faults if the node could not continue: its transport failed, or its list of
@@ -169,7 +170,7 @@ public sealed partial class Cluster : IAsyncDisposable
         }
 
         string[] copy = [.. seeds];
-        return RunAsync(stopping => _node.Joiner.JoinAsync(copy, stopping), cancellationToken);
+        return RunAsync(stopping => _node.Joining.Joiner.JoinAsync(copy, stopping), cancellationToken);
     }
 
     /// <summary>
@@ -181,7 +182,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// <exception cref="InvalidOperationException">This node has left the cluster, or left it during the call.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has shut down, or shut down during the call.</exception>
-    public Task WaitForJoinAsync(CancellationToken cancellationToken = default) => RunAsync(_node.JoinStatus.WaitForJoinAsync, cancellationToken);
+    public Task WaitForJoinAsync(CancellationToken cancellationToken = default) => RunAsync(_node.Joining.Status.WaitForJoinAsync, cancellationToken);
 
     /// <summary>
     /// Watches the membership. First comes a <see cref="MemberJoined"/> for each current member, including this node, and then every
@@ -195,7 +196,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// </remarks>
     public async IAsyncEnumerable<NodeEvent> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        EventSubscription subscription = _node.Events.Subscribe();
+        EventSubscription subscription = _node.Membership.Events.Subscribe();
         try
         {
             do
@@ -210,7 +211,7 @@ public sealed partial class Cluster : IAsyncDisposable
         }
         finally
         {
-            _node.Events.Unsubscribe(subscription);
+            _node.Membership.Events.Unsubscribe(subscription);
         }
     }
 
@@ -307,8 +308,8 @@ public sealed partial class Cluster : IAsyncDisposable
         await TryAsync("the shutdown", async () => heldUp = await _node.StopAsync(_host));
         // A leave in progress ends with the node, so that no caller waits for it forever.
         await TryAsync("the goodbye", () => _leaving.IsValueCreated ? _leaving.Value : Task.CompletedTask);
-        _node.Events.Complete(_failure);
-        _node.Inbox.Complete(_failure);
+        _node.Membership.Events.Complete(_failure);
+        _node.Messages.Inbox.Complete(_failure);
         if (_failure is null)
         {
             _completion.TrySetResult();

@@ -1,5 +1,4 @@
 using System.Net;
-using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Events;
@@ -11,17 +10,9 @@ namespace Gossip;
 /// <summary>
 /// Carries out the decisions of the membership rules with the broadcast queue, the timers, the health score, the prober and the watchers.
 /// </summary>
-internal sealed class MembershipEffects(
-    NodeContext node,
-    Announcements announcements,
-    SuspicionTimers suspicionTimers,
-    ProbeOrder probeOrder,
-    ClaimVerifier claims,
-    EventHub events) : IMembershipEffects
+internal sealed class MembershipEffects(NodeContext node, Announcements announcements, DetectionParts detection, EventHub events) : IMembershipEffects
 {
     private bool _isSyncWanted;
-
-    public required CrashCheck Crashes { get; init; }
 
     public void BroadcastAlive(Member member, TaskCompletionSource? sent = null, bool isNewcomer = false) =>
         announcements.Alive(member, sent, isNewcomer);
@@ -34,7 +25,7 @@ internal sealed class MembershipEffects(
 
     public bool VerifyClaim(Member holder, Member claimant)
     {
-        if (claims.TryVerify(holder, claimant))
+        if (detection.Claims.TryVerify(holder, claimant))
         {
             return true;
         }
@@ -43,13 +34,13 @@ internal sealed class MembershipEffects(
         return false;
     }
 
-    public void Doubted(Member member) => Crashes.Confirm(member);
+    public void Doubted(Member member) => detection.Crashes.Confirm(member);
 
     public void Spread(in Accusation accusation) => announcements.Spread(accusation);
 
     public void SuspicionBegan(in Accusation accusation, Suspicion suspicion, Member suspect)
     {
-        suspicionTimers.Schedule(accusation.Name, suspicion);
+        detection.SuspicionTimers.Schedule(accusation.Name, suspicion);
         if (node.Options.ReportSuspicions)
         {
             events.Raise(new MemberSuspected(suspect, accusation.Accuser, suspect.StateChangedAt) { Reason = accusation.Reason });
@@ -73,9 +64,9 @@ internal sealed class MembershipEffects(
 
     public void FailureTakenBack() => node.Diagnostics.Metrics.FalselyAlarmed(FalseAlarm.Failure);
 
-    public void SuspicionConfirmed(string name, Suspicion suspicion) => suspicionTimers.Schedule(name, suspicion);
+    public void SuspicionConfirmed(string name, Suspicion suspicion) => detection.SuspicionTimers.Schedule(name, suspicion);
 
-    public void SuspicionEnded(string name) => suspicionTimers.Cancel(name);
+    public void SuspicionEnded(string name) => detection.SuspicionTimers.Cancel(name);
 
     public void Refuted(bool isOfFormerLife)
     {
@@ -102,7 +93,7 @@ internal sealed class MembershipEffects(
 
     public void BecameLive(Member member)
     {
-        probeOrder.Add(member);
+        detection.Order.Add(member);
         _isSyncWanted = true;
     }
 

@@ -2,15 +2,8 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Detection;
 using Gossip.Diagnostics;
-using Gossip.Dissemination;
-using Gossip.Events;
-using Gossip.Joining;
-using Gossip.Links;
 using Gossip.Members;
-using Gossip.Messaging;
-using Gossip.Reception;
 using Gossip.Scheduling;
-using Gossip.Synchronization;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -25,179 +18,55 @@ internal sealed class Node
     /// <summary>The bytes reserved for the headers of a push/pull and the layers around it.</summary>
     private const int RoomForHeaders = 1024;
 
-    private readonly ITransport _transport;
     private readonly Errands _errands;
     private readonly MembershipMailbox _mailbox;
-    private readonly MembershipActor _membership;
-    private readonly MemberAdmission _admission;
-    private readonly SuspicionTimers _suspicionTimers;
-    private readonly Prober _prober;
-    private readonly PingObservations _pingObservations;
-    private readonly Gossiper _gossiper;
-    private readonly PushPullSyncer _pushPullSyncer;
-    private readonly MemberFinder _finder;
-    private readonly PeerRecorder _peerRecorder;
-    private readonly MessageReceiver _messageReceiver;
-    private readonly PacketReceiver _packetReceiver;
-    private readonly StreamListener _streamListener;
-    private readonly Watchers _watchers;
-    private readonly MemberWatches _watches;
-    private readonly AbsentMembers _absent;
-    private readonly ProbeOrder _probeOrder;
-    private readonly IndirectPinger _indirectPinger;
-    private readonly OutgoingQueues _queues = new();
-    private readonly StreamCodec _codec;
-    private readonly SourceAdmission _streams;
-    private readonly Allowance _pushPullTurns;
+    private readonly ReceptionParts _reception;
 
     /// <summary>This node's metadata after all pending updates, which the membership loop may not have processed yet.</summary>
     private byte[] _metadata;
 
     public Node(GossipOptions options, ITransport transport)
     {
-        var diagnostics = new NodeDiagnostics(options);
-        _transport = transport;
-        TimeProvider time = options.TimeProvider;
-
-        // The members.
-        IPEndPoint endPoint = AdvertiseAddress.Choose((IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints, options.AddressFamilyPreference);
+        Context = ContextOf(options, transport);
         _metadata = options.MetadataWithTags;
-        Local = new LocalNode(options.NodeName, endPoint, _metadata, MemberVersions.Of(options), time);
-        Table = new MemberTable(
-            options.Limits.MaximumMembers,
-            options.MembershipObserver is { } observer ? (before, after) => observer.Changed(Local.Name, before, after) : null,
-            (options.Keyring is null ? WireLimits.MaximumPushPullNodeBytes : WireLimits.MaximumEncryptedStream) - RoomForHeaders);
-        var node = new NodeContext(options, Local, Table, diagnostics);
-        Context = node;
-        var addresses = new LiveAddresses(Table, time);
-        _errands = new Errands(diagnostics.PartFailed);
-        diagnostics.Throttle.LeavesOut = () => _errands.Start("counting omitted log lines", stopping => diagnostics.Throttle.TellAsync(diagnostics.Log, stopping));
+        _errands = new Errands(Context.Diagnostics.PartFailed);
         _mailbox = new MembershipMailbox(options.Limits.HandoffQueueDepth);
-        _suspicionTimers = new SuspicionTimers(_mailbox, time);
-        Events = new EventHub(Table, time);
-        var pause = new LongPause(Table, Local, node.SyncWanted, options);
 
-        // Sending.
-        var sender = new PacketSender(node, transport, _queues) { Pause = pause };
-        _codec = new StreamCodec(options.StreamTimeout, time, node.Layers, new StreamMemoryBudget(options.Limits.MaximumStreamMemory), addresses.Contains);
-        var pendingProbes = new PendingProbes(
-            options.RandomSeed is { } seed ? new Random(seed) : null, endPoint => Table.Snapshot.TryFind(endPoint, out Member? member) ? member.Name : null);
-        Pinger = new Pinger(node, pendingProbes, sender, new ProbeRelays(node, sender, node.NewRandom()), new StreamPinger(node, transport, _codec));
+        Network = new NetworkParts(Context, transport, _mailbox, _errands);
+        Detection = new DetectionParts(Context, Network, _mailbox, _errands);
+        Membership = new MembershipParts(Context, Network, Detection, _mailbox);
+        Joining = new JoiningParts(Context, Network, Membership, _mailbox);
+        Messages = new MessageParts(Context, Network);
+        _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
 
-        // Reactions to changes of the members.
-        _probeOrder = new ProbeOrder(Table, Local.Name, node.NewRandom());
-        var knownSeeds = new KnownSeeds(node);
-        JoinStatus = new JoinStatus(node, knownSeeds.IsSearchWanted, Events);
-        var crashes = new CrashCheck(node, _mailbox, Pinger, _errands);
-        var effects = new MembershipEffects(
-            node, new Announcements(node, _queues.News, sender, node.NewRandom()), _suspicionTimers, _probeOrder, new ClaimVerifier(node, _mailbox, Pinger, _errands), Events)
-        {
-            Crashes = crashes,
-        };
-        var rules = new MembershipRules(Table, Local, effects, options);
-        _absent = rules.Absent;
-        _membership = new MembershipActor(node, _mailbox, rules, effects, pause);
-
-        // Exchanging news with other nodes.
-        var news = new NewsReader(Table, Local);
-        _admission = new MemberAdmission(node, _mailbox, news);
-        _gossiper = new Gossiper(node, _queues, sender, node.NewRandom());
-        var introductions = new Introductions(options.GossipToTheDeadTime, time);
-        var addressWatch = new AddressWatch(node, transport, _mailbox, _errands);
-        var pushPull = new PushPullExchange(
-            node, transport, _codec, addressWatch, introductions, new ExchangedMembers(node, pause, _absent, news, _admission, _mailbox));
-        _pushPullSyncer = new PushPullSyncer(node, pushPull, new MissingMembers(node, pause, Pinger, _mailbox), node.NewRandom());
-        Joiner = new Joiner(node, pushPull, knownSeeds, new OwnAddresses(Local, () => transport.LocalEndPoints), Pinger);
-        LeaveAnnouncer = new LeaveAnnouncer(node, introductions, Pinger, node.NewRandom());
-
-        // Failure detection.
-        var roundTrips = new RoundTrips(options);
-        _pingObservations = new PingObservations(options, diagnostics);
-        ProbeAnswers = new ProbeAnswers(Table);
-        _watches = new MemberWatches(node, Pinger, crashes, _mailbox, _errands);
-        Events.Changed += _watches.LookSoon;
-        _prober = new Prober(
-            node, _probeOrder, Pinger, new ProbeResults(node, roundTrips, _pingObservations, ProbeAnswers) { Pause = pause }, addressWatch, _mailbox)
-        {
-            // The thread of the sockets is awake for the answer anyway. It can only wait for the system's clock, not for another one.
-            Watches = _watches,
-            Timers = transport is SocketTransport sockets && time == TimeProvider.System ? sockets.ReceiverTime : time,
-        };
-        _indirectPinger = new IndirectPinger(node, Pinger, sender, roundTrips, _errands);
-
-        // Application messages.
-        Inbox = new MessageInbox(options.Limits.InboxDepth, options.Limits.MaximumInboxBytes);
-        int longest = sender.Capacity - 1 - Math.Max(NumberedBroadcast.Overhead, options.Keyring is null ? 0 : DirectHeader.Length);
-        Broadcasts = new BroadcastQueue(_queues.Messages, longest, options.Limits.BroadcastQueueDepth, options.MessageRelay, Instances.Numbers(options.RandomSeed + 1), diagnostics);
-        var instances = new Instances(Instances.Numbers(options.RandomSeed), time);
-        MessageSender = new MessageSender(node, transport, sender, _codec, instances, Pinger);
-        _messageReceiver = new MessageReceiver(Inbox, Broadcasts, options, diagnostics);
-
-        // Receiving.
-        _packetReceiver = new PacketReceiver(
-            node,
-            transport.Packets,
-            new PingHandler(node, sender, _indirectPinger, pendingProbes, instances, news),
-            _admission,
-            _messageReceiver,
-            instances);
-        _pushPullTurns = new Allowance(options.Limits.MaximumPushPulls);
-        _streams = new SourceAdmission(options.Limits.MaximumStreams, options.Limits.MaximumStreamsOfOneSource, addresses.Contains);
-        Links = new MemberStreams(node, transport, _codec, instances, Pinger);
-        var conversation = new StreamConversation(node, pushPull, _pushPullTurns, _messageReceiver, instances, _codec) { Links = Links };
-        _watchers = conversation.Watchers;
-        _streamListener = new StreamListener(node, transport.Connections, conversation, _streams);
-
-        // Finding missing members.
-        _peerRecorder = new PeerRecorder(node, _absent, Events);
-        _finder = new MemberFinder(node, knownSeeds, _absent, _peerRecorder, JoinStatus, Joiner);
-        diagnostics.Metrics.Observe(Gauges());
-        if (!node.Networks.Allows(Local.EndPoint.Address))
-        {
-            diagnostics.Log.ForbidsItself(Local.EndPoint);
-        }
-
-        if (options.AdvertiseEndPoint is null && AdvertiseAddress.MissesIpv6(Local.EndPoint, transport.LocalEndPoints))
-        {
-            diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
-        }
+        StartDiagnostics(Context.Diagnostics);
     }
 
     public NodeContext Context { get; }
 
-    public LocalNode Local { get; }
+    public NetworkParts Network { get; }
 
-    public MemberTable Table { get; }
+    public DetectionParts Detection { get; }
 
-    public ProbeAnswers ProbeAnswers { get; }
+    public MembershipParts Membership { get; }
 
-    public EventHub Events { get; }
+    public JoiningParts Joining { get; }
 
-    public Joiner Joiner { get; }
+    public MessageParts Messages { get; }
 
-    public JoinStatus JoinStatus { get; }
+    public LocalNode Local => Context.Local;
 
-    public LeaveAnnouncer LeaveAnnouncer { get; }
-
-    public Pinger Pinger { get; }
+    public MemberTable Table => Context.Table;
 
     /// <summary>The maximum duration of a leave. It ends after <see cref="GossipLimits.LeaveTimeout"/>, unless the loops are blocked.</summary>
     public TimeSpan LongestLeave => 1.1 * Context.Options.Limits.LeaveTimeout;
-
-    public MessageInbox Inbox { get; }
-
-    public BroadcastQueue Broadcasts { get; }
-
-    public MessageSender MessageSender { get; }
-
-    public MemberStreams Links { get; }
 
     /// <summary>Starts every loop and makes this node a member of its own cluster.</summary>
     public async Task StartAsync(ActorHost host)
     {
         // The node cannot run without a consistent member table and a transport. Other loops are restarted after a failure.
-        host.Start("membership", _membership.RunAsync, isVital: true);
-        host.Start("suspicion timers", _suspicionTimers.RunAsync);
+        host.Start("membership", Membership.Actor.RunAsync, isVital: true);
+        host.Start("suspicion timers", Detection.SuspicionTimers.RunAsync);
         host.Start("errands", _errands.RunAsync);
         TaskCompletionSource announced = Completions.New();
         _mailbox.Post(new MembershipCommand.Announce(announced));
@@ -208,17 +77,17 @@ internal sealed class Node
 
         await announced.Task;
 
-        host.StartAside("member admission", _admission.RunAsync);
-        host.StartAside("ping observations", _pingObservations.RunAsync);
-        host.StartAside("message receiver", _messageReceiver.RunAsync);
-        host.Start("packet receiver", _packetReceiver.RunAsync, isVital: true);
-        host.Start("stream listener", _streamListener.RunAsync, isVital: true);
-        host.Start("prober", _prober.RunAsync);
-        host.Start("gossiper", _gossiper.RunAsync);
-        host.Start("push/pull syncer", _pushPullSyncer.RunAsync);
-        host.Start("member finder", _finder.RunAsync);
-        host.Start("peer recorder", _peerRecorder.RunAsync);
-        Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", _transport.LocalEndPoints), Local.EndPoint);
+        host.StartAside("member admission", Membership.Admission.RunAsync);
+        host.StartAside("ping observations", Detection.Observations.RunAsync);
+        host.StartAside("message receiver", Messages.Receiver.RunAsync);
+        host.Start("packet receiver", _reception.PacketReceiver.RunAsync, isVital: true);
+        host.Start("stream listener", _reception.StreamListener.RunAsync, isVital: true);
+        host.Start("prober", Detection.Prober.RunAsync);
+        host.Start("gossiper", Membership.Gossiper.RunAsync);
+        host.Start("push/pull syncer", Joining.Syncer.RunAsync);
+        host.Start("member finder", Joining.Finder.RunAsync);
+        host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
+        Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", Network.Transport.LocalEndPoints), Local.EndPoint);
     }
 
     /// <summary>
@@ -281,9 +150,9 @@ internal sealed class Node
 
     private async Task<bool> AnnounceLeaveAsync(CancellationToken cancellationToken)
     {
-        Task toWatchers = Local.HasNamesake ? Task.CompletedTask : _watchers.SayGoodbyeAsync(cancellationToken);
-        bool heard = await LeaveAnnouncer.AnnounceAsync(cancellationToken);
-        await toWatchers;
+        Task toLinks = Local.HasNamesake ? Task.CompletedTask : Network.Links.SayGoodbyeAsync(cancellationToken);
+        bool heard = await Joining.LeaveAnnouncer.AnnounceAsync(cancellationToken);
+        await toLinks;
         return heard;
     }
 
@@ -295,7 +164,7 @@ internal sealed class Node
     public async Task<IReadOnlyList<string>> StopAsync(ActorHost host)
     {
         host.Stop();
-        Broadcasts.Close();
+        Messages.Broadcasts.Close();
         IReadOnlyList<string> heldUp = await host.FinishAsync(CloseTransportAsync, Context.Options.Limits.LeaveTimeout)
             ? await host.StopAsync(Context.Options.Limits.LeaveTimeout)
             : ["the transport"];
@@ -317,7 +186,7 @@ internal sealed class Node
     {
         try
         {
-            await _transport.DisposeAsync();
+            await Network.Transport.DisposeAsync();
         }
         catch (Exception exception)
         {
@@ -328,38 +197,65 @@ internal sealed class Node
     /// <summary>Disposes the meter of a node that will not run again. Otherwise the process would keep the whole node in memory.</summary>
     public void Abandon() => Context.Diagnostics.Metrics.Dispose();
 
+    private static NodeContext ContextOf(GossipOptions options, ITransport transport)
+    {
+        IPEndPoint endPoint = AdvertiseAddress.Choose((IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints, options.AddressFamilyPreference);
+        var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider);
+        var table = new MemberTable(
+            options.Limits.MaximumMembers,
+            options.MembershipObserver is { } observer ? (before, after) => observer.Changed(local.Name, before, after) : null,
+            (options.Keyring is null ? WireLimits.MaximumPushPullNodeBytes : WireLimits.MaximumEncryptedStream) - RoomForHeaders);
+        return new NodeContext(options, local, table, new NodeDiagnostics(options));
+    }
+
+    private void StartDiagnostics(NodeDiagnostics diagnostics)
+    {
+        diagnostics.Throttle.LeavesOut = () => _errands.Start("counting omitted log lines", stopping => diagnostics.Throttle.TellAsync(diagnostics.Log, stopping));
+        diagnostics.Metrics.Observe(Gauges());
+        if (!Context.Networks.Allows(Local.EndPoint.Address))
+        {
+            diagnostics.Log.ForbidsItself(Local.EndPoint);
+        }
+
+        if (Context.Options.AdvertiseEndPoint is null && AdvertiseAddress.MissesIpv6(Local.EndPoint, Network.Transport.LocalEndPoints))
+        {
+            diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
+        }
+    }
+
     private NodeGauges Gauges()
     {
         GossipLimits limits = Context.Options.Limits;
         return new NodeGauges
         {
             Members = () => Table.Snapshot,
-            LostMembers = () => _absent.LostCount + Table.Snapshot.Departed.Count(member => member.State == MemberState.Failed),
-            StreamOnlyMembers = () => ProbeAnswers.StreamOnlyMembers,
-            Reachability = () => ProbeAnswers.Reachability,
-            JoinState = () => JoinStatus.State,
+            LostMembers = () => Membership.Absent.LostCount + Table.Snapshot.Departed.Count(member => member.State == MemberState.Failed),
+            StreamOnlyMembers = () => Detection.Answers.StreamOnlyMembers,
+            Reachability = () => Detection.Answers.Reachability,
+            JoinState = () => Joining.Status.State,
             HealthScore = () => Context.Health.Score,
-            Pings = () => Pinger.Pending.Count - _indirectPinger.Count,
-            IndirectPings = () => _indirectPinger.Count,
-            Streams = () => _streams.Count,
-            Watches = () => _watches.Count,
-            StreamMemory = () => _codec.Reserved,
-            PushPulls = () => (int)_pushPullTurns.Taken,
-            Transport = _transport is IMeasuredTransport measured ? () => measured.Statistics : null,
+            Pings = () => Network.Pinger.Pending.Count - Detection.IndirectPinger.Count,
+            IndirectPings = () => Detection.IndirectPinger.Count,
+            Streams = () => _reception.Streams.Count,
+            Links = () => Network.Links.Count,
+            Watches = () => Detection.Watches.Count,
+            StreamMemory = () => Network.Codec.Reserved,
+            PushPulls = () => (int)_reception.PushPullTurns.Taken,
+            Transport = Network.Transport is IMeasuredTransport measured ? () => measured.Statistics : null,
             Queues =
             [
                 new("alive", () => _mailbox.AliveCount, limits.HandoffQueueDepth),
                 new("accusations", () => _mailbox.AccusationCount, limits.HandoffQueueDepth),
-                new("filter", () => _admission.WaitingCount, limits.HandoffQueueDepth),
-                new("news", () => _queues.News.Count),
-                new("broadcasts", () => _queues.Messages.Count, limits.BroadcastQueueDepth),
-                new("relay", () => _messageReceiver.UndecidedCount, limits.InboxDepth),
-                new("inbox", () => Inbox.Count, limits.InboxDepth),
-                new("ping_observations", () => _pingObservations.WaitingCount, PingObservations.Capacity),
-                new("newcomers", () => _probeOrder.NewcomerCount, ProbeOrder.MaximumNewcomers),
-                new("push_pulls", () => _pushPullTurns.WaitingCount),
-                new("packets", () => CountOf(_transport.Packets)),
-                new("connections", () => CountOf(_transport.Connections)),
+                new("filter", () => Membership.Admission.WaitingCount, limits.HandoffQueueDepth),
+                new("news", () => Network.Queues.News.Count),
+                new("broadcasts", () => Network.Queues.Messages.Count, limits.BroadcastQueueDepth),
+                new("relay", () => Messages.Receiver.UndecidedCount, limits.InboxDepth),
+                new("inbox", () => Messages.Inbox.Count, limits.InboxDepth),
+                new("ping_observations", () => Detection.Observations.WaitingCount, PingObservations.Capacity),
+                new("newcomers", () => Detection.Order.NewcomerCount, ProbeOrder.MaximumNewcomers),
+                new("push_pulls", () => _reception.PushPullTurns.WaitingCount),
+                new("packets", () => CountOf(Network.Transport.Packets)),
+                new("connections", () => CountOf(Network.Transport.Connections)),
             ],
         };
     }

@@ -47,7 +47,8 @@ public enum Delivery
     BestEffort,
 
     /// <summary>
-    /// Over its own stream, up to 20 MiB. Sending completes when the receiver has accepted the message, and fails if that is not certain.
+    /// Over a stream, up to 20 MiB. Sending completes when the receiver has accepted the message, and fails if that is not certain. A message
+    /// of up to 16 KiB uses the link with the member if there is one; others get a connection of their own.
     /// </summary>
     Reliable,
 }

@@ -15,9 +15,9 @@ internal sealed class BreakableTransport : ITransport
 
     public ChannelReader<Packet> Packets => _inner.Packets;
 
-    public ChannelReader<StreamConnection> Connections => _inner.Connections;
+    public ChannelReader<StreamConnection> Connections => new Accepted(_inner.Connections, _streams);
 
-    /// <summary>Breaks all streams that this node has opened.</summary>
+    /// <summary>Breaks all streams of this node, whichever side has opened them.</summary>
     public void Break()
     {
         foreach (Stream stream in _streams)
@@ -38,4 +38,20 @@ internal sealed class BreakableTransport : ITransport
     }
 
     public ValueTask DisposeAsync() => _inner.DisposeAsync();
+
+    private sealed class Accepted(ChannelReader<StreamConnection> inner, ConcurrentBag<Stream> streams) : ChannelReader<StreamConnection>
+    {
+        public override ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken = default) => inner.WaitToReadAsync(cancellationToken);
+
+        public override bool TryRead(out StreamConnection item)
+        {
+            if (!inner.TryRead(out item!))
+            {
+                return false;
+            }
+
+            streams.Add(item.Stream);
+            return true;
+        }
+    }
 }

@@ -41,20 +41,14 @@ public sealed class TlsTests
         await bob.JoinAsync([$"alice/{alice.LocalMember.EndPoint}"], _limit.Token);
         await using var mallory = new TlsTransport(_authority.Options("mallory", _authority.Issue("mallory")));
         await mallory.StartAsync(_limit.Token);
-        var ping = new ArrayBufferWriter<byte>();
-        PingMessage.Write(ping, 1, "alice", asksInstance: true);
-        ulong instance = InstanceOf(await ExchangeAsync(mallory, alice, ping));
 
         var request = new ArrayBufferWriter<byte>();
-        LinkRequest.Write(request, new DirectHeader(instance, From: 1, Number: 1, MessageLength: 0), "bob", "messages", default);
+        PingMessage.Write(request, 1, "alice", sourceNode: "bob", linkSecret: [0]);
         byte[] answer = await ExchangeAsync(mallory, alice, request);
 
         Assert.That((MessageType)answer[0], Is.EqualTo(MessageType.Error));
-        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain("'mallory' cannot open a stream as 'bob'"));
+        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain("'mallory' cannot open a link as 'bob'"));
     }
-
-    private static ulong InstanceOf(byte[] answer) =>
-        AckMessage.TryRead(answer.AsMemory(1), out AckMessage ack) ? ack.Instance : throw new AssertionException("The answer is no ack.");
 
     private async Task<byte[]> ExchangeAsync(TlsTransport from, Cluster to, ArrayBufferWriter<byte> message)
     {

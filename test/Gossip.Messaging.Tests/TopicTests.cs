@@ -391,7 +391,7 @@ public sealed class TopicTests
             }
         });
 
-        Assert.That(count, Is.InRange(1000, 12_000), "about 100 bytes for each");
+        Assert.That(count, Is.InRange(1000, 15_000), "about 100 bytes for each, besides two frames on their way");
     }
 
     [TestCase(CrashKind.ProcessLost)]

@@ -15,8 +15,8 @@ public sealed class LayeringTests
         ["Gossip.Members", "Gossip.Diagnostics"],
         ["Gossip.Events"],
         ["Gossip.Dissemination"],
-        ["Gossip.Messaging", "Gossip.Detection"],
-        ["Gossip.Synchronization", "Gossip.Links"],
+        ["Gossip.Messaging", "Gossip.Detection", "Gossip.Links"],
+        ["Gossip.Synchronization"],
         ["Gossip.Joining", "Gossip.Reception"],
     ];
 
@@ -59,7 +59,8 @@ public sealed class LayeringTests
         Assert.That(folders, Is.SubsetOf(Floors.SelectMany(names => names)));
     }
 
-    private static bool IsFace(Type type) => Face.Contains((type.DeclaringType ?? type).FullName);
+    private static bool IsFace(Type type) =>
+        Face.Contains((type.DeclaringType ?? type).FullName) || (type.Namespace == "Gossip" && type.Name.EndsWith("Parts", StringComparison.Ordinal));
 
     private static IEnumerable<Type> TypesUsedBy(Type type)
     {

@@ -1,24 +1,16 @@
-using System.Threading.Channels;
 using Gossip.Links;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// Keeps one link to every other member that has a messenger. Of two members, the one whose name comes first opens it. Members of other makes are
-/// recognised once, and then left alone.
+/// Asks the node for a link with every other member, and exchanges messages over those whose other side has a messenger too.
 /// </summary>
 internal sealed class Mesh(
     Cluster cluster, ActorHost host, Errands errands, LinkSettings settings, IReadOnlyDictionary<ExchangeKind, IExchange> exchanges)
 {
-    /// <summary>The name of the protocol on the streams between members.</summary>
-    private const string Protocol = "messages";
-
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
-
-    /// <summary>How long a member of another make is left alone.</summary>
-    private static readonly TimeSpan PauseForStrangers = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a new messenger waits for its first links.</summary>
     private static readonly TimeSpan TimeToStart = TimeSpan.FromSeconds(1);
@@ -43,7 +35,7 @@ internal sealed class Mesh(
     public async Task<bool> CloseAsync(CancellationToken cancellationToken)
     {
         _isClosing = true;
-        foreach (Neighbour neighbour in _neighbours.Values)
+        foreach (Neighbour neighbour in _neighbours.Values.ToArray())
         {
             neighbour.Link?.Close();
         }
@@ -85,7 +77,6 @@ internal sealed class Mesh(
     public void Start()
     {
         host.Start("members to link with", FollowMembersAsync);
-        host.Start("links of others", AcceptAsync);
         host.Start("silent links", BeatAsync);
         errands.Start("waiting for the first links", async stopping =>
         {
@@ -103,7 +94,7 @@ internal sealed class Mesh(
                 switch (change)
                 {
                     case MemberJoined or MemberUpdated:
-                        Find(change.Member.Name);
+                        Add(change.Member.Name);
                         break;
                     case MemberFailed when _neighbours.Remove(change.Member.Name, out Neighbour? failed):
                         failed.Gone.Cancel();
@@ -137,165 +128,83 @@ internal sealed class Mesh(
         }
     }
 
-    private async Task AcceptAsync(CancellationToken cancellationToken)
+    private void Add(string name)
     {
-        ChannelReader<MemberStream> streams;
-        try
+        if (_neighbours.TryGetValue(name, out Neighbour? known))
         {
-            streams = await cluster.ListenAsync(Protocol);
-        }
-        catch (ObjectDisposedException)
-        {
-            return; // the cluster has ended
-        }
-
-        try
-        {
-            while (await streams.WaitToReadAsync(cancellationToken))
+            if (known.HasLeft)
             {
-                while (streams.TryRead(out MemberStream? opened))
-                {
-                    errands.Start("a link that another member opened", _ => AcceptAsync(opened));
-                }
+                (known.HasLeft, known.IsSettled, known.Since) = (false, false, settings.Time.GetTimestamp());
             }
         }
-        finally
+        else if (name != cluster.LocalMember.Name && !_isClosing)
         {
-            await cluster.StopListeningAsync(Protocol);
+            var neighbour = new Neighbour { Since = settings.Time.GetTimestamp() };
+            _neighbours.Add(name, neighbour);
+            errands.Start("keeping a link", stopping => KeepLinkedAsync(name, neighbour, stopping));
         }
-    }
-
-    private async Task AcceptAsync(MemberStream opened)
-    {
-        if (Find(opened.Member.Name) is not { } neighbour)
-        {
-            await opened.Stream.DisposeAsync();
-            return;
-        }
-
-        try
-        {
-            await MemberStreams.AcceptAsync(opened.Stream, neighbour.Gone.Token);
-        }
-        catch (Exception exception)
-        {
-            cluster.Context.Diagnostics.TellUnexpected("accepting a link", exception);
-            await opened.Stream.DisposeAsync();
-            return;
-        }
-
-        await ExchangeAsync(neighbour, opened.Member, opened.Stream);
-    }
-
-    /// <summary>Finds what is known of a live member, other than this node, and begins to keep a link to it.</summary>
-    private Neighbour? Find(string name)
-    {
-        string own = cluster.LocalMember.Name;
-        if (name == own || !cluster.TryGetMember(name, out Member? member) || !member.IsLive)
-        {
-            return null;
-        }
-
-        if (!_neighbours.TryGetValue(name, out Neighbour? neighbour) || neighbour.HasLeft)
-        {
-            neighbour = new Neighbour(settings.Time.GetTimestamp());
-            _neighbours[name] = neighbour;
-            if (string.CompareOrdinal(own, name) < 0)
-            {
-                errands.Start("keeping a link", stopping => KeepLinkedAsync(name, neighbour, stopping));
-            }
-        }
-
-        return neighbour;
     }
 
     private async Task KeepLinkedAsync(string name, Neighbour neighbour, CancellationToken stopping)
     {
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
-        CancellationToken gone = neighbour.Gone.Token;
-        TimeSpan pause = ShortestPause;
-        while (!_isClosing && !neighbour.HasLeft && !gone.IsCancellationRequested && cluster.TryGetMember(name, out Member? member))
-        {
-            long began = settings.Time.GetTimestamp();
-            try
-            {
-                if (await cluster.OpenStreamAsync(member, Protocol, gone) is { } stream)
-                {
-                    await ExchangeAsync(neighbour, member, stream);
-                }
-                else
-                {
-                    neighbour.IsStranger = true;
-                    EndStart();
-                    pause = PauseForStrangers;
-                }
-            }
-            catch (Exception exception)
-            {
-                cluster.Context.Diagnostics.TellUnexpected("opening a link", exception);
-            }
-
-            pause = settings.Time.GetElapsedTime(began) > LongestPause && !neighbour.IsStranger ? ShortestPause : pause;
-            await RestAsync(pause, gone);
-            pause = pause < LongestPause / 2 ? 2 * pause : LongestPause;
-        }
-    }
-
-    private async Task RestAsync(TimeSpan pause, CancellationToken gone)
-    {
+        var use = new LinkUse(link => host.RunAsync(() => ExchangeAsync(neighbour, link)), () => Settle(neighbour), ShortestPause, LongestPause);
         try
         {
-            await settings.Time.DelayAsync(pause, gone);
+            await cluster.KeepLinkAsync(name, use, neighbour.Gone.Token);
         }
-        catch (OperationCanceledException)
+        catch (ObjectDisposedException)
         {
-            return; // the caller's loop notices
+            return; // the cluster has ended
         }
     }
 
-    /// <summary>Exchanges messages over a new stream. The former one, which may not have noticed its end yet, ends first.</summary>
-    private async Task ExchangeAsync(Neighbour neighbour, Member member, Stream stream)
+    private async Task ExchangeAsync(Neighbour neighbour, Link link)
     {
-        neighbour.Replaced.Cancel();
-        var replaced = new CancellationTokenSource();
-        neighbour.Replaced = replaced;
-        Task former = neighbour.Exchange;
-        TaskCompletionSource ended = Completions.New();
-        neighbour.Exchange = ended.Task;
-        await former;
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(neighbour.Gone.Token, replaced.Token, host.Stopping);
-        var link = new PeerLink(member, stream, settings, exchanges)
+        if (_isClosing || neighbour.Gone.IsCancellationRequested)
         {
-            Ready = () => errands.Start("noting a new link", _ =>
+            neighbour.Gone.Cancel();
+            return;
+        }
+
+        bool isCounted = false;
+        var peer = new PeerLink(cluster.TryGetMember(link.Member.Name, out Member? current) ? current : link.Member, link, settings, exchanges)
+        {
+            Ready = () =>
             {
-                neighbour.IsReady = true;
-                EndStart();
-                return Task.CompletedTask;
-            }),
+                isCounted = true;
+                Interlocked.Increment(ref _linkCount);
+                Settle(neighbour);
+            },
         };
-        neighbour.Link = link;
-        Interlocked.Increment(ref _linkCount);
+        neighbour.Link = peer;
         try
         {
-            if (await Aside.RunAsync(async () => await link.RunAsync(over.Token)) is { } failure)
-            {
-                cluster.Context.Diagnostics.TellUnexpected("a link", failure);
-            }
+            await peer.RunAsync(neighbour.Gone.Token);
         }
-        finally
+        catch (Exception exception)
         {
-            neighbour.Link = null;
-            Forget(member.Name, neighbour);
-            neighbour.WhenUnlinked?.TrySetResult();
-            Interlocked.Decrement(ref _linkCount);
-            ended.SetResult();
+            cluster.Context.Diagnostics.TellUnexpected("a link", exception);
         }
+
+        Interlocked.Add(ref _linkCount, isCounted ? -1 : 0);
+        neighbour.Link = null;
+        Forget(link.Member.Name, neighbour);
+        neighbour.WhenUnlinked?.TrySetResult();
     }
+
+    /// <summary>Stops waiting for a member. Can be called from any thread.</summary>
+    private void Settle(Neighbour neighbour) => errands.Start("noting a new link", _ =>
+    {
+        neighbour.IsSettled = true;
+        EndStart();
+        return Task.CompletedTask;
+    });
 
     /// <summary>Forgets a member that has left, once it has no link any more.</summary>
     private void Forget(string name, Neighbour neighbour)
     {
-        if (neighbour is { HasLeft: true, Link: null } && _neighbours.GetValueOrDefault(name) == neighbour)
+        if (neighbour is { HasLeft: true, Link: not { IsGreeted: true } } && _neighbours.GetValueOrDefault(name) == neighbour)
         {
             _neighbours.Remove(name);
             neighbour.Gone.Cancel();
@@ -313,13 +222,13 @@ internal sealed class Mesh(
     /// <summary>Whether each live member is linked, has no messenger, or had a second for its link.</summary>
     private bool IsSettled() => cluster.Members.All(member =>
         member.Name == cluster.LocalMember.Name || (_neighbours.TryGetValue(member.Name, out Neighbour? known)
-        && (known.IsReady || known.IsStranger || settings.Time.GetElapsedTime(known.Since) > TimeToStart)));
+        && (known.IsSettled || settings.Time.GetElapsedTime(known.Since) > TimeToStart)));
 
     /// <summary>Another live member.</summary>
-    /// <param name="since">When it was first seen.</param>
-    private sealed class Neighbour(long since)
+    private sealed class Neighbour
     {
-        public long Since => since;
+        /// <summary>When it joined.</summary>
+        public long Since { get; set; }
 
         /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>
         public CancellationTokenSource Gone { get; } = new();
@@ -327,21 +236,12 @@ internal sealed class Mesh(
         /// <summary>Whether it has left the cluster. Its link lasts until it closes it.</summary>
         public bool HasLeft { get; set; }
 
-        /// <summary>Cancelled when a newer link takes the place of the current one.</summary>
-        public CancellationTokenSource Replaced { get; set; } = new();
-
-        /// <summary>Completes when the current link has ended.</summary>
-        public Task Exchange { get; set; } = Task.CompletedTask;
-
         public PeerLink? Link { get; set; }
 
-        /// <summary>Whether there has been a link, and its exchanges have begun.</summary>
-        public bool IsReady { get; set; }
+        /// <summary>Whether its exchanges have begun, or it is of another implementation, which has no messenger.</summary>
+        public bool IsSettled { get; set; }
 
         /// <summary>Completed when there is no link any more, while this node closes all of them.</summary>
         public TaskCompletionSource? WhenUnlinked { get; set; }
-
-        /// <summary>Whether it is of another make, which has no messenger.</summary>
-        public bool IsStranger { get; set; }
     }
 }

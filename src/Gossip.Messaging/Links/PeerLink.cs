@@ -1,24 +1,22 @@
 using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
+using Gossip.Links;
 using Gossip.Scheduling;
-using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// Exchanges messages with one member over a stream. Short messages that wait together are written together. The loops run beside the node's own,
-/// so that messages never hold up the membership.
+/// Exchanges messages with one member over the node's link with it. Short messages that wait together go into one frame, and long ones take
+/// several.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "The source holds no resources once it is cancelled, which every link is in the end.")]
-internal sealed class PeerLink(Member member, Stream stream, LinkSettings settings, IReadOnlyDictionary<ExchangeKind, IExchange> exchanges) : Peer
+internal sealed class PeerLink(Member member, Link link, LinkSettings settings, IReadOnlyDictionary<ExchangeKind, IExchange> exchanges)
+    : Peer, ILinkProtocol
 {
     /// <summary>The maximum length of a message with what an exchange adds, in bytes.</summary>
     public const int LongestMessage = (20 << 20) + (4 << 10);
 
     private const byte Version = 1;
     private const int HeaderLength = sizeof(int) + 1;
-    private const int BufferLength = 64 << 10;
 
     /// <summary>The memory for a message that waits, besides its bytes.</summary>
     private const int Overhead = 96;
@@ -35,13 +33,17 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
     private readonly Lock _gate = new();
     private readonly Queue<(ExchangeKind Kind, ReadOnlyMemory<byte> Message)> _queue = new();
     private readonly List<TaskCompletionSource> _waiting = [];
-    private readonly Signal _wake = new();
-    private readonly CancellationTokenSource _ended = new(Timeout.InfiniteTimeSpan, settings.Time);
+
+    /// <summary>What is still to be sent of a long message.</summary>
+    private ReadOnlyMemory<byte> _unsent;
+
+    /// <summary>What has arrived of a long message, its whole length and its exchange.</summary>
+    private (byte[] Bytes, int Count, int Length, ExchangeKind Kind)? _arriving;
     private long _queued;
     private long _fullSince;
     private ulong _instance;
     private bool _isBehind;
-    private volatile bool _isClosing;
+    private bool _hasEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
     private long _heard = settings.Time.GetTimestamp();
@@ -50,6 +52,9 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
 
     public override ulong Instance => _instance;
 
+    /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
+    public bool IsGreeted => Volatile.Read(ref _instance) != 0;
+
     private bool IsFull => _queued > settings.MaximumQueuedBytes;
 
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
@@ -57,14 +62,16 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
         lock (_gate)
         {
             Enqueue(kind, message);
-            if (_queued <= 2 * settings.MaximumQueuedBytes + LongestMessage)
+            if (_hasEnded || _queued <= 2 * settings.MaximumQueuedBytes + LongestMessage)
             {
                 return;
             }
+
+            _hasEnded = true;
         }
 
         // On another thread: this one may hold the lock of an exchange, which learns of the end.
-        _ended.CancelAfter(TimeSpan.FromMilliseconds(1));
+        link.AbortAfter(TimeSpan.FromMilliseconds(1));
     }
 
     public override async ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
@@ -74,7 +81,7 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
             TaskCompletionSource room = Completions.New();
             lock (_gate)
             {
-                if (_ended.IsCancellationRequested)
+                if (_hasEnded)
                 {
                     return;
                 }
@@ -111,7 +118,7 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
     {
         lock (_gate)
         {
-            if (!IsFull || _isBehind || _ended.IsCancellationRequested)
+            if (!IsFull || _isBehind || _hasEnded)
             {
                 return Task.CompletedTask;
             }
@@ -134,33 +141,29 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
 
     /// <summary>Exchanges messages until the link ends.</summary>
     /// <param name="cancellationToken">Ends the link.</param>
-    /// <returns>Why the link ended; <see langword="null"/> if the other side closed it.</returns>
-    public async Task<Exception?> RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(static ended => ((CancellationTokenSource)ended!).Cancel(), _ended);
+        using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(static link => ((Link)link!).Abort(), link);
         byte[] hello = new byte[1 + sizeof(ulong)];
         hello[0] = Version;
         BinaryPrimitives.WriteUInt64LittleEndian(hello.AsSpan(1), settings.Instance);
         Send(ExchangeKind.Hello, hello);
-        Task<Exception?> writing = EndWithAsync(WriteAsync);
-        Exception? failure = await EndWithAsync(ReadAsync);
-        failure = await writing ?? failure;
+        link.Attach(this);
+        await link.WaitForEndAsync(CancellationToken.None);
         lock (_gate)
         {
+            _hasEnded = true;
             _queue.Clear();
             EndWaits();
         }
 
-        if (_instance != 0)
+        if (IsGreeted)
         {
             foreach (IExchange exchange in exchanges.Values)
             {
                 exchange.Lost(this);
             }
         }
-
-        await stream.DisposeAsync();
-        return failure;
     }
 
     /// <summary>
@@ -169,9 +172,14 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
     /// </summary>
     public void Beat()
     {
+        if (!IsGreeted)
+        {
+            return;
+        }
+
         if (settings.Time.GetElapsedTime(Volatile.Read(ref _heard)) > LongestSilence)
         {
-            _ended.Cancel();
+            link.Abort();
             return;
         }
 
@@ -187,34 +195,85 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
     }
 
     /// <summary>Sends what is queued, and then closes the link. The other side closes it too once it has read everything.</summary>
-    public void Close()
+    public void Close() => link.Close();
+
+    public int Fill(Span<byte> buffer)
     {
-        _isClosing = true;
-        _wake.Set();
+        int length;
+        bool hasCaughtUp;
+        lock (_gate)
+        {
+            length = TakeUnsent(buffer);
+
+            // Only the first message of a frame is divided, so the receiver copies no short ones.
+            while (_queue.TryPeek(out (ExchangeKind Kind, ReadOnlyMemory<byte> Message) next)
+                && (length == 0 || HeaderLength + next.Message.Length <= buffer.Length - length))
+            {
+                _unsent = _queue.Dequeue().Message;
+                _queued -= Overhead;
+                BinaryPrimitives.WriteInt32LittleEndian(buffer[length..], next.Message.Length);
+                buffer[length + sizeof(int)] = (byte)next.Kind;
+                length += HeaderLength;
+                length += TakeUnsent(buffer[length..]);
+            }
+
+            _hasWritten |= length > 0;
+            if (!IsFull)
+            {
+                EndWaits();
+            }
+
+            // Not only when nothing waits: long answers to requests may keep the queue busy all the time.
+            hasCaughtUp = _isBehind && _queued <= settings.MaximumQueuedBytes / 2;
+            _isBehind &= !hasCaughtUp;
+        }
+
+        if (hasCaughtUp)
+        {
+            foreach (IExchange exchange in exchanges.Values)
+            {
+                exchange.Drained(this);
+            }
+        }
+
+        return length;
     }
 
-    /// <summary>Runs one direction. Its failure is the end of the other one too.</summary>
-    private async Task<Exception?> EndWithAsync(Func<CancellationToken, Task> run)
+    public void Receive(ReadOnlySpan<byte> bytes)
     {
-        try
+        Volatile.Write(ref _heard, settings.Time.GetTimestamp());
+        for (bytes = Collect(bytes); !bytes.IsEmpty;)
         {
-            await run(_ended.Token);
-            return null;
-        }
-        catch (Exception exception)
-        {
-            _ended.Cancel();
-            return exception is OperationCanceledException ? null : exception;
+            if (bytes.Length < HeaderLength || BinaryPrimitives.ReadInt32LittleEndian(bytes) is not (>= 0 and <= LongestMessage and var length))
+            {
+                throw new WireException($"A message between members has at most {LongestMessage:N0} bytes; this one claims another length.");
+            }
+
+            var kind = (ExchangeKind)bytes[sizeof(int)];
+            bytes = bytes[HeaderLength..];
+            if (length > bytes.Length)
+            {
+                _arriving = (bytes.ToArray(), bytes.Length, length, kind);
+                return;
+            }
+
+            Receive(kind, bytes[..length]);
+            bytes = bytes[length..];
         }
     }
 
     private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
+        if (_hasEnded)
+        {
+            return;
+        }
+
         _queue.Enqueue((kind, message));
         _queued += Overhead + message.Length;
         if (_queue.Count == 1)
         {
-            _wake.Set();
+            link.Wake();
         }
     }
 
@@ -254,146 +313,39 @@ internal sealed class PeerLink(Member member, Stream stream, LinkSettings settin
         _waiting.Clear();
     }
 
-    private async Task WriteAsync(CancellationToken cancellationToken)
+    private int TakeUnsent(Span<byte> buffer)
     {
-        byte[] buffer = new byte[BufferLength];
-        while (true)
-        {
-            int length = Fill(buffer, out ReadOnlyMemory<byte> rest, out long taken);
-            if (length == 0 && _isClosing)
-            {
-                await stream.EndWritingAsync();
-                return;
-            }
-
-            if (length == 0)
-            {
-                await _wake.WaitAsync(cancellationToken);
-                continue;
-            }
-
-            await stream.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
-            if (!rest.IsEmpty)
-            {
-                await stream.WriteAsync(rest, cancellationToken);
-            }
-
-            Written(taken);
-        }
+        int count = Math.Min(_unsent.Length, buffer.Length);
+        _unsent.Span[..count].CopyTo(buffer);
+        _unsent = count == _unsent.Length ? default : _unsent[count..];
+        _queued -= count;
+        return count;
     }
 
-    /// <summary>Fills a buffer with the messages that come next.</summary>
-    /// <param name="buffer">The buffer.</param>
-    /// <param name="rest">The rest of a message that does not fit.</param>
-    /// <param name="taken">What these messages took of the queue's room.</param>
-    /// <returns>The number of bytes in the buffer.</returns>
-    private int Fill(Span<byte> buffer, out ReadOnlyMemory<byte> rest, out long taken)
+    /// <summary>Adds bytes to the long message that is arriving, if there is one.</summary>
+    /// <returns>The bytes after that message.</returns>
+    private ReadOnlySpan<byte> Collect(ReadOnlySpan<byte> bytes)
     {
-        int length = 0;
-        taken = 0;
-        rest = default;
-        lock (_gate)
+        if (_arriving is not var (message, count, length, kind))
         {
-            while (rest.IsEmpty && buffer.Length - length > HeaderLength && _queue.TryDequeue(out (ExchangeKind Kind, ReadOnlyMemory<byte> Message) next))
-            {
-                BinaryPrimitives.WriteInt32LittleEndian(buffer[length..], next.Message.Length);
-                buffer[length + sizeof(int)] = (byte)next.Kind;
-                length += HeaderLength;
-                taken += Overhead + next.Message.Length;
-                int fits = Math.Min(next.Message.Length, buffer.Length - length);
-                next.Message.Span[..fits].CopyTo(buffer[length..]);
-                length += fits;
-                rest = next.Message[fits..];
-            }
+            return bytes;
         }
 
-        return length;
-    }
-
-    private void Written(long taken)
-    {
-        bool hasCaughtUp;
-        lock (_gate)
+        int taken = Math.Min(bytes.Length, length - count);
+        if (count + taken > message.Length)
         {
-            _queued -= taken;
-            _hasWritten = true;
-            if (!IsFull)
-            {
-                EndWaits();
-            }
-
-            // Not only when nothing waits: long answers to requests may keep the queue busy all the time.
-            hasCaughtUp = _isBehind && _queued <= settings.MaximumQueuedBytes / 2;
-            _isBehind &= !hasCaughtUp;
+            // The buffer grows with what has arrived, not with what was announced.
+            Array.Resize(ref message, Math.Min(length, 2 * (count + taken)));
         }
 
-        if (hasCaughtUp)
+        bytes[..taken].CopyTo(message.AsSpan(count));
+        _arriving = count + taken < length ? (message, count + taken, length, kind) : null;
+        if (_arriving is null)
         {
-            foreach (IExchange exchange in exchanges.Values)
-            {
-                exchange.Drained(this);
-            }
+            Receive(kind, message);
         }
-    }
 
-    private async Task ReadAsync(CancellationToken cancellationToken)
-    {
-        byte[] buffer = new byte[BufferLength];
-        int length = 0;
-        while (true)
-        {
-            int count = await stream.ReadAsync(buffer.AsMemory(length), cancellationToken);
-            if (count == 0)
-            {
-                // The other side has closed the link, and reads no more.
-                _ended.Cancel();
-                return;
-            }
-
-            Volatile.Write(ref _heard, settings.Time.GetTimestamp());
-            length += count;
-            int taken = Take(buffer.AsSpan(0, length), out int needed);
-            length -= taken;
-            byte[] next = needed <= BufferLength ? buffer.Length == BufferLength ? buffer : new byte[BufferLength]
-                // The buffer grows with what has arrived, not with what was announced.
-                : length == buffer.Length ? new byte[Math.Min(needed, 2 * buffer.Length)]
-                : buffer;
-            buffer.AsSpan(taken, length).CopyTo(next);
-            buffer = next;
-        }
-    }
-
-    /// <summary>Passes on the messages that have arrived completely.</summary>
-    /// <param name="bytes">The bytes that have arrived.</param>
-    /// <param name="needed">The length of the next message, as far as it is known.</param>
-    /// <returns>The number of bytes that are done with.</returns>
-    private int Take(ReadOnlySpan<byte> bytes, out int needed)
-    {
-        int taken = 0;
-        while (true)
-        {
-            ReadOnlySpan<byte> rest = bytes[taken..];
-            needed = HeaderLength;
-            if (rest.Length < HeaderLength)
-            {
-                return taken;
-            }
-
-            int length = BinaryPrimitives.ReadInt32LittleEndian(rest);
-            if (length is < 0 or > LongestMessage)
-            {
-                throw new WireException($"A message between members has at most {LongestMessage:N0} bytes; this one claims another length.");
-            }
-
-            needed += length;
-            if (rest.Length < needed)
-            {
-                return taken;
-            }
-
-            Receive((ExchangeKind)rest[sizeof(int)], rest[HeaderLength..needed]);
-            taken += needed;
-        }
+        return bytes[taken..];
     }
 
     private void Receive(ExchangeKind kind, ReadOnlySpan<byte> message)

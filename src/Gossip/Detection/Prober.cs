@@ -14,7 +14,7 @@ internal sealed class Prober(
     /// <summary>The clock whose timers wake this loop.</summary>
     public TimeProvider Timers { get; init; } = node.Time;
 
-    /// <summary>The members that this node watches in addition to probing them. Chosen anew in each period.</summary>
+    /// <summary>The members that this node watches in addition to probing them. Chosen again in each period.</summary>
     public required MemberWatches Watches { get; init; }
 
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -55,7 +55,7 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
     public async Task<StreamAnswer> PingAsync(
         NodeAddress target, uint sequenceNumber, TimeSpan timeout, CancellationToken cancellationToken, bool asksInstance = false)
     {
-        (StreamAnswer answer, Stream? stream) = await OpenAsync(target, sequenceNumber, timeout, asksInstance, cancellationToken);
+        (StreamAnswer answer, Stream? stream) = await OpenAsync(target, sequenceNumber, timeout, asksInstance, linkSecret: null, cancellationToken);
         await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
         return answer;
     }
@@ -63,7 +63,7 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
     /// <summary>Pings over a stream that stays open if the node answers.</summary>
     /// <returns>The answer, and the stream, which the caller must dispose.</returns>
     public async Task<(StreamAnswer Answer, Stream? Stream)> OpenAsync(
-        NodeAddress target, uint sequenceNumber, TimeSpan timeout, bool asksInstance, CancellationToken cancellationToken)
+        NodeAddress target, uint sequenceNumber, TimeSpan timeout, bool asksInstance, byte[]? linkSecret, CancellationToken cancellationToken)
     {
         if (timeout <= TimeSpan.Zero)
         {
@@ -77,13 +77,13 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
         {
             stream = await Aside.RunAsync(() => transport.ConnectAsync(target, both.Token));
             MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
-            LocalPing.Write(writer.Message, sequenceNumber, target.Name, node.Local, asksInstance);
+            LocalPing.Write(writer.Message, sequenceNumber, target.Name, node.Local, asksInstance, linkSecret);
             await writer.SendAsync(stream, compress: false, both.Token);
             using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
             if (await reader.ReadTypeAsync(both.Token) == MessageType.Ack
-                && InstanceOf(await reader.ReadBodyAsync(both.Token), sequenceNumber) is { } instance)
+                && AnswerOf(await reader.ReadBodyAsync(both.Token), sequenceNumber) is { IsAnswered: true } answer)
             {
-                return (new StreamAnswer(instance, IsRefused: false), stream);
+                return (answer, stream);
             }
 
             await stream.DisposeAsync();
@@ -97,37 +97,17 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
         }
     }
 
-    /// <summary>Waits until the other node closes a stream that it has answered on, however long that takes.</summary>
-    /// <returns>The incarnation in its goodbye, if it left; <see langword="null"/> if the stream only ended.</returns>
-    public async Task<uint?> WaitForEndAsync(Stream stream, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
-            return await reader.HasBegunAsync(cancellationToken)
-                && await reader.ReadTypeAsync(cancellationToken) == MessageType.Dead
-                    ? IncarnationOf(await reader.ReadBodyAsync(cancellationToken))
-                    : null;
-        }
-        catch (Exception exception)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            node.Diagnostics.TellUnexpected("a watch over a stream", exception);
-            return null;
-        }
-    }
-
-    private static ulong? InstanceOf(ReadOnlyMemory<byte> body, uint sequenceNumber) =>
-        AckMessage.TryRead(body, out AckMessage ack) && ack.SequenceNumber == sequenceNumber ? ack.Instance : null;
-
-    private static uint? IncarnationOf(ReadOnlyMemory<byte> body) =>
-        AccusationMessage.TryRead(body, out AccusationMessage goodbye) ? goodbye.Incarnation : null;
+    private static StreamAnswer AnswerOf(ReadOnlyMemory<byte> body, uint sequenceNumber) =>
+        AckMessage.TryRead(body, out AckMessage ack) && ack.SequenceNumber == sequenceNumber
+            ? new StreamAnswer(ack.Instance, IsRefused: false, ack.Payload.ToArray())
+            : StreamAnswer.None;
 }
 
 /// <summary>What a ping over a stream brought.</summary>
 /// <param name="Instance">The instance of the node; 0 if it has none; <see langword="null"/> if it did not answer in time.</param>
 /// <param name="IsRefused">Whether the node's machine answered that no process listens there.</param>
-internal readonly record struct StreamAnswer(ulong? Instance, bool IsRefused)
+/// <param name="Payload">The payload of the ack, if there was one.</param>
+internal readonly record struct StreamAnswer(ulong? Instance, bool IsRefused, byte[]? Payload)
 {
     public static StreamAnswer None => default;
 

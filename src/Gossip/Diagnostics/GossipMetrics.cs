@@ -44,6 +44,7 @@ internal sealed class GossipMetrics : IDisposable
     private readonly GuardedCounter _refutations;
     private readonly GuardedCounter _falseAlarms;
     private readonly GuardedCounter _streamFailures;
+    private readonly GuardedCounter _linkEnds;
     private readonly GuardedCounter _healTries;
     private readonly GuardedCounter _joins;
     private readonly GuardedHistogram _joinDuration;
@@ -74,6 +75,7 @@ internal sealed class GossipMetrics : IDisposable
         _refutations = Counter("gossip.refutations", "{refutation}", "Times this node refuted news about itself.");
         _falseAlarms = Counter("gossip.false_alarms", "{alarm}", "Suspects that refuted, and failed members that came back.");
         _streamFailures = Counter("gossip.stream.failures", "{stream}", "Inbound connections that were refused or failed.");
+        _linkEnds = Counter("gossip.link.ends", "{link}", "Links with other members that have ended.");
         _healTries = Counter("gossip.heal.tries", "{try}", "Attempts to reconnect to lost members and seeds.");
         _joins = Counter("gossip.joins", "{join}", "Joins through seeds.");
         _joinDuration = Histogram("gossip.join.duration", "Duration of joins.", ExchangeBounds);
@@ -121,6 +123,8 @@ internal sealed class GossipMetrics : IDisposable
     public void Refuted() => _refutations.Add(1);
 
     public void FalselyAlarmed(FalseAlarm alarm) => _falseAlarms.Add(1, FalseAlarms[(int)alarm]);
+
+    public void LinkEnded(bool hasBroken) => _linkEnds.Add(1, hasBroken ? MetricTags.LinkBroken : MetricTags.LinkClosed);
 
     public void StreamRefused() => _streamFailures.Add(1, MetricTags.StreamRefused);
 

@@ -13,6 +13,8 @@ internal static class MetricTags
     public static readonly KeyValuePair<string, object?> Received = new("gossip.direction", "received");
     public static readonly KeyValuePair<string, object?> StreamRefused = new("gossip.outcome", "refused");
     public static readonly KeyValuePair<string, object?> StreamFailed = new("gossip.outcome", "failed");
+    public static readonly KeyValuePair<string, object?> LinkClosed = new("gossip.outcome", "closed");
+    public static readonly KeyValuePair<string, object?> LinkBroken = new("gossip.outcome", "broken");
     private static readonly KeyValuePair<string, object?> Joining = new("gossip.join", true);
     private static readonly KeyValuePair<string, object?> NotJoining = new("gossip.join", false);
     private static readonly KeyValuePair<string, object?> Answered = new("gossip.answered", true);

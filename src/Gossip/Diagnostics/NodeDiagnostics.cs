@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Gossip.Members;
 using Gossip.Transports;
@@ -43,6 +44,16 @@ internal sealed class NodeDiagnostics(GossipOptions options)
         if (Throttle.Allows(LogCause.PolicyFailed, out LeftOut leftOut))
         {
             Log.PolicyFailed(policy, leftOut, exception);
+        }
+    }
+
+    /// <summary>Reports a stream that another node broke off, or on which it sent something invalid.</summary>
+    public void StreamFailed(IPEndPoint source, Exception exception)
+    {
+        Metrics.StreamFailed();
+        if (Throttle.Allows(LogCause.StreamFailed, out LeftOut leftOut, (int)(exception is WireException wire ? wire.Fault : WireFault.Other)))
+        {
+            Log.StreamFailed(source, exception.Message, leftOut);
         }
     }
 

@@ -25,6 +25,7 @@ internal sealed class NodeGauges
     public required Func<int> Pings { get; init; }
     public required Func<int> IndirectPings { get; init; }
     public required Func<int> Streams { get; init; }
+    public required Func<int> Links { get; init; }
     public required Func<int> Watches { get; init; }
     public required Func<long> StreamMemory { get; init; }
     public required Func<int> PushPulls { get; init; }
@@ -43,7 +44,8 @@ internal sealed class NodeGauges
         meter.CreateObservableUpDownCounter("gossip.ping.active", Pings, "{ping}", "This node's own pings that wait for an answer.");
         meter.CreateObservableUpDownCounter("gossip.indirect_ping.active", IndirectPings, "{ping}", "Pings for other members that wait for an answer.");
         meter.CreateObservableUpDownCounter("gossip.stream.active", Streams, "{stream}", "Inbound streams being served.");
-        meter.CreateObservableUpDownCounter("gossip.watch.active", Watches, "{member}", "Members that this node watches over open streams.");
+        meter.CreateObservableUpDownCounter("gossip.link.active", Links, "{link}", "Lasting connections with other members.");
+        meter.CreateObservableUpDownCounter("gossip.watch.active", Watches, "{member}", "Members that this node watches over links.");
         meter.CreateObservableUpDownCounter("gossip.stream.memory", StreamMemory, "By", "Memory that streams hold for unprocessed messages.");
         meter.CreateObservableUpDownCounter("gossip.push_pull.active", PushPulls, "{exchange}", "Push/pulls started by others that are in progress.");
         meter.CreateObservableCounter("gossip.transport.drops", TransportDrops, "{item}", "Packets and connections dropped because too many were waiting.");

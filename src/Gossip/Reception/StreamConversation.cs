@@ -1,7 +1,5 @@
-using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Links;
-using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
@@ -14,15 +12,12 @@ namespace Gossip.Reception;
 internal sealed class StreamConversation(
     NodeContext node, PushPullExchange pushPull, Allowance pushPulls, MessageReceiver messages, Instances instances, StreamCodec codec)
 {
-    public required MemberStreams Links { get; init; }
-
-    /// <summary>The nodes that watch this one over a stream on which they have pinged it.</summary>
-    public Watchers Watchers { get; } = new(node, codec);
+    public required MemberLinks Links { get; init; }
 
     /// <summary>
     /// Serves the connection and closes it. The end is orderly only if all went well, or if the other side has been told that it did not,
-    /// because a sender of messages takes an orderly end for success. Whatever the other side does ends only this connection. A stream for a
-    /// protocol of the application stays open.
+    /// because a sender of messages takes an orderly end for success. Whatever the other side does ends only this connection. A stream that
+    /// becomes a link stays open.
     /// </summary>
     public async Task ServeAsync(StreamConnection connection, CancellationToken cancellationToken)
     {
@@ -52,8 +47,7 @@ internal sealed class StreamConversation(
 
     private void Report(StreamConnection connection, Exception exception)
     {
-        WireFault fault = exception is WireException wire ? wire.Fault : WireFault.Other;
-        if (fault == WireFault.Silence)
+        if (exception is WireException { Fault: WireFault.Silence })
         {
             // A load balancer or an orchestrator checks the port this way.
             node.Diagnostics.Log.StreamUnused(connection.Source);
@@ -61,11 +55,7 @@ internal sealed class StreamConversation(
         }
 
         node.Diagnostics.TellUnexpected("a conversation that another node began", exception);
-        node.Diagnostics.Metrics.StreamFailed();
-        if (node.Diagnostics.Throttle.Allows(LogCause.StreamFailed, out LeftOut leftOut, (int)fault))
-        {
-            node.Diagnostics.Log.StreamFailed(connection.Source, exception.Message, leftOut);
-        }
+        node.Diagnostics.StreamFailed(connection.Source, exception);
     }
 
     /// <summary>
@@ -111,17 +101,13 @@ internal sealed class StreamConversation(
                 await AnswerPushPullAsync(connection, reader, cancellationToken);
                 break;
             case MessageType.Ping:
-                await AnswerPingAsync(connection, reader, cancellationToken);
-                break;
+                return await AnswerPingAsync(connection, reader, cancellationToken);
             case MessageType.User:
                 await messages.ReceiveAsync(await reader.ReadUserMessageAsync(cancellationToken), connection.Source, cancellationToken);
                 break;
             case MessageType.Direct:
                 await TakeMessageAsync(connection, reader, cancellationToken);
                 break;
-            case MessageType.Link:
-                await Links.TakeAsync(connection, reader, cancellationToken);
-                return true;
             case var other:
                 throw new WireException($"A stream cannot begin with a message of type {other}.");
         }
@@ -198,7 +184,7 @@ internal sealed class StreamConversation(
         }
     }
 
-    private async Task AnswerPingAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
+    private async Task<bool> AnswerPingAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> body = await reader.ReadBodyAsync(cancellationToken);
         if (!PingMessage.TryRead(body, out PingMessage ping))
@@ -209,13 +195,18 @@ internal sealed class StreamConversation(
         if (!ping.Node.IsEmpty && !node.Local.Is(ping.Node))
         {
             node.Diagnostics.Metrics.Dropped(DropReason.WrongNode, TrafficKind.Ping);
-            return;
+            return false;
         }
 
-        node.Table.TryFind(ping.SourceNode, out MemberRecord? asker);
+        if (Links.Admit(ping, connection.Stream) is { } member)
+        {
+            await Links.AcceptAsync(member, connection.Stream, ping.SequenceNumber, ping.LinkSecret.ToArray(), cancellationToken);
+            return true;
+        }
+
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
         AckMessage.Write(writer.Message, ping.SequenceNumber, default, ping.AsksInstance ? instances.Own : Instances.None);
         await writer.SendAsync(connection.Stream, compress: false, cancellationToken);
-        await Watchers.HoldAsync(connection.Stream, connection.Source.Address, asker, cancellationToken);
+        return false;
     }
 }

@@ -52,6 +52,10 @@ internal sealed class ActorHost
     public Task<T> RunAsync<T>(Func<Task<T>> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
 
+    /// <inheritdoc cref="RunAsync{T}"/>
+    public Task RunAsync(Func<Task> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
+
     /// <summary>Runs work beside the loops, so that it continues while they are blocked.</summary>
     public Task RunAsideAsync(Func<Task> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _aside).Unwrap();

@@ -10,6 +10,15 @@ internal static class Completions
 
     public static TaskCompletionSource<T> New<T>() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Waits until one of the tokens is cancelled. Does not throw.</summary>
+    public static async Task WhenCancelledAsync(params CancellationToken[] tokens)
+    {
+        TaskCompletionSource cancelled = New();
+        using var any = CancellationTokenSource.CreateLinkedTokenSource(tokens);
+        any.Token.UnsafeRegister(static cancelled => ((TaskCompletionSource)cancelled!).SetResult(), cancelled);
+        await cancelled.Task;
+    }
+
     /// <summary>Waits for the completion, or cancels it when the token is cancelled.</summary>
     public static async Task AwaitAsync(this TaskCompletionSource source, CancellationToken cancellationToken)
     {

@@ -59,15 +59,6 @@ internal sealed class IncomingBytes(
     public async ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken) =>
         _end > _start || await TryReadMoreAsync(1, 1, "an answer", cancellationToken);
 
-    /// <summary>Waits for the first byte for as long as that takes. The deadline begins with the next read.</summary>
-    /// <returns><see langword="false"/> if the stream has ended.</returns>
-    public async ValueTask<bool> HasBegunAsync(CancellationToken cancellationToken)
-    {
-        await GrowAsync(1, 1, cancellationToken);
-        _end += await stream.ReadAsync(_bytes.AsMemory(_end), cancellationToken);
-        return _hasReceived = _end > _start;
-    }
-
     /// <summary>Waits until one whole MessagePack value has arrived. Each byte is scanned once, however small the pieces are.</summary>
     /// <returns>The length of the value, in bytes.</returns>
     /// <exception cref="WireException">The bytes are not MessagePack, the value is too long, or the stream ended too early.</exception>

@@ -30,10 +30,6 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
     /// <inheritdoc cref="IncomingBytes.HasMoreAsync"/>
     public ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken) => incoming.HasMoreAsync(cancellationToken);
 
-    /// <summary>Waits for the first byte of a message for as long as that takes.</summary>
-    /// <returns><see langword="false"/> if the stream has ended.</returns>
-    public ValueTask<bool> HasBegunAsync(CancellationToken cancellationToken) => incoming.HasBegunAsync(cancellationToken);
-
     /// <summary>Reads the type of the next message. An encrypted or compressed message is read completely, and the type inside is returned.</summary>
     /// <returns>A type of the protocol, but never a layer of streams: label, encrypted or compressed.</returns>
     /// <exception cref="WireException">

@@ -34,9 +34,6 @@ internal enum MessageType : byte
     /// </summary>
     Direct = 100,
 
-    /// <summary>Asks to use the stream for a protocol of the application (<see cref="LinkRequest"/>). Streams between nodes of this library only.</summary>
-    Link = 101,
-
     /// <summary>The label of the cluster: the outermost layer, never encrypted.</summary>
     Label = 244,
 }

@@ -25,6 +25,9 @@ internal ref struct PingMessage : IFields
     /// <summary>Whether the ack should contain the instance of the answering node. An extension of this library; others ignore it.</summary>
     public bool AsksInstance;
 
+    /// <summary>Streams only: asks to keep the stream as a link, if it is not empty. An extension of this library; others ignore it.</summary>
+    public ReadOnlySpan<byte> LinkSecret;
+
     /// <summary>Indirect pings only: the address to ping, 4 or 16 bytes, or none.</summary>
     public ReadOnlySpan<byte> Target;
     public ushort Port;
@@ -44,9 +47,10 @@ internal ref struct PingMessage : IFields
         : key.SequenceEqual("Target"u8) ? reader.TryReadAddress(out Target)
         : key.SequenceEqual("Port"u8) ? reader.TryReadInteger(out Port)
         : key.SequenceEqual("Nack"u8) ? reader.TryReadBoolean(out WantsNack)
+        : key.SequenceEqual("Link"u8) ? reader.TryReadRaw(out LinkSecret) && LinkSecret.Length <= byte.MaxValue
         : reader.TrySkip();
 
-    /// <summary>Encodes a ping. The three source fields and <paramref name="asksInstance"/> are written only when set.</summary>
+    /// <summary>Encodes a ping. The three source fields and the extensions are written only when set.</summary>
     public static void Write(
         IBufferWriter<byte> output,
         uint sequenceNumber,
@@ -54,9 +58,10 @@ internal ref struct PingMessage : IFields
         ReadOnlySpan<byte> sourceAddress = default,
         ushort sourcePort = 0,
         string? sourceNode = null,
-        bool asksInstance = false)
+        bool asksInstance = false,
+        ReadOnlySpan<byte> linkSecret = default)
     {
-        int fields = 2 + CountSource(sourceAddress, sourcePort, sourceNode) + (asksInstance ? 1 : 0);
+        int fields = 2 + CountSource(sourceAddress, sourcePort, sourceNode) + (asksInstance ? 1 : 0) + (linkSecret.IsEmpty ? 0 : 1);
         var writer = FieldWriter.Start(output, MessageType.Ping, fields);
         writer.Write("Node"u8, node);
         writer.Write("SeqNo"u8, sequenceNumber);
@@ -64,6 +69,11 @@ internal ref struct PingMessage : IFields
         if (asksInstance)
         {
             writer.Write("Who"u8, true);
+        }
+
+        if (!linkSecret.IsEmpty)
+        {
+            writer.Write("Link"u8, linkSecret);
         }
 
         writer.Flush();

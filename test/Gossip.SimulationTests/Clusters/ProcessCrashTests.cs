@@ -197,7 +197,7 @@ public sealed class ProcessCrashTests
     private static void OpenWatches(VirtualCluster cluster, VirtualNode from, VirtualNode to, int count)
     {
         var ping = new ArrayBufferWriter<byte>();
-        PingMessage.Write(ping, sequenceNumber: 1, to.Name, sourceNode: from.Name, asksInstance: true);
+        PingMessage.Write(ping, sequenceNumber: 1, to.Name, from.EndPoint.Address.GetAddressBytes(), (ushort)from.EndPoint.Port, from.Name, linkSecret: [0]);
         for (int i = 0; i < count; i++)
         {
             cluster.Run(async () =>

@@ -24,6 +24,7 @@ internal static class Some
             Pings = () => 6,
             IndirectPings = () => 7,
             Streams = () => 8,
+            Links = () => 8,
             Watches = () => 4,
             StreamMemory = () => 9,
             PushPulls = () => 10,

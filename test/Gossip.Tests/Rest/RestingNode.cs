@@ -2,6 +2,7 @@ using System.Net;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
+using Gossip.Links;
 using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Reception;
@@ -48,6 +49,7 @@ internal sealed class RestingNode : IAsyncDisposable
         PacketSender pings = NewSender();
         var errands = new Errands(_diagnostics.PartFailed);
         var pinger = new Pinger(node, PendingProbes, pings, new ProbeRelays(node, pings, new Random(number)), new StreamPinger(node, Transport, codec));
+        var links = new MemberLinks(node, new LinkHandshake(node, pinger, codec, instances), _mailbox);
         _gossiper = new Gossiper(node, queues, NewSender(), new Random(number));
         _prober = new Prober(
             node,
@@ -57,7 +59,7 @@ internal sealed class RestingNode : IAsyncDisposable
             new AddressWatch(node, Transport, _mailbox, errands),
             _mailbox)
         {
-            Watches = new MemberWatches(node, pinger, new CrashCheck(node, _mailbox, pinger, errands), _mailbox, errands),
+            Watches = new MemberWatches(node, links, pinger.Streams, new CrashCheck(node, _mailbox, pinger, errands), errands),
         };
         var relays = new IndirectPinger(node, pinger, NewSender(), roundTrips, errands);
         var messages = new MessageReceiver(

@@ -1,0 +1,138 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Gossip.Wire;
+
+namespace Gossip.Links;
+
+/// <summary>
+/// Sends and receives the frames of a link. A frame is its length (two bytes, big-endian), its kind, its payload and, if the link is encrypted,
+/// a tag. Allows one read and one write at a time.
+/// </summary>
+internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDisposable
+{
+    private const int LongestFrame = 64 << 10;
+    private const int HeaderLength = sizeof(ushort) + 1;
+
+    private readonly int _tagLength = cipher is null ? 0 : LinkCipher.TagLength;
+
+    /// <summary>Grows with what arrives, not with what is announced. Most links are silent.</summary>
+    private byte[] _received = new byte[64];
+    private int _start;
+    private int _end;
+
+    /// <inheritdoc cref="LinkCipher.IsOutdated"/>
+    public bool IsOutdated => cipher is { IsOutdated: true };
+
+    /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
+    /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>
+    /// <exception cref="WireException">The frame is malformed, or was changed on the way.</exception>
+    public async ValueTask<Frame?> ReadAsync(CancellationToken cancellationToken)
+    {
+        Frame frame;
+        while (!TryTake(out frame))
+        {
+            byte[] next = _end == _received.Length && _end <= LongestFrame ? new byte[2 * _end] : _received;
+            _received.AsSpan(_start.._end).CopyTo(next);
+            (_received, _start, _end) = (next, 0, _end - _start);
+            int count = await stream.ReadAsync(_received.AsMemory(_end), cancellationToken);
+            if (count == 0)
+            {
+                return null;
+            }
+
+            _end += count;
+        }
+
+        return frame;
+    }
+
+    public async ValueTask WriteAsync(Frame frame, CancellationToken cancellationToken)
+    {
+        byte[] buffer = new byte[HeaderLength + frame.Payload.Length + _tagLength];
+        frame.Payload.CopyTo(buffer.AsMemory(HeaderLength));
+        await stream.WriteAsync(Finish(buffer, frame.Kind, frame.Payload.Length), cancellationToken);
+    }
+
+    /// <summary>Writes one frame with the next bytes of a protocol.</summary>
+    /// <returns>Whether the protocol had any.</returns>
+    public async ValueTask<bool> WriteAsync(ILinkProtocol protocol, CancellationToken cancellationToken)
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(LongestFrame);
+        int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)));
+        if (length > 0)
+        {
+            await stream.WriteAsync(Finish(buffer, FrameKind.Data, length), cancellationToken);
+        }
+
+        // Not after a failed write: a transport may still use the buffer then.
+        ArrayPool<byte>.Shared.Return(buffer);
+        return length > 0;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        cipher?.Dispose();
+        return stream.DisposeAsync();
+    }
+
+    private bool TryTake(out Frame frame)
+    {
+        frame = default;
+        Memory<byte> bytes = _received.AsMemory(_start.._end);
+        if (!BinaryPrimitives.TryReadUInt16BigEndian(bytes.Span, out ushort length) || bytes.Length < sizeof(ushort) + length)
+        {
+            return false;
+        }
+
+        if (length <= _tagLength)
+        {
+            throw new WireException($"A frame of a link has {length} bytes; at least {_tagLength + 1} are needed.");
+        }
+
+        Memory<byte> body = bytes.Slice(sizeof(ushort), length);
+        cipher?.Open(body.Span);
+        _start += sizeof(ushort) + length;
+        frame = new Frame((FrameKind)body.Span[0], body[1..^_tagLength]);
+        return true;
+    }
+
+    private ReadOnlyMemory<byte> Finish(byte[] buffer, FrameKind kind, int payloadLength)
+    {
+        Span<byte> body = buffer.AsSpan(sizeof(ushort), 1 + payloadLength + _tagLength);
+        BinaryPrimitives.WriteUInt16BigEndian(buffer, checked((ushort)body.Length));
+        body[0] = (byte)kind;
+        cipher?.Seal(body);
+        return buffer.AsMemory(0, sizeof(ushort) + body.Length);
+    }
+}
+
+/// <summary>The unit that a link carries.</summary>
+internal readonly record struct Frame(FrameKind Kind, ReadOnlyMemory<byte> Payload = default);
+
+/// <summary>What a frame means. A node ignores kinds that it does not know.</summary>
+internal enum FrameKind : byte
+{
+    /// <summary>The first frame in each direction (<see cref="Links.Greeting"/>).</summary>
+    Greeting = 1,
+
+    /// <summary>The last frame in each direction. A link that ends without it has broken.</summary>
+    Close = 2,
+
+    /// <summary>The sender no longer needs the link. The receiver closes it, unless it needs the link itself.</summary>
+    Unneeded = 3,
+
+    /// <summary>The sender leaves the cluster. The payload is its incarnation.</summary>
+    Goodbye = 4,
+
+    /// <summary>A reliable message of the application, after its <see cref="DirectHeader"/>.</summary>
+    Message = 5,
+
+    /// <summary>The answer to the oldest message that has none yet.</summary>
+    Receipt = 6,
+
+    /// <summary>The sender has an <see cref="ILinkProtocol"/>, and accepts data from now on.</summary>
+    Attached = 7,
+
+    /// <summary>The next bytes of that protocol.</summary>
+    Data = 8,
+}

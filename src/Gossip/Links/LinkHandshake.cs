@@ -1,0 +1,98 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Gossip.Detection;
+using Gossip.Messaging;
+using Gossip.Wire;
+
+namespace Gossip.Links;
+
+/// <summary>
+/// Turns a stream into a link. The request is a ping with one more field, so a node of another implementation answers it and logs no error. The
+/// ping and its ack each carry a secret. Then both sides send a greeting, which proves that they are not a recording (protocol section 11).
+/// </summary>
+internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec codec, Instances instances)
+{
+    private ulong _greetings;
+
+    /// <summary>Asks a member for a link.</summary>
+    /// <returns>The stream, if the member agrees; and whether it is of another implementation, which never will.</returns>
+    public async Task<(FrameStream? Frames, bool IsForeign)> AskAsync(Member member, CancellationToken cancellationToken)
+    {
+        if (member.Versions.ProtocolMaximum < StreamPinger.LowestProtocol)
+        {
+            return (null, true);
+        }
+
+        byte[] secret = NewSecret();
+        (StreamAnswer answer, Stream? stream) = await pinger.Streams.OpenAsync(
+            member.Address, pinger.Pending.NextSequenceNumber(), node.Options.StreamTimeout, asksInstance: true, secret, cancellationToken);
+        if (stream is not null && answer is { Instance: not Instances.None, Payload.Length: > 0 })
+        {
+            return (Frames(stream, [.. secret, .. answer.Payload], StreamRole.Dialler), false);
+        }
+
+        await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
+        return (null, answer.Instance is Instances.None);
+    }
+
+    /// <summary>Answers a ping that asks for a link.</summary>
+    public async Task<FrameStream> AgreeAsync(Stream stream, uint sequenceNumber, byte[] otherSecret, CancellationToken cancellationToken)
+    {
+        byte[] secret = NewSecret();
+        MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
+        AckMessage.Write(writer.Message, sequenceNumber, secret, instances.Own);
+        await writer.SendAsync(stream, compress: false, cancellationToken);
+        return Frames(stream, [.. otherSecret, .. secret], StreamRole.Listener);
+    }
+
+    public Frame NewGreeting()
+    {
+        byte[] payload = new byte[2 * sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(payload, instances.Own);
+        BinaryPrimitives.WriteUInt64BigEndian(payload.AsSpan(sizeof(ulong)), ++_greetings);
+        return new Frame(FrameKind.Greeting, payload);
+    }
+
+    /// <summary>Waits for the greeting of the other side. The dialler sends its own first.</summary>
+    /// <returns>The greeting; <see langword="null"/> if none came, which is how a node declines a second link.</returns>
+    public async Task<Greeting?> GreetAsync(FrameStream frames, Member member, StreamRole role, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(node.Options.StreamTimeout, node.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            await (role == StreamRole.Dialler ? frames.WriteAsync(NewGreeting(), either.Token) : ValueTask.CompletedTask);
+            return await frames.ReadAsync(either.Token) switch
+            {
+                null => null,
+                { Kind: FrameKind.Greeting, Payload.Span: { Length: >= 2 * sizeof(ulong) } bytes } =>
+                    new Greeting(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..])),
+                _ => throw new WireException("The first frame of a link is not a greeting."),
+            };
+        }
+        catch (WireException exception)
+        {
+            node.Diagnostics.StreamFailed(member.EndPoint, exception);
+        }
+        catch (Exception exception)
+        {
+            node.Diagnostics.TellUnexpected("opening a link", exception);
+        }
+
+        return null;
+    }
+
+    /// <summary>A node without keys has no secret, and sends one byte instead.</summary>
+    private byte[] NewSecret() => node.Layers.Keyring is null ? [0] : RandomNumberGenerator.GetBytes(LinkCipher.KeyLength);
+
+    private FrameStream Frames(Stream stream, byte[] secrets, StreamRole role) =>
+        new(stream, secrets.Length < LinkCipher.KeyLength ? null : new LinkCipher(secrets, role, node.Layers.Keyring, node.Time));
+}
+
+/// <summary>What each side of a link says first.</summary>
+/// <param name="Instance">The run of the node (<see cref="Instances"/>).</param>
+/// <param name="Number">Rises with each greeting of that run.</param>
+internal readonly record struct Greeting(ulong Instance, ulong Number)
+{
+    public bool IsOlderThan(Greeting other) => Instance == other.Instance && Number < other.Number;
+}

@@ -1,0 +1,326 @@
+using System.Buffers.Binary;
+using Gossip.Members;
+using Gossip.Scheduling;
+using Gossip.Transports;
+using Gossip.Wire;
+
+namespace Gossip.Links;
+
+/// <summary>
+/// The links of this node: at most one with each member, shared by the watches and the messages of both sides. A link is opened when either
+/// side needs it, and closed when neither does.
+/// </summary>
+internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, MembershipMailbox mailbox)
+{
+    /// <summary>With this many links, a node accepts only those that it needs itself.</summary>
+    private const int Maximum = 1024;
+
+    /// <summary>After a link has lasted this long, the pauses between attempts start over.</summary>
+    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
+    private readonly HashSet<Task> _running = [];
+    private bool _isClosed;
+
+    /// <summary>Raised for each frame that is not about the link itself.</summary>
+    public event Action<Link, Frame>? Received;
+
+    public event Action<Link>? Ended;
+
+    public int Count { get; private set; }
+
+    /// <summary>Returns the open link with the member that has this name and address, if there is one.</summary>
+    public Link? Find(in NodeAddress address) =>
+        _partners.GetValueOrDefault(address.Name)?.Link is { IsOpen: true } link && link.Member.EndPoint.Equals(address.EndPoint) ? link : null;
+
+    /// <summary>Whether a member is known to be of another implementation. With a new incarnation, it may be another program.</summary>
+    public bool IsForeign(Member member) => _partners.GetValueOrDefault(member.Name)?.ForeignIncarnation == member.Incarnation;
+
+    /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
+    public async Task KeepAsync(string name, LinkUse use, CancellationToken cancellationToken)
+    {
+        Partner partner = PartnerOf(name);
+        partner.Users++;
+        try
+        {
+            for (TimeSpan pause = use.ShortestPause; !cancellationToken.IsCancellationRequested; pause = use.After(pause))
+            {
+                await DialAsync(name, partner, cancellationToken);
+                if (partner.Link is { IsOpen: true } link)
+                {
+                    long began = node.Time.GetTimestamp();
+                    await use.RunAsync(link);
+                    pause = node.Time.GetElapsedTime(began) > Lasting ? use.ShortestPause : pause;
+                }
+                else if (Live(name) is { } member && IsForeign(member))
+                {
+                    use.FoundForeign();
+                }
+
+                await RestAsync(partner, pause, cancellationToken);
+            }
+        }
+        finally
+        {
+            if (--partner.Users == 0)
+            {
+                partner.Link?.Send(new Frame(FrameKind.Unneeded));
+                Update(name, partner);
+            }
+        }
+    }
+
+    /// <summary>Returns the member that asks for a link with a ping, if it may have one. An unknown node will ask again soon.</summary>
+    /// <exception cref="WireException">The other side has a certificate for another name.</exception>
+    public Member? Admit(in PingMessage ping, Stream stream)
+    {
+        if (ping.LinkSecret.IsEmpty || !node.Table.TryFind(ping.SourceNode, out MemberRecord? record))
+        {
+            return null;
+        }
+
+        Member member = record.Current;
+        if (stream is ICertifiedStream { PeerName: var certified } && certified != member.Name)
+        {
+            throw new WireException($"'{certified}' cannot open a link as '{member.Name}'.");
+        }
+
+        // Another node with the same name must not take the link away from the member.
+        return Live(member.Name) is not null && NetworkAddresses.Matches(member.EndPoint, ping.SourceAddress, ping.SourcePort) ? member : null;
+    }
+
+    /// <summary>Takes the stream of an admitted member. Its link replaces an earlier one, which the member no longer has.</summary>
+    public async Task AcceptAsync(Member member, Stream stream, uint sequenceNumber, byte[] secret, CancellationToken cancellationToken)
+    {
+        FrameStream frames = await handshake.AgreeAsync(stream, sequenceNumber, secret, cancellationToken);
+        if (await handshake.GreetAsync(frames, member, StreamRole.Listener, cancellationToken) is { } greeting && Accepts(member, greeting))
+        {
+            var link = new Link(node, member, frames, greeting);
+            link.Send(handshake.NewGreeting());
+            Start(link);
+            return;
+        }
+
+        await frames.DisposeAsync();
+    }
+
+    /// <summary>Ends the links with members that have failed, left or moved. Called after the membership has changed.</summary>
+    public void Update()
+    {
+        foreach ((string name, Partner partner) in _partners.ToArray())
+        {
+            Update(name, partner);
+        }
+    }
+
+    /// <summary>Tells all linked members that this node leaves, so that they do not take the end of the link for a crash.</summary>
+    public async Task SayGoodbyeAsync(CancellationToken cancellationToken)
+    {
+        TaskCompletionSource[] writes = [.. _partners.Values.Select(partner => partner.Link).OfType<Link>().ToArray().Select(SayGoodbye)];
+
+        // A member that does not read hears the goodbye through gossip.
+        using var deadline = new Deadline(node.Options.ProbeTimeout, node.Time, cancellationToken, () => Array.ForEach(writes, write => write.TrySetResult()));
+        foreach (TaskCompletionSource write in writes)
+        {
+            await write.Task;
+        }
+    }
+
+    /// <summary>Ends all links, and opens no more.</summary>
+    public Task CloseAsync()
+    {
+        _isClosed = true;
+        Update();
+        return Task.WhenAll(_running);
+    }
+
+    private async Task DialAsync(string name, Partner partner, CancellationToken cancellationToken)
+    {
+        if (partner.Link is not null || partner.IsDialling || node.Local.IsLeaving || Live(name) is not { } member || IsForeign(member))
+        {
+            return;
+        }
+
+        using var needed = CancellationTokenSource.CreateLinkedTokenSource(partner.Changed, cancellationToken);
+        partner.Dialled = member;
+        try
+        {
+            (FrameStream? frames, bool isForeign) = await handshake.AskAsync(member, needed.Token);
+            partner.ForeignIncarnation = isForeign ? member.Incarnation : null;
+            if (frames is null)
+            {
+                return;
+            }
+
+            partner.HasGreeted = !needed.IsCancellationRequested;
+            if (partner.HasGreeted && await handshake.GreetAsync(frames, member, StreamRole.Dialler, needed.Token) is { } greeting
+                && !needed.IsCancellationRequested)
+            {
+                Start(new Link(node, member, frames, greeting));
+                return;
+            }
+
+            await frames.DisposeAsync();
+        }
+        finally
+        {
+            (partner.Dialled, partner.HasGreeted) = (null, false);
+        }
+    }
+
+    /// <summary>If two members greet each other at the same time, the link of the one whose name comes first is kept.</summary>
+    private bool Accepts(Member member, Greeting greeting)
+    {
+        Partner? partner = _partners.GetValueOrDefault(member.Name);
+        if (Count >= Maximum && partner is null or { Users: 0, Link: null })
+        {
+            node.Diagnostics.Metrics.StreamRefused();
+            return false;
+        }
+
+        return partner?.Link is { } link
+            ? !greeting.IsOlderThan(link.Greeting)
+            : partner is not { HasGreeted: true } || string.CompareOrdinal(member.Name, node.Local.Name) < 0;
+    }
+
+    /// <summary>Waits before the next attempt, unless a link is opened meanwhile.</summary>
+    private async Task RestAsync(Partner partner, TimeSpan pause, CancellationToken cancellationToken)
+    {
+        if (partner.Link is not { IsOpen: true } && !cancellationToken.IsCancellationRequested)
+        {
+            using var over = new CancellationTokenSource(pause, node.Time);
+            await Completions.WhenCancelledAsync(over.Token, partner.Changed, cancellationToken);
+        }
+    }
+
+    private void Start(Link link)
+    {
+        Partner partner = PartnerOf(link.Member.Name);
+        Link? former = partner.Link;
+        (partner.Link, partner.ForeignIncarnation) = (link, null);
+        former?.Abort();
+        if (node.Local.IsLeaving && !node.Local.HasNamesake)
+        {
+            SayGoodbye(link);
+        }
+
+        Update(link.Member.Name, partner);
+        _running.RemoveWhere(static task => task.IsCompleted);
+        _running.Add(RunAsync(link, partner));
+        partner.Interrupt();
+    }
+
+    private async Task RunAsync(Link link, Partner partner)
+    {
+        Count++;
+        await link.RunAsync(frame => Receive(link, partner, frame));
+        Count--;
+        node.Diagnostics.Metrics.LinkEnded(link.HasBroken);
+        if (partner.Link == link)
+        {
+            partner.Link = null;
+            Update(link.Member.Name, partner);
+        }
+
+        Ended?.Invoke(link);
+    }
+
+    private void Receive(Link link, Partner partner, Frame frame)
+    {
+        switch (frame.Kind)
+        {
+            case FrameKind.Unneeded when partner.Users == 0:
+                link.Close();
+                break;
+            case FrameKind.Goodbye when BinaryPrimitives.TryReadUInt32BigEndian(frame.Payload.Span, out uint incarnation):
+                mailbox.TryPostDead(new Accusation(link.Member.Name, link.Member.Name, incarnation));
+                break;
+            default:
+                Received?.Invoke(link, frame);
+                break;
+        }
+    }
+
+    private TaskCompletionSource SayGoodbye(Link link)
+    {
+        byte[] incarnation = new byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32BigEndian(incarnation, node.Local.Incarnation);
+        TaskCompletionSource written = Completions.New();
+        link.Send(new Frame(FrameKind.Goodbye, incarnation), written);
+        return written;
+    }
+
+    private void Update(string name, Partner partner)
+    {
+        Member? member = node.Table.TryFind(name, out MemberRecord? record) ? record.Current : null;
+        if (partner.Link is { } link)
+        {
+            // A connection with a former address may stay silent for minutes.
+            if (_isClosed || member?.State == MemberState.Failed || HasMoved(link.Member) || !link.LocalEndPoint.Equals(node.Local.EndPoint))
+            {
+                link.Abort();
+            }
+            else if (partner.Users == 0 && member is not { IsLive: true })
+            {
+                link.Close();
+            }
+        }
+        else if (partner.Dialled is { } dialled && HasMoved(dialled))
+        {
+            partner.Interrupt();
+        }
+        else if (partner.Users == 0 && !(member is { IsLive: true } && IsForeign(member)) && _partners.GetValueOrDefault(name) == partner)
+        {
+            _partners.Remove(name);
+        }
+
+        bool HasMoved(Member former) => member is not null && !member.EndPoint.Equals(former.EndPoint);
+    }
+
+    private Member? Live(string name) =>
+        node.Table.TryFind(name, out MemberRecord? record) && record.Current is { IsLive: true } member && !node.Local.IsHere(member) ? member : null;
+
+    private Partner PartnerOf(string name) => _partners.TryGetValue(name, out Partner? partner) ? partner : _partners[name] = new Partner();
+
+    /// <summary>A member that has a link, should have one, or cannot have one.</summary>
+    private sealed class Partner
+    {
+        public Link? Link { get; set; }
+
+        /// <summary>The number of parts of this node that need the link.</summary>
+        public int Users { get; set; }
+
+        /// <summary>The member, while this node opens a link to it.</summary>
+        public Member? Dialled { get; set; }
+
+        public bool IsDialling => Dialled is not null;
+
+        /// <summary>Whether this node has sent its greeting, and waits for the answer.</summary>
+        public bool HasGreeted { get; set; }
+
+        /// <summary>The incarnation with which the member answered as a node of another implementation.</summary>
+        public uint? ForeignIncarnation { get; set; }
+
+        /// <summary>Cancelled when there is a new link or a new address, which ends attempts and pauses.</summary>
+        public CancellationToken Changed => Change.Token;
+
+        private CancellationTokenSource Change { get; set; } = new();
+
+        public void Interrupt()
+        {
+            CancellationTokenSource former = Change;
+            Change = new CancellationTokenSource();
+            former.Cancel();
+        }
+    }
+}
+
+/// <summary>What a part of the node needs a link for.</summary>
+/// <param name="RunAsync">Uses a link until it ends.</param>
+/// <param name="FoundForeign">Called when the member is of another implementation, which has no links.</param>
+/// <param name="ShortestPause">The first pause between two attempts. It doubles each time.</param>
+/// <param name="LongestPause">The longest pause.</param>
+internal sealed record LinkUse(Func<Link, Task> RunAsync, Action FoundForeign, TimeSpan ShortestPause, TimeSpan LongestPause)
+{
+    public TimeSpan After(TimeSpan pause) => pause < LongestPause / 2 ? 2 * pause : LongestPause;
+}

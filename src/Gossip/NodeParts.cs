@@ -1,0 +1,181 @@
+using Gossip.Detection;
+using Gossip.Dissemination;
+using Gossip.Events;
+using Gossip.Joining;
+using Gossip.Links;
+using Gossip.Members;
+using Gossip.Messaging;
+using Gossip.Reception;
+using Gossip.Scheduling;
+using Gossip.Synchronization;
+using Gossip.Transports;
+using Gossip.Wire;
+
+namespace Gossip;
+
+/// <summary>The ways to reach other nodes: packets, streams, pings and links.</summary>
+internal sealed class NetworkParts
+{
+    public readonly ITransport Transport;
+    public readonly OutgoingQueues Queues = new();
+    public readonly LongPause Pause;
+    public readonly LiveAddresses Addresses;
+    public readonly AddressWatch AddressWatch;
+    public readonly PacketSender Sender;
+    public readonly StreamCodec Codec;
+    public readonly Pinger Pinger;
+    public readonly Instances Instances;
+    public readonly MemberLinks Links;
+
+    public NetworkParts(NodeContext node, ITransport transport, MembershipMailbox mailbox, Errands errands)
+    {
+        GossipOptions options = node.Options;
+        var memory = new StreamMemoryBudget(options.Limits.MaximumStreamMemory);
+        var pending = new PendingProbes(
+            options.RandomSeed is { } seed ? new Random(seed) : null,
+            endPoint => node.Table.Snapshot.TryFind(endPoint, out Member? member) ? member.Name : null);
+        Transport = transport;
+        Pause = new LongPause(node.Table, node.Local, node.SyncWanted, options);
+        Addresses = new LiveAddresses(node.Table, node.Time);
+        AddressWatch = new AddressWatch(node, transport, mailbox, errands);
+        Sender = new PacketSender(node, transport, Queues) { Pause = Pause };
+        Codec = new StreamCodec(options.StreamTimeout, node.Time, node.Layers, memory, Addresses.Contains);
+        Pinger = new Pinger(node, pending, Sender, new ProbeRelays(node, Sender, node.NewRandom()), new StreamPinger(node, transport, Codec));
+        Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time);
+        Links = new MemberLinks(node, new LinkHandshake(node, Pinger, Codec, Instances), mailbox);
+    }
+}
+
+/// <summary>Finds out which members are alive.</summary>
+internal sealed class DetectionParts
+{
+    public readonly ProbeOrder Order;
+    public readonly ProbeAnswers Answers;
+    public readonly PingObservations Observations;
+    public readonly SuspicionTimers SuspicionTimers;
+    public readonly ClaimVerifier Claims;
+    public readonly CrashCheck Crashes;
+    public readonly MemberWatches Watches;
+    public readonly IndirectPinger IndirectPinger;
+    public readonly Prober Prober;
+
+    public DetectionParts(NodeContext node, NetworkParts network, MembershipMailbox mailbox, Errands errands)
+    {
+        var roundTrips = new RoundTrips(node.Options);
+        Order = new ProbeOrder(node.Table, node.Local.Name, node.NewRandom());
+        Answers = new ProbeAnswers(node.Table);
+        Observations = new PingObservations(node.Options, node.Diagnostics);
+        SuspicionTimers = new SuspicionTimers(mailbox, node.Time);
+        Claims = new ClaimVerifier(node, mailbox, network.Pinger, errands);
+        Crashes = new CrashCheck(node, mailbox, network.Pinger, errands);
+        Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);
+        IndirectPinger = new IndirectPinger(node, network.Pinger, network.Sender, roundTrips, errands);
+        var results = new ProbeResults(node, roundTrips, Observations, Answers) { Pause = network.Pause };
+        Prober = new Prober(node, Order, network.Pinger, results, network.AddressWatch, mailbox)
+        {
+            Watches = Watches,
+
+            // The thread of the sockets is awake for the answer anyway. It can only wait for the system's clock, not for another one.
+            Timers = network.Transport is SocketTransport sockets && node.Time == TimeProvider.System ? sockets.ReceiverTime : node.Time,
+        };
+    }
+}
+
+/// <summary>Applies news to the member table, and passes the changes on.</summary>
+internal sealed class MembershipParts
+{
+    public readonly EventHub Events;
+    public readonly NewsReader News;
+    public readonly MemberAdmission Admission;
+    public readonly AbsentMembers Absent;
+    public readonly MembershipActor Actor;
+    public readonly Gossiper Gossiper;
+
+    public MembershipParts(NodeContext node, NetworkParts network, DetectionParts detection, MembershipMailbox mailbox)
+    {
+        Events = new EventHub(node.Table, node.Time);
+        Events.Changed += network.Links.Update;
+        Events.Changed += detection.Watches.LookSoon;
+        var announcements = new Announcements(node, network.Queues.News, network.Sender, node.NewRandom());
+        var effects = new MembershipEffects(node, announcements, detection, Events);
+        var rules = new MembershipRules(node.Table, node.Local, effects, node.Options);
+        News = new NewsReader(node.Table, node.Local);
+        Admission = new MemberAdmission(node, mailbox, News);
+        Absent = rules.Absent;
+        Actor = new MembershipActor(node, mailbox, rules, effects, network.Pause);
+        Gossiper = new Gossiper(node, network.Queues, network.Sender, node.NewRandom());
+    }
+}
+
+/// <summary>Joins the cluster, exchanges the whole state with it, and leaves it.</summary>
+internal sealed class JoiningParts
+{
+    public readonly JoinStatus Status;
+    public readonly PushPullExchange PushPull;
+    public readonly PushPullSyncer Syncer;
+    public readonly Joiner Joiner;
+    public readonly LeaveAnnouncer LeaveAnnouncer;
+    public readonly PeerRecorder PeerRecorder;
+    public readonly MemberFinder Finder;
+
+    public JoiningParts(NodeContext node, NetworkParts network, MembershipParts membership, MembershipMailbox mailbox)
+    {
+        var seeds = new KnownSeeds(node);
+        var introductions = new Introductions(node.Options.GossipToTheDeadTime, node.Time);
+        var members = new ExchangedMembers(node, network.Pause, membership.Absent, membership.News, membership.Admission, mailbox);
+        Status = new JoinStatus(node, seeds.IsSearchWanted, membership.Events);
+        PushPull = new PushPullExchange(node, network.Transport, network.Codec, network.AddressWatch, introductions, members);
+        Syncer = new PushPullSyncer(node, PushPull, new MissingMembers(node, network.Pause, network.Pinger, mailbox), node.NewRandom());
+        Joiner = new Joiner(node, PushPull, seeds, new OwnAddresses(node.Local, () => network.Transport.LocalEndPoints), network.Pinger);
+        LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, node.NewRandom());
+        PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
+        Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
+    }
+}
+
+/// <summary>Sends and receives the messages of the application.</summary>
+internal sealed class MessageParts
+{
+    public readonly MessageInbox Inbox;
+    public readonly BroadcastQueue Broadcasts;
+    public readonly MessageReceiver Receiver;
+    public readonly MessageSender Sender;
+
+    public MessageParts(NodeContext node, NetworkParts network)
+    {
+        GossipOptions options = node.Options;
+        int longest = network.Sender.Capacity - 1 - Math.Max(NumberedBroadcast.Overhead, options.Keyring is null ? 0 : DirectHeader.Length);
+        Func<ulong> numbers = Instances.Numbers(options.RandomSeed + 1);
+        Inbox = new MessageInbox(options.Limits.InboxDepth, options.Limits.MaximumInboxBytes);
+        Broadcasts = new BroadcastQueue(network.Queues.Messages, longest, options.Limits.BroadcastQueueDepth, options.MessageRelay, numbers, node.Diagnostics);
+        Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
+        Sender = new MessageSender(node, network.Transport, network.Sender, network.Codec, network.Instances, network.Pinger)
+        {
+            Linked = new LinkedMessages(node, network.Links, network.Instances, Inbox),
+        };
+    }
+}
+
+/// <summary>Takes packets and streams from the transport, and hands them to the other parts.</summary>
+internal sealed class ReceptionParts
+{
+    public readonly Allowance PushPullTurns;
+    public readonly SourceAdmission Streams;
+    public readonly PacketReceiver PacketReceiver;
+    public readonly StreamListener StreamListener;
+
+    public ReceptionParts(
+        NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, JoiningParts joining, MessageParts messages)
+    {
+        GossipLimits limits = node.Options.Limits;
+        PushPullTurns = new Allowance(limits.MaximumPushPulls);
+        Streams = new SourceAdmission(limits.MaximumStreams, limits.MaximumStreamsOfOneSource, network.Addresses.Contains);
+        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News);
+        var conversation = new StreamConversation(node, joining.PushPull, PushPullTurns, messages.Receiver, network.Instances, network.Codec)
+        {
+            Links = network.Links,
+        };
+        PacketReceiver = new PacketReceiver(node, network.Transport.Packets, pings, membership.Admission, messages.Receiver, network.Instances);
+        StreamListener = new StreamListener(node, network.Transport.Connections, conversation, Streams);
+    }
+}

@@ -1,0 +1,227 @@
+using System.Buffers;
+using Gossip.Links;
+using Gossip.Security;
+using Gossip.Simulation;
+using Gossip.Simulation.Network;
+using Gossip.Simulation.Scenarios;
+using Gossip.Wire;
+
+namespace Gossip.SimulationTests.Clusters;
+
+/// <summary>Two members share one lasting connection for everything that they need one for.</summary>
+public sealed class LinkTests
+{
+    /// <summary>Without push/pulls and healing, every connection that is counted belongs to the test.</summary>
+    private static GossipOptions Quiet => GossipOptions.Lan() with { PushPullInterval = TimeSpan.Zero, HealInterval = TimeSpan.Zero };
+
+    private static GossipOptions Unwatched => Quiet with { Limits = new() { RestartTime = Timeout.InfiniteTimeSpan } };
+
+    [Test]
+    public void Members_that_dial_each_other_keep_one_link()
+    {
+        for (int seed = 1; seed <= 100; seed++)
+        {
+            using VirtualCluster cluster = Agreeing(Unwatched, seed);
+            cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Uniform(TimeSpan.Zero, TimeSpan.FromMilliseconds(20)) };
+            List<Link> ofFirst = Keep(cluster, 0, 1), ofSecond = Keep(cluster, 1, 0);
+            cluster.Advance(2.Seconds());
+
+            Assert.That(new[] { ofFirst.Count, ofSecond.Count }, Has.All.EqualTo(1), $"seed {seed}");
+            Assert.That(ofFirst[0].IsOpen && ofSecond[0].IsOpen, $"seed {seed}");
+        }
+    }
+
+    [Test]
+    public void A_link_is_closed_gracefully_when_neither_side_needs_it([Values] bool together)
+    {
+        using VirtualCluster cluster = Agreeing(Unwatched);
+        using CancellationTokenSource first = new(), second = new();
+        List<Link> ofFirst = Keep(cluster, 0, 1, first.Token), ofSecond = Keep(cluster, 1, 0, second.Token);
+        cluster.Advance(1.Seconds());
+        Link[] ends = [ofFirst.Single(), ofSecond.Single()];
+
+        first.Cancel();
+        cluster.Advance(together ? TimeSpan.Zero : 60.Seconds());
+        Assert.That(ends.Select(link => link.IsOpen), Has.All.True);
+        second.Cancel();
+        cluster.Advance(1.Seconds());
+
+        Assert.That(ends.Select(link => link.IsOpen || link.HasBroken), Has.All.False);
+    }
+
+    [Test]
+    public void A_watch_and_another_use_share_a_link_that_sends_nothing_at_rest()
+    {
+        using VirtualCluster cluster = Agreeing(Quiet);
+        (long, long) before = (cluster.Network.Statistics.Connections, cluster.Network.Statistics.StreamBytesSent);
+
+        List<Link> links = Keep(cluster, 0, 1);
+        cluster.Advance(600.Seconds());
+
+        Assert.That(links.Single().IsOpen);
+        Assert.That((cluster.Network.Statistics.Connections, cluster.Network.Statistics.StreamBytesSent), Is.EqualTo(before));
+    }
+
+    [Test]
+    public void A_member_that_refuses_connections_is_linked_when_it_dials([Values(0, 1)] int closed)
+    {
+        using VirtualCluster cluster = Agreeing(Unwatched);
+        cluster.Network.SetLink(cluster.Nodes[1 - closed].Transport, cluster.Nodes[closed].Transport, new LinkConditions { RefusesConnections = true });
+        List<Link> links = Keep(cluster, 1 - closed, closed);
+        cluster.Advance(30.Seconds());
+        Assert.That(links, Is.Empty);
+
+        Keep(cluster, closed, 1 - closed);
+        cluster.Advance(TimeSpan.FromMilliseconds(10));
+
+        Assert.That(links.Single().IsOpen);
+    }
+
+    [Test]
+    public void A_link_that_breaks_is_opened_again()
+    {
+        using VirtualCluster cluster = Agreeing(Unwatched);
+        List<Link> ofFirst = Keep(cluster, 0, 1), ofSecond = Keep(cluster, 1, 0);
+        cluster.Advance(1.Seconds());
+
+        ofSecond[0].Abort();
+        cluster.Advance(1.Seconds());
+
+        Assert.That(ofFirst.Select(link => (link.HasBroken, link.IsOpen)), Is.EqualTo(new[] { (true, false), (false, true) }));
+    }
+
+    [Test]
+    public void A_request_without_its_secret_does_not_replace_a_link()
+    {
+        // A recording of a request is as good as this one, and its greeting fits only the secret of an earlier answer.
+        using VirtualCluster cluster = Agreeing(Unwatched with { Keyring = new Keyring(new byte[32]), VerifyIncoming = false });
+        List<Link> links = Keep(cluster, 0, 1);
+        cluster.Advance(1.Seconds());
+        (VirtualNode from, VirtualNode to) = (cluster.Nodes[1], cluster.Nodes[0]);
+        var ping = new ArrayBufferWriter<byte>();
+        PingMessage.Write(ping, 1, to.Name, from.EndPoint.Address.GetAddressBytes(), (ushort)from.EndPoint.Port, from.Name, linkSecret: new byte[32]);
+
+        cluster.Run(async () =>
+        {
+            Stream stream = await from.Transport.ConnectAsync(new NodeAddress("", to.EndPoint), CancellationToken.None);
+            await stream.WriteAsync(ping.WrittenMemory);
+            Assert.That(await stream.ReadAsync(new byte[1000]), Is.Positive);
+            await using var frames = new FrameStream(stream, new LinkCipher(new byte[64], StreamRole.Dialler, null, TimeProvider.System));
+            await frames.WriteAsync(new Frame(FrameKind.Greeting, new byte[16]), CancellationToken.None);
+            Assert.That(await frames.ReadAsync(CancellationToken.None), Is.Null);
+        });
+
+        Assert.That(links.Single().IsOpen);
+    }
+
+    [Test]
+    public void A_frame_that_makes_no_sense_ends_only_its_link([Values(5, 6, 8)] byte kind)
+    {
+        using VirtualCluster cluster = Agreeing(Quiet);
+        List<Link> links = Keep(cluster, 0, 1);
+        cluster.Advance(1.Seconds());
+
+        links[0].Send(new Frame((FrameKind)kind, new byte[1]));
+        cluster.Advance(10.Seconds());
+
+        Assert.That(links.Select(link => link.IsOpen), Is.EqualTo(new[] { false, true }));
+        Assert.That(cluster.Nodes.SelectMany(node => node.Events), Has.None.InstanceOf<MemberFailed>());
+    }
+
+    [Test]
+    public void Short_reliable_messages_to_a_linked_member_open_no_connection([Values] bool encrypted)
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { Keyring = encrypted ? new Keyring(new byte[32]) : null });
+        List<int> lengths = Receive(cluster, cluster.Nodes[1]);
+        long before = cluster.Network.Statistics.Connections;
+
+        cluster.Run(() => Task.WhenAll(SendAsync(cluster, 1), SendAsync(cluster, 16_384)));
+        Assert.That(cluster.Network.Statistics.Connections, Is.EqualTo(before));
+        cluster.Run(() => SendAsync(cluster, 16_385));
+
+        Assert.That(cluster.Network.Statistics.Connections, Is.EqualTo(before + 1));
+        Assert.That(lengths, Is.EqualTo(new[] { 1, 16_384, 16_385 }));
+    }
+
+    [Test]
+    public void A_message_to_a_paused_member_arrives_once([Values] bool encrypted)
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { Keyring = encrypted ? new Keyring(new byte[32]) : null });
+        List<int> lengths = Receive(cluster, cluster.Nodes[1]);
+
+        cluster.Nodes[1].Pause();
+        Task sending = cluster.Simulator.Start(() => SendAsync(cluster, 7));
+        cluster.Advance(2.Seconds());
+        cluster.Nodes[1].Resume();
+        cluster.Advance(2.Seconds());
+
+        Assert.That(sending.Status, Is.EqualTo(TaskStatus.RanToCompletion));
+        Assert.That(lengths, Is.EqualTo(new[] { 7 }));
+    }
+
+    [Test]
+    public void A_message_reaches_a_member_whose_machine_has_forgotten_the_link([Values] bool encrypted)
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { Keyring = encrypted ? new Keyring(new byte[32]) : null });
+        cluster.Nodes[1].Crash(CrashKind.MachineLost);
+        List<int> lengths = Receive(cluster, cluster.Restart(cluster.Nodes[1]));
+
+        cluster.Run(() => SendAsync(cluster, 7));
+
+        Assert.That(lengths, Is.EqualTo(new[] { 7 }));
+    }
+
+    [Test]
+    public void A_message_for_a_full_inbox_waits_for_room()
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { Limits = new() { InboxDepth = 1 } });
+        cluster.Run(() => SendAsync(cluster, 1));
+        Task sending = cluster.Simulator.Start(() => SendAsync(cluster, 2));
+        cluster.Advance(2.Seconds());
+        Assert.That(sending.IsCompleted, Is.False);
+
+        List<int> lengths = Receive(cluster, cluster.Nodes[1]);
+        cluster.Run(() => sending);
+
+        Assert.That(lengths, Is.EqualTo(new[] { 1, 2 }));
+    }
+
+    private static Task SendAsync(VirtualCluster cluster, int length) =>
+        cluster.Nodes[0].Cluster.SendAsync(new NodeAddress(cluster.Nodes[1].Name, cluster.Nodes[1].EndPoint), new byte[length], Delivery.Reliable);
+
+    private static List<int> Receive(VirtualCluster cluster, VirtualNode node)
+    {
+        List<int> lengths = [];
+        _ = cluster.Simulator.Start(async () =>
+        {
+            await foreach (UserMessage message in node.Cluster.ReceiveAsync())
+            {
+                lengths.Add(message.Payload.Length);
+            }
+        });
+        return lengths;
+    }
+
+    /// <summary>Makes one node need a link with another, and collects the links that it gets.</summary>
+    private static List<Link> Keep(VirtualCluster cluster, int from, int to, CancellationToken cancellationToken = default)
+    {
+        List<Link> links = [];
+        var use = new LinkUse(UseAsync, Assert.Fail, TimeSpan.FromSeconds(0.1), 5.Seconds());
+        _ = cluster.Simulator.Start(() => cluster.Nodes[from].Cluster.KeepLinkAsync(cluster.Nodes[to].Name, use, cancellationToken));
+        return links;
+
+        Task UseAsync(Link link)
+        {
+            links.Add(link);
+            return link.WaitForEndAsync(cancellationToken);
+        }
+    }
+
+    private static VirtualCluster Agreeing(GossipOptions options, int seed = 1)
+    {
+        VirtualCluster cluster = VirtualCluster.Start(2, seed, options);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, 60.Seconds()), $"seed {seed}");
+        cluster.Advance(5.Seconds());
+        return cluster;
+    }
+}
