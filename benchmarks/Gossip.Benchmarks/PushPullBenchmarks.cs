@@ -1,8 +1,8 @@
 using BenchmarkDotNet.Attributes;
-using Gossip.Detection;
 using Gossip.Dissemination;
 using Gossip.Events;
 using Gossip.Members;
+using Gossip.Scheduling;
 using Gossip.Synchronization;
 using Gossip.Wire;
 
@@ -79,16 +79,14 @@ public class PushPullBenchmarks
         local.NextIncarnation();
         var node = new NodeContext(options, local, table, Samples.Diagnostics());
         // Nothing here is stale or claimed twice, so no node is told or asked anything.
+        var mailbox = new MembershipMailbox(options.Limits.HandoffQueueDepth);
+        var errands = new Errands(node.Diagnostics.PartFailed);
+        var network = new NetworkParts(node, transport: null!, mailbox, errands);
         var effects = new MembershipEffects(
             node,
-            new Announcements(node, new TransmitLimitedQueue(), sender: null!, new Random(1)),
-            new SuspicionTimers(new MembershipMailbox(options.Limits.HandoffQueueDepth), TimeProvider.System),
-            new ProbeOrder(table, own.Name, new Random(1)),
-            claims: null!,
-            new EventHub(table, TimeProvider.System))
-        {
-            Crashes = null!,
-        };
+            new Announcements(node, network.Queues.News, network.Sender, new Random(1)),
+            new DetectionParts(node, network, mailbox, errands),
+            new EventHub(table, TimeProvider.System));
         return new MembershipRules(table, local, effects, options).Merge;
     }
 }

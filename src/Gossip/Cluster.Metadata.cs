@@ -28,8 +28,8 @@ public sealed partial class Cluster
     /// parts of an application can each keep their own data.
     /// </summary>
     /// <param name="change">
-    /// Returns the new metadata, 0 to 512 bytes less the bytes of the tags, for the current one. Called again if another update was made
-    /// first.
+    /// Returns the new metadata, 0 to 512 bytes less the bytes of the tags, for the current one. Called once, after all earlier
+    /// updates. Later ones wait for it, so it must not wait for one of them.
     /// </param>
     /// <param name="cancellationToken">Stops waiting; the change is still made.</param>
     /// <inheritdoc cref="UpdateMetadataAsync" path="/returns|/exception"/>
@@ -45,8 +45,8 @@ public sealed partial class Cluster
     /// other.
     /// </summary>
     /// <param name="change">
-    /// Changes a copy of the current tags: <c>tags => tags["role"] = "web"</c>. Called again, with another copy, if another update was made
-    /// first.
+    /// Changes a copy of the current tags: <c>tags => tags["role"] = "web"</c>. Called once, after all earlier updates. Later ones
+    /// wait for it, so it must not wait for one of them.
     /// </param>
     /// <param name="cancellationToken">Stops waiting; the change is still made.</param>
     /// <inheritdoc cref="UpdateMetadataAsync" path="/returns|/exception"/>

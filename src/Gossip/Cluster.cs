@@ -321,8 +321,8 @@ public sealed partial class Cluster : IAsyncDisposable
             _ = _completion.Task.Exception;
         }
 
-        // Last, because logging may take time.
-        _node.TellEnd(heldUp);
+        // Last, and for a limited time, because the logger may block.
+        await _host.FinishAsync(() => _node.TellEndAsync(heldUp), Context.Options.Limits.LeaveTimeout);
     }
 
     /// <summary>Runs one step of the shutdown. Its failure does not keep the next step from running.</summary>

@@ -78,7 +78,7 @@ public sealed record GossipLimits
     /// <summary>
     /// How long a process that has ended may take to restart before the member is declared failed. Its machine reports the end: it closes
     /// connections and refuses new ones. 300 ms. With <see cref="Timeout.InfiniteTimeSpan"/> such reports do not count, and the member is found
-    /// by probes, like one that is silent.
+    /// by probes, like one that is silent. A time above half of the shortest suspicion extends all suspicions, also those of silent members.
     /// </summary>
     public TimeSpan RestartTime { get; set; } = TimeSpan.FromMilliseconds(300);
 

@@ -24,6 +24,7 @@ internal sealed class Node
 
     /// <summary>This node's metadata after all pending updates, which the membership loop may not have processed yet.</summary>
     private byte[] _metadata;
+    private Task _lastUpdate = Task.CompletedTask;
 
     public Node(GossipOptions options, ITransport transport)
     {
@@ -38,6 +39,7 @@ internal sealed class Node
         Joining = new JoiningParts(Context, Network, Membership, _mailbox);
         Messages = new MessageParts(Context, Network);
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
+        Detection.Crashes.Restarted += Joining.Syncer.ExchangeSoon;
 
         StartDiagnostics(Context.Diagnostics);
     }
@@ -91,8 +93,8 @@ internal sealed class Node
     }
 
     /// <summary>
-    /// Changes this node's metadata. Completes when the change has been sent to a member, or there is no other member. The change is called again if
-    /// another update came first.
+    /// Changes this node's metadata. Completes when the change has been sent to a member, or there is no other member. Changes are made one at a time,
+    /// in the order of the calls.
     /// </summary>
     public async Task UpdateMetadataAsync(Func<byte[], byte[]> change, CancellationToken cancellationToken)
     {
@@ -102,16 +104,20 @@ internal sealed class Node
         }
 
         TaskCompletionSource sent = Completions.New();
-        byte[] before, after;
-        do
+        TaskCompletionSource applied = Completions.New();
+        Task earlier = _lastUpdate;
+        _lastUpdate = applied.Task;
+        try
         {
-            before = _metadata;
-            after = await Aside.CallAsync(() => change(before));
+            await earlier;
+            _metadata = await Aside.CallAsync(() => change(_metadata));
+            _mailbox.Post(new MembershipCommand.UpdateMetadata(_metadata, sent));
         }
-        while (!ReferenceEquals(_metadata, before));
+        finally
+        {
+            applied.SetResult();
+        }
 
-        _metadata = after;
-        _mailbox.Post(new MembershipCommand.UpdateMetadata(after, sent));
         // Without gossip, only probes carry the news, if they are enabled. So it is not known when it will be sent.
         if (Context.Options.GossipInterval > TimeSpan.Zero)
         {
@@ -172,7 +178,7 @@ internal sealed class Node
         return heldUp;
     }
 
-    public void TellEnd(IReadOnlyList<string> heldUp)
+    public Task TellEndAsync(IReadOnlyList<string> heldUp)
     {
         if (heldUp.Count > 0)
         {
@@ -180,6 +186,7 @@ internal sealed class Node
         }
 
         Context.Diagnostics.Log.HasShutDown(Local.Name);
+        return Task.CompletedTask;
     }
 
     private async Task CloseTransportAsync()

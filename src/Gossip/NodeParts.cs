@@ -151,8 +151,9 @@ internal sealed class MessageParts
         Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
         Sender = new MessageSender(node, network.Transport, network.Sender, network.Codec, network.Instances, network.Pinger)
         {
-            Linked = new LinkedMessages(node, network.Links, network.Instances, Inbox),
+            Links = network.Links,
         };
+        network.Links.TryReceive = Receiver.TryReceive;
     }
 }
 

@@ -56,8 +56,9 @@ public sealed class AgentMessageTests
         await first.LineAsync("\"joined\",\"name\":\"second\"");
         await second.LineAsync("\"joined\",\"name\":\"first\"");
 
-        first.Type("send-reliable second hi");
-        second.Type("send-reliable first hi");
+        // Too long for a link, which knows its member.
+        first.Type($"send-reliable second {new string('a', 20_000)}");
+        second.Type($"send-reliable first {new string('a', 20_000)}");
 
         Assert.That(Text(await EventAsync(second, "message"), "from"), Is.EqualTo("first"));
         Assert.That(Text(await EventAsync(first, "message"), "from"), Is.Null);

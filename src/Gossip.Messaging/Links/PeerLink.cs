@@ -194,8 +194,8 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         }
     }
 
-    /// <summary>Sends what is queued, and then closes the link. The other side closes it too once it has read everything.</summary>
-    public void Close() => link.Close();
+    /// <summary>Sends what is queued, and then closes the link. A member without a messenger has nothing to read first.</summary>
+    public void Close() => link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
 
     public int Fill(Span<byte> buffer)
     {

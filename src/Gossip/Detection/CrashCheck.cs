@@ -18,8 +18,19 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// <summary>How often others are asked. They may have ended at the same moment, and are known as suspects the next time.</summary>
     private const int Rounds = 3;
 
+    /// <summary>
+    /// After a failed probe, a member is checked at most once in this time. If it is still there afterwards, its refusals come from a firewall.
+    /// </summary>
+    private static readonly TimeSpan Distrust = TimeSpan.FromMinutes(10);
+
+    /// <summary>When members were last checked after a failed probe, the oldest first.</summary>
+    private readonly OrderedDictionary<NodeAddress, long> _checked = [];
+
     /// <summary>The members being checked, and how long they get to answer: no time if another node has declared them failed.</summary>
     private readonly HashSet<(string Member, TimeSpan? Patience)> _underWay = [];
+
+    /// <summary>Raised for a member that has refused a connection, and then answered on another one.</summary>
+    public event Action<Member>? Restarted;
 
     /// <summary>Checks a member whose process seems to have ended, and declares it failed if other members do not reach it either.</summary>
     /// <param name="member">The member.</param>
@@ -29,6 +40,16 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// </param>
     public void Check(Member member, bool isPatient)
     {
+        while (_checked.Count > 0 && (_checked.Count == Maximum || node.Time.GetElapsedTime(_checked.GetAt(0).Value) > Distrust))
+        {
+            _checked.RemoveAt(0);
+        }
+
+        if (isPatient && !_checked.TryAdd(member.Address, node.Time.GetTimestamp()))
+        {
+            return;
+        }
+
         TimeSpan restart = node.Options.Limits.RestartTime, pause = 2 * node.Options.ProbeInterval;
         Start(member, isPatient && pause > restart ? pause : restart);
     }
@@ -67,7 +88,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
 
     private async Task CheckAsync(Member member, TimeSpan patience, CancellationToken cancellationToken)
     {
-        if (!await IsRefusedAsync(member, cancellationToken))
+        if (!(await PingAsync(member, cancellationToken)).IsRefused)
         {
             return;
         }
@@ -77,18 +98,32 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
         {
             if (await IsReachedByOthersAsync(member, round == 0 ? patience : TimeSpan.Zero, cancellationToken) is { } isReached)
             {
-                await (isReached ? Task.CompletedTask : ConfirmAsync(member, cancellationToken));
+                StreamAnswer last = await (isReached ? PingAsync(member, cancellationToken) : ConfirmAsync(member, cancellationToken));
+                if (last.IsAnswered)
+                {
+                    Restarted?.Invoke(member);
+                }
+
                 return;
             }
         }
     }
 
-    private async Task ConfirmAsync(Member member, CancellationToken cancellationToken)
+    private async Task<StreamAnswer> ConfirmAsync(Member member, CancellationToken cancellationToken)
     {
-        if (await IsRefusedAsync(member, cancellationToken))
+        // A refutation shows that the member is alive. New metadata does not: it may be the last thing that the process sent.
+        if (node.Table.Find(member.Address) is { } current && !current.MetadataArray.AsSpan().SequenceEqual(member.MetadataArray))
+        {
+            member = current;
+        }
+
+        StreamAnswer answer = await PingAsync(member, cancellationToken);
+        if (answer.IsRefused)
         {
             mailbox.Post(new MembershipCommand.DeclareEnded(member.Name, member.Incarnation));
         }
+
+        return answer;
     }
 
     /// <summary>Gives the process time to restart, while other members ping it too.</summary>
@@ -107,6 +142,6 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
         },
         cancellationToken);
 
-    private async Task<bool> IsRefusedAsync(Member member, CancellationToken cancellationToken) =>
-        (await pinger.Streams.PingAsync(member.Address, pinger.Pending.NextSequenceNumber(), node.Options.ProbeTimeout, cancellationToken)).IsRefused;
+    private Task<StreamAnswer> PingAsync(Member member, CancellationToken cancellationToken) =>
+        pinger.Streams.PingAsync(member.Address, pinger.Pending.NextSequenceNumber(), node.Options.ProbeTimeout, cancellationToken);
 }

@@ -127,7 +127,25 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         Count++;
         await link.WaitForEndAsync(cancellationToken);
         Count--;
-        if (link.HasBroken && !node.Local.IsLeaving && node.Table.Find(link.Member.Address) is { IsLive: true } member)
+        if (link.HasBroken)
+        {
+            CheckUnlessLinked(link.Member);
+        }
+
+        if (!cancellationToken.IsCancellationRequested)
+        {
+            // The process may end before there is another link.
+            errands.Start("checking a member without a link", async stopping =>
+            {
+                await node.Time.DelayAsync(ShortestPause / 2, stopping);
+                CheckUnlessLinked(link.Member);
+            });
+        }
+    }
+
+    private void CheckUnlessLinked(Member former)
+    {
+        if (!node.Local.IsLeaving && links.Find(former.Address) is null && node.Table.Find(former.Address) is { IsLive: true } member)
         {
             crashes.Check(member, isPatient: false);
         }

@@ -3,8 +3,8 @@ using Gossip.Members;
 namespace Gossip.Dissemination;
 
 /// <summary>
-/// Sends news and the application's messages to a few random members at each tick. Members that failed recently get them too, so that they
-/// can refute.
+/// Sends news and the application's messages to a few random members at each tick. Members that died recently get them too, so that they can
+/// refute.
 /// </summary>
 internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSender sender, Random random)
 {
@@ -41,15 +41,13 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         }
     }
 
-    private bool IsRecent(Member member) => node.Time.GetElapsedTime(member.StateChangedTimestamp) <= node.Options.GossipToTheDeadTime;
-
     private void PassOn()
     {
         Member[] receivers =
         [
             .. node.Table.Snapshot.All.InRandomOrder(random)
                 .Where(member => !node.Local.IsHere(member)
-                    && (member.IsLive || (member.State == MemberState.Failed && IsRecent(member))))
+                    && (member.IsLive || node.Time.GetElapsedTime(member.StateChangedTimestamp) <= node.Options.GossipToTheDeadTime))
                 .Take(node.Options.GossipNodes),
         ];
         if (receivers.Length == 0)

@@ -10,13 +10,16 @@ namespace Gossip.Joining;
 /// </summary>
 internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductions, Pinger pinger, Random random)
 {
+    /// <summary>The number of members that are told in each further attempt. Many of them may be leaving too.</summary>
+    private const int MostReceivers = 64;
+
     /// <summary>Tells members until one of them has received the goodbye.</summary>
     /// <returns>Whether a member received it, or there was none to tell; <see langword="false"/> if the time ran out.</returns>
     public async Task<bool> AnnounceAsync(CancellationToken cancellationToken)
     {
-        while (!cancellationToken.IsCancellationRequested)
+        for (int count = node.Options.GossipNodes; !cancellationToken.IsCancellationRequested; count = MostReceivers)
         {
-            NodeAddress[] receivers = node.Local.HasNamesake ? [] : ChooseReceivers();
+            NodeAddress[] receivers = node.Local.HasNamesake ? [] : ChooseReceivers(count);
             if (receivers.Length == 0)
             {
                 return true;
@@ -27,16 +30,22 @@ internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductio
             {
                 return true;
             }
+
+            // Members that are leaving too may wait for this one. They send no ack, so there is none to wait for.
+            await Task.WhenAll(node.Table.Snapshot.Departed
+                .Where(member => member.State == MemberState.Left && !node.Local.IsHere(member))
+                .Take(MostReceivers)
+                .Select(member => pinger.SayGoodbyeAsync(member.Address, new CancellationToken(canceled: true))));
         }
 
         return false;
     }
 
     /// <summary>Returns a few members, and all nodes that may know this one as a member without its knowledge.</summary>
-    private NodeAddress[] ChooseReceivers()
+    private NodeAddress[] ChooseReceivers(int count)
     {
         MemberSnapshot snapshot = node.Table.Snapshot;
-        IEnumerable<Member> members = snapshot.InRandomOrder(random).Where(member => !node.Local.IsHere(member)).Take(node.Options.GossipNodes);
+        IEnumerable<Member> members = snapshot.InRandomOrder(random).Where(member => !node.Local.IsHere(member)).Take(count);
         return [.. members.Select(member => member.Address), .. introductions.Pending(snapshot)];
     }
 }

@@ -20,8 +20,8 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
     private int _start;
     private int _end;
 
-    /// <inheritdoc cref="LinkCipher.IsOutdated"/>
-    public bool IsOutdated => cipher is { IsOutdated: true };
+    /// <inheritdoc cref="LinkCipher.KeyRemoved"/>
+    public CancellationToken KeyRemoved => cipher?.KeyRemoved ?? default;
 
     /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
     /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>
@@ -124,10 +124,10 @@ internal enum FrameKind : byte
     /// <summary>The sender leaves the cluster. The payload is its incarnation.</summary>
     Goodbye = 4,
 
-    /// <summary>A reliable message of the application, after its <see cref="DirectHeader"/>.</summary>
+    /// <summary>A reliable message of the application (<see cref="LinkedMessages"/>).</summary>
     Message = 5,
 
-    /// <summary>The answer to the oldest message that has none yet.</summary>
+    /// <summary>The answer to the oldest message that has none yet: 1 if it was taken, otherwise 0.</summary>
     Receipt = 6,
 
     /// <summary>The sender has an <see cref="ILinkProtocol"/>, and accepts data from now on.</summary>

@@ -16,16 +16,21 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     /// <summary>The maximum number of frames that wait. Only a member that sends without reading causes more, and its link ends.</summary>
     private const int MostWaiting = 1024;
 
+    /// <summary>How long the link lasts after a key was removed, so that the answer to the request to remove it arrives.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+
     private readonly Channel<(Frame Frame, TaskCompletionSource? Written)> _waiting =
         Channel.CreateBounded<(Frame, TaskCompletionSource?)>(MostWaiting);
 
     private readonly Signal _wake = new();
     private readonly CancellationTokenSource _aborted = new(Timeout.InfiniteTimeSpan, node.Time);
+    private readonly CancellationTokenSource _closeWanted = new();
     private readonly CancellationTokenSource _ended = new();
     private ILinkProtocol? _protocol;
     private volatile bool _acceptsData;
     private volatile bool _isClosing;
     private volatile bool _isEndAnnounced;
+    private bool _hasMemberClosed;
 
     /// <summary>The other side, as it was when the link began.</summary>
     public Member Member => member;
@@ -36,15 +41,20 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     /// <summary>The address that this node advertised when the link began.</summary>
     public IPEndPoint LocalEndPoint { get; } = node.Local.EndPoint;
 
-    public bool IsOpen => !_isClosing && !_aborted.IsCancellationRequested;
+    public LinkedMessages Messages => field ??= new LinkedMessages(node, this);
 
-    /// <inheritdoc cref="LinkCipher.IsOutdated"/>
-    public bool IsOutdated => frames.IsOutdated;
+    /// <summary>When the link began.</summary>
+    public long Began { get; } = node.Time.GetTimestamp();
+
+    public bool IsOpen => !_closeWanted.IsCancellationRequested && !_aborted.IsCancellationRequested;
+
+    /// <summary>Whether a key of the cluster was removed since the link began. The link closes soon.</summary>
+    public bool IsOutdated => frames.KeyRemoved.IsCancellationRequested;
 
     /// <summary>Whether the link has ended although neither side announced that. The other process may have ended.</summary>
     public bool HasBroken { get; private set; }
 
-    /// <summary>Queues a frame. Does nothing if the link is not open.</summary>
+    /// <summary>Queues a frame. Does nothing if the link has ended or sends its last frames.</summary>
     /// <param name="frame">The frame.</param>
     /// <param name="written">Completed when the frame has been written, or never will be.</param>
     public void Send(Frame frame, TaskCompletionSource? written = null)
@@ -74,14 +84,13 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     public void Wake() => _wake.Set();
 
     /// <summary>Sends what waits, and ends the link in a way that the other side does not take for a crash.</summary>
-    public void Close()
+    /// <param name="patience">How long that may take. The default is <see cref="GossipOptions.StreamTimeout"/>.</param>
+    public void Close(TimeSpan? patience = null)
     {
         if (IsOpen)
         {
-            _isClosing = true;
-            _waiting.Writer.TryComplete();
-            _wake.Set();
-            AbortAfter(node.Options.StreamTimeout);
+            AbortAfter(patience ?? node.Options.StreamTimeout);
+            _closeWanted.Cancel();
         }
     }
 
@@ -97,6 +106,7 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     /// <param name="receive">Gets the frames that are meant for the node, on the caller's strand.</param>
     public async Task RunAsync(Action<Frame> receive)
     {
+        Task closing = CloseWhenDueAsync();
         Task writing = GuardAsync(() => Aside.RunAsync(WriteAsync));
         await GuardAsync(async () =>
         {
@@ -107,7 +117,8 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         });
         await writing;
         Abort();
-        _waiting.Writer.TryComplete();
+        await closing;
+        Messages.End(_hasMemberClosed);
         while (_waiting.Reader.TryRead(out (Frame, TaskCompletionSource? Written) unsent))
         {
             unsent.Written?.TrySetResult();
@@ -115,6 +126,22 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
 
         await GuardAsync(frames.DisposeAsync);
         _ended.Cancel();
+    }
+
+    /// <summary>Runs on the strand, so that no message is taken whose receipt can no longer be queued.</summary>
+    private async Task CloseWhenDueAsync()
+    {
+        await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, frames.KeyRemoved);
+        if (IsOpen)
+        {
+            using var grace = new CancellationTokenSource(Grace, node.Time);
+            await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, grace.Token);
+            Close(node.Options.ProbeTimeout);
+        }
+
+        _waiting.Writer.TryComplete();
+        _isClosing = true;
+        _wake.Set();
     }
 
     /// <summary>Runs one direction. Its failure ends the other one too.</summary>
@@ -162,6 +189,7 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
                     break;
                 case FrameKind.Close:
                     _acceptsData = false;
+                    _hasMemberClosed = true;
                     Close();
                     return null;
                 default:

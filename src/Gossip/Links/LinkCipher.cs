@@ -14,42 +14,33 @@ internal sealed class LinkCipher : IDisposable
     public const int KeyLength = 32;
     public const int TagLength = 16;
 
-    /// <summary>How long the link lasts after a key was removed, so that the answer to the request to remove it arrives.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
-
-    private readonly Keyring? _keyring;
-    private readonly TimeProvider _time;
-    private readonly int _removals;
     private readonly AesGcm _sealing;
     private readonly AesGcm _opening;
-    private long _removalSeen;
     private ulong _sent;
     private ulong _received;
 
     /// <summary>Derives a key for each direction from the secrets of both sides, the dialler's first.</summary>
-    public LinkCipher(byte[] secrets, StreamRole role, Keyring? keyring, TimeProvider time)
+    public LinkCipher(byte[] secrets, StreamRole role, Keyring? keyring)
     {
-        (_keyring, _time, _removals) = (keyring, time, keyring?.Removals ?? 0);
+        KeyRemoved = keyring?.NextRemoval ?? default;
         ReadOnlySpan<byte> keys = HKDF.DeriveKey(HashAlgorithmName.SHA256, secrets, 2 * KeyLength, info: [.. "gossip link"u8]);
         var first = new AesGcm(keys[..KeyLength], TagLength);
         var second = new AesGcm(keys[KeyLength..], TagLength);
         (_sealing, _opening) = role == StreamRole.Dialler ? (first, second) : (second, first);
     }
 
-    /// <summary>Whether a key of the cluster was removed since the link began. The other side may have nothing but that key.</summary>
-    public bool IsOutdated => _keyring is not null && _keyring.Removals != _removals;
+    /// <summary>Cancelled when a key of the cluster is removed. The other side may have nothing but that key.</summary>
+    public CancellationToken KeyRemoved { get; }
 
     /// <summary>Encrypts a frame in place. Its last <see cref="TagLength"/> bytes receive the tag.</summary>
     public void Seal(Span<byte> frame)
     {
-        CheckKeys();
         _sealing.Encrypt(Nonce(stackalloc byte[12], _sent++), frame[..^TagLength], frame[..^TagLength], frame[^TagLength..]);
     }
 
     /// <summary>Decrypts a frame in place.</summary>
     public void Open(Span<byte> frame)
     {
-        CheckKeys();
         try
         {
             _opening.Decrypt(Nonce(stackalloc byte[12], _received++), frame[..^TagLength], frame[^TagLength..], frame[..^TagLength]);
@@ -71,14 +62,5 @@ internal sealed class LinkCipher : IDisposable
         nonce.Clear();
         BinaryPrimitives.WriteUInt64BigEndian(nonce[^sizeof(ulong)..], number);
         return nonce;
-    }
-
-    private void CheckKeys()
-    {
-        if (IsOutdated && Interlocked.CompareExchange(ref _removalSeen, _time.GetTimestamp(), 0) is not 0 and var seen
-            && _time.GetElapsedTime(seen) > Grace)
-        {
-            throw new IOException("The link must be opened again, because a key of the cluster was removed.");
-        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
@@ -15,17 +16,15 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>With this many links, a node accepts only those that it needs itself.</summary>
     private const int Maximum = 1024;
 
-    /// <summary>After a link has lasted this long, the pauses between attempts start over.</summary>
+    /// <summary>A link that has lasted this long is replaced without a pause.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
     private readonly HashSet<Task> _running = [];
     private bool _isClosed;
 
-    /// <summary>Raised for each frame that is not about the link itself.</summary>
-    public event Action<Link, Frame>? Received;
-
-    public event Action<Link>? Ended;
+    /// <summary>Receives a reliable message from a member, and returns whether there was room for it.</summary>
+    public Func<ReadOnlyMemory<byte>, IPEndPoint, bool> TryReceive { get; set; } = (_, _) => false;
 
     public int Count { get; private set; }
 
@@ -48,9 +47,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
                 await DialAsync(name, partner, cancellationToken);
                 if (partner.Link is { IsOpen: true } link)
                 {
-                    long began = node.Time.GetTimestamp();
+                    link.Messages.Check();
                     await use.RunAsync(link);
-                    pause = node.Time.GetElapsedTime(began) > Lasting ? use.ShortestPause : pause;
+                    pause = node.Time.GetElapsedTime(link.Began) > Lasting ? TimeSpan.Zero : pause;
                 }
                 else if (Live(name) is { } member && IsForeign(member))
                 {
@@ -221,8 +220,6 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             partner.Link = null;
             Update(link.Member.Name, partner);
         }
-
-        Ended?.Invoke(link);
     }
 
     private void Receive(Link link, Partner partner, Frame frame)
@@ -235,8 +232,13 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             case FrameKind.Goodbye when BinaryPrimitives.TryReadUInt32BigEndian(frame.Payload.Span, out uint incarnation):
                 mailbox.TryPostDead(new Accusation(link.Member.Name, link.Member.Name, incarnation));
                 break;
-            default:
-                Received?.Invoke(link, frame);
+            case FrameKind.Message when link.IsOpen:
+                bool isTaken = frame.Payload.Length is > 0 and <= LinkedMessages.Longest && !link.IsOutdated && Live(link.Member.Name) is not null
+                    && TryReceive(frame.Payload, link.Member.EndPoint);
+                link.Send(new Frame(FrameKind.Receipt, new[] { Convert.ToByte(isTaken) }));
+                break;
+            case FrameKind.Receipt:
+                link.Messages.Receive(frame.Payload.Span);
                 break;
         }
     }
@@ -322,5 +324,5 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 /// <param name="LongestPause">The longest pause.</param>
 internal sealed record LinkUse(Func<Link, Task> RunAsync, Action FoundForeign, TimeSpan ShortestPause, TimeSpan LongestPause)
 {
-    public TimeSpan After(TimeSpan pause) => pause < LongestPause / 2 ? 2 * pause : LongestPause;
+    public TimeSpan After(TimeSpan pause) => pause < ShortestPause ? ShortestPause : pause < LongestPause / 2 ? 2 * pause : LongestPause;
 }

@@ -75,6 +75,9 @@ internal sealed class AbsentMembers(GossipOptions options)
         return true;
     }
 
+    /// <summary>Whether the goodbye of a node came before any other news of it, and no such news has been answered yet.</summary>
+    public bool HasUntoldGoodbye(string name) => FindLeft(name) is { Told: 0 } member && ReferenceEquals(member, _strangers.GetValueOrDefault(name));
+
     /// <summary>Returns the incarnation with which a node that is not in the table said goodbye; 0 if it is not known to have done so.</summary>
     public uint FindGoodbye(string name) => FindLeft(name)?.Incarnation ?? 0;
 

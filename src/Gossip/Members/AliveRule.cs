@@ -37,11 +37,17 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
                 return;
             }
 
+            bool isUntold = absent.HasUntoldGoodbye(news.Name);
             if (node.Rules.AnswerStaleNews && absent.IsOutdated(news, out Accusation? goodbye))
             {
                 if (goodbye is { } answer)
                 {
                     node.Effects.TellAccused(answer, dead: true, news.EndPoint);
+                    if (isUntold)
+                    {
+                        // Others know the node, and this one may be the only one that has its goodbye.
+                        node.Effects.BroadcastAccused(answer, dead: true);
+                    }
                 }
 
                 return;

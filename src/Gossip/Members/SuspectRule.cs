@@ -76,6 +76,9 @@ internal sealed class SuspectRule(RuleContext node, RefuteRule refute)
             expected = 0;
         }
 
-        return new Suspicion(accuser, expected, minimum, minimum * node.Options.Limits.SuspicionMaximumTimeoutMultiplier, node.Time.GetTimestamp());
+        // A process that is back within the restart time needs a moment more to refute.
+        TimeSpan least = node.Options.Limits.RestartTime > minimum / 2 ? node.Options.Limits.RestartTime + (minimum / 2) : minimum;
+        TimeSpan most = minimum * node.Options.Limits.SuspicionMaximumTimeoutMultiplier;
+        return new Suspicion(accuser, expected, least, most > least ? most : least, node.Time.GetTimestamp());
     }
 }

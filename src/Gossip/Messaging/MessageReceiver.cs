@@ -60,6 +60,18 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
         }
     }
 
+    /// <summary>Receives a message from a link, if there is room. A link is shared, so nothing may wait on it.</summary>
+    public bool TryReceive(ReadOnlyMemory<byte> payload, IPEndPoint source)
+    {
+        if (!inbox.TryPost(new UserMessage(payload.ToArray(), source, Delivery.Reliable)))
+        {
+            return false;
+        }
+
+        diagnostics.Metrics.MessageReceived(Delivery.Reliable);
+        return true;
+    }
+
     /// <summary>Receives a message from a stream. Waits for room, for as long as the sender can be expected to wait.</summary>
     /// <exception cref="WireException">There was no room in time.</exception>
     public async Task ReceiveAsync(ReadOnlyMemory<byte> payload, IPEndPoint source, CancellationToken cancellationToken)

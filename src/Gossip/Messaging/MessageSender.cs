@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using Gossip.Detection;
 using Gossip.Dissemination;
+using Gossip.Links;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
@@ -9,9 +10,9 @@ using Gossip.Wire;
 namespace Gossip.Messaging;
 
 /// <summary>
-/// Sends the application's messages to one node, in a packet, over a link or over a stream. If there is a key, a message to a node of this
-/// library is addressed to its instance, and acknowledged if it is sent over a stream (<see cref="Instances"/>). Other nodes get messages as
-/// memberlist sends them.
+/// Sends the application's messages to one node: in a packet, over the link with it, or over a stream of their own. If there is a key, a packet or
+/// stream to a node of this library is addressed to its instance, and a stream is acknowledged (<see cref="Instances"/>). Other nodes get
+/// messages as memberlist sends them.
 /// </summary>
 internal sealed class MessageSender(
     NodeContext node, ITransport transport, PacketSender sender, StreamCodec codec, Instances instances, Pinger pinger)
@@ -24,7 +25,7 @@ internal sealed class MessageSender(
     /// <summary>The destinations that a long message is being sent to.</summary>
     private readonly HashSet<IPEndPoint> _busy = [];
 
-    public required LinkedMessages Linked { get; init; }
+    public required MemberLinks Links { get; init; }
 
     /// <exception cref="DeliveryFailedException">The message did not arrive, or it is not certain that it did.</exception>
     public Task SendAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, Delivery delivery, CancellationToken cancellationToken)
@@ -56,10 +57,12 @@ internal sealed class MessageSender(
         Allowance.Share share = await TakeMemoryAsync(destination, payload.Length, cancellationToken);
         try
         {
-            Task<ulong?> first = Linked.TrySend(destination, payload.Span) is { } linked
-                ? FollowAsync(linked, destination, payload, cancellationToken)
-                : SendStreamOnceAsync(destination, payload, gone: Instances.None, cancellationToken);
-            if (await first is { } gone)
+            if (Links.Find(destination) is { } link && await link.Messages.TrySendAsync(payload, cancellationToken))
+            {
+                return;
+            }
+
+            if (await SendStreamOnceAsync(destination, payload, gone: Instances.None, cancellationToken) is { } gone)
             {
                 // Another instance is there by now, and has said so.
                 instances.Forget();
@@ -79,34 +82,6 @@ internal sealed class MessageSender(
         {
             ReturnMemory(destination, share);
         }
-    }
-
-    /// <summary>
-    /// Waits for the receipt of a message on a link. A link can be silent while a new connection would work, so without a receipt the message is
-    /// sent again over a stream. It keeps its number, and the receiver takes only one of the two.
-    /// </summary>
-    /// <inheritdoc cref="SendStreamOnceAsync" path="/returns"/>
-    private async Task<ulong?> FollowAsync(LinkedMessage message, NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
-    {
-        Receipt receipt = await message.WaitAsync(cancellationToken);
-        if (receipt == Receipt.Unknown)
-        {
-            try
-            {
-                return await ConnectAndSendAsync(destination, message.Header, payload, cancellationToken);
-            }
-            catch (Exception)
-            {
-                // The message on the link may have come first.
-                receipt = await message.WaitAsync(cancellationToken);
-                if (receipt == Receipt.Unknown)
-                {
-                    throw;
-                }
-            }
-        }
-
-        return receipt == Receipt.Taken ? null : await SendStreamOnceAsync(destination, payload, gone: Instances.None, cancellationToken);
     }
 
     /// <summary>
@@ -173,15 +148,10 @@ internal sealed class MessageSender(
             throw new WireException("another node answered in its place.");
         }
 
-        DirectHeader? header = instance == Instances.None ? null : instances.NextTo(instance, Delivery.Reliable, payload.Length);
-        return await ConnectAndSendAsync(destination, header, payload, cancellationToken);
-    }
-
-    private async Task<ulong?> ConnectAndSendAsync(NodeAddress destination, DirectHeader? header, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
-    {
         await using Stream stream = await transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
         using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
         MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
+        DirectHeader? header = instance == Instances.None ? null : instances.NextTo(instance, Delivery.Reliable, payload.Length);
         if (header is { } direct)
         {
             direct.Write(writer.Message);
@@ -193,7 +163,7 @@ internal sealed class MessageSender(
 
         writer.Message.Write(payload.Span);
         await writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken);
-        return await IsTakenAsync(reader, header, cancellationToken) ? null : header?.To;
+        return await IsTakenAsync(reader, header, cancellationToken) ? null : instance;
     }
 
     /// <summary>

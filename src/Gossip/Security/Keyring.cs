@@ -21,7 +21,6 @@ public sealed class Keyring
 
     /// <summary>The primary key comes first.</summary>
     private EncryptionKey[] _keys;
-    private int _removals;
 
     /// <summary>Creates a keyring.</summary>
     /// <param name="primary">The key that encrypts: 16, 24 or 32 bytes, for AES-128, AES-192 or AES-256. Copied.</param>
@@ -60,11 +59,22 @@ public sealed class Keyring
         }
     }
 
-    /// <summary>How often a key was removed. Streams that last end when this changes.</summary>
-    internal int Removals => Volatile.Read(ref _removals);
+    /// <summary>Cancelled when the next key is removed. Links end then.</summary>
+    internal CancellationToken NextRemoval
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return Removal.Token;
+            }
+        }
+    }
 
     /// <summary>The keys themselves, for tests.</summary>
     internal ReadOnlySpan<EncryptionKey> Ring => _keys;
+
+    private CancellationTokenSource Removal { get; set; } = new();
 
     /// <summary>Creates a keyring from keys in Base64, as <c>gossip keygen</c> and <c>serf keygen</c> print them.</summary>
     /// <param name="keys">The keys, at least one; the first becomes the primary.</param>
@@ -182,7 +192,8 @@ public sealed class Keyring
 
             _keys[index].Dispose();
             _keys = [.. _keys[..index], .. _keys[(index + 1)..]];
-            Interlocked.Increment(ref _removals);
+            Removal.Cancel();
+            Removal = new CancellationTokenSource();
             return true;
         }
     }

@@ -50,6 +50,13 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
     private int _claims;
     private NodeAddress? _toldFirst;
 
+    /// <summary>Exchanges the state with a member whose process has restarted. Without seeds, it knows no other member.</summary>
+    public void ExchangeSoon(Member member)
+    {
+        _toldFirst = member.Address;
+        node.SyncWanted.Set();
+    }
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (node.Options.PushPullInterval <= TimeSpan.Zero)
@@ -77,7 +84,11 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
                 _followUps = QuietExchanges;
                 // Most of the others may have moved too, but the node that answered last is there.
                 _toldFirst = exchange.LastPartner;
-                nextFollowUp = After(node.Options.PushPullInterval / ReturnsPerInterval * random.NextDouble());
+                nextFollowUp = AfterReturn();
+            }
+            else if (_toldFirst is not null)
+            {
+                nextFollowUp = Math.Min(nextFollowUp, AfterReturn());
             }
 
             long now = node.Time.GetTimestamp();
@@ -117,6 +128,8 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
         _sizeLastCompared = size;
         _movesLastCompared = moves;
     }
+
+    private long AfterReturn() => After(node.Options.PushPullInterval / ReturnsPerInterval * random.NextDouble());
 
     private long AfterFollowUp() => After(node.Options.PushPullInterval / FollowUpsPerInterval * (0.5 + random.NextDouble()));
 

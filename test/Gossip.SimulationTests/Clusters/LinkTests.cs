@@ -53,9 +53,11 @@ public sealed class LinkTests
     public void A_watch_and_another_use_share_a_link_that_sends_nothing_at_rest()
     {
         using VirtualCluster cluster = Agreeing(Quiet);
-        (long, long) before = (cluster.Network.Statistics.Connections, cluster.Network.Statistics.StreamBytesSent);
-
+        long connections = cluster.Network.Statistics.Connections;
         List<Link> links = Keep(cluster, 0, 1);
+        cluster.Advance(1.Seconds());
+        (long, long) before = (connections, cluster.Network.Statistics.StreamBytesSent);
+
         cluster.Advance(600.Seconds());
 
         Assert.That(links.Single().IsOpen);
@@ -106,7 +108,7 @@ public sealed class LinkTests
             Stream stream = await from.Transport.ConnectAsync(new NodeAddress("", to.EndPoint), CancellationToken.None);
             await stream.WriteAsync(ping.WrittenMemory);
             Assert.That(await stream.ReadAsync(new byte[1000]), Is.Positive);
-            await using var frames = new FrameStream(stream, new LinkCipher(new byte[64], StreamRole.Dialler, null, TimeProvider.System));
+            await using var frames = new FrameStream(stream, new LinkCipher(new byte[64], StreamRole.Dialler, null));
             await frames.WriteAsync(new Frame(FrameKind.Greeting, new byte[16]), CancellationToken.None);
             Assert.That(await frames.ReadAsync(CancellationToken.None), Is.Null);
         });
@@ -115,7 +117,7 @@ public sealed class LinkTests
     }
 
     [Test]
-    public void A_frame_that_makes_no_sense_ends_only_its_link([Values(5, 6, 8)] byte kind)
+    public void A_frame_that_makes_no_sense_ends_only_its_link([Values(6, 8)] byte kind)
     {
         using VirtualCluster cluster = Agreeing(Quiet);
         List<Link> links = Keep(cluster, 0, 1);
@@ -184,6 +186,64 @@ public sealed class LinkTests
         cluster.Run(() => sending);
 
         Assert.That(lengths, Is.EqualTo(new[] { 1, 2 }));
+    }
+
+    [Test]
+    public void A_message_without_a_receipt_fails_and_is_not_sent_again()
+    {
+        using VirtualCluster cluster = Agreeing(Quiet);
+        cluster.Run(() => SendAsync(cluster, 1));
+        List<int> first = Receive(cluster, cluster.Nodes[1]);
+        cluster.Network.SetLink(cluster.Nodes[1].Transport, cluster.Nodes[0].Transport, new LinkConditions { StreamLoss = 1 });
+        Task<Task> sending = cluster.Simulator.Start(() => Task.WhenAny(SendAsync(cluster, 2)));
+        cluster.Advance(TimeSpan.FromMilliseconds(10));
+
+        cluster.Nodes[1].Crash();
+        VirtualNode restarted = cluster.Restart(cluster.Nodes[1]);
+        cluster.Network.SetLink(restarted.Transport, cluster.Nodes[0].Transport, null);
+        List<int> second = Receive(cluster, restarted);
+
+        Assert.That(cluster.Run(() => sending).Exception?.InnerException, Is.InstanceOf<DeliveryFailedException>());
+        Assert.That(first.Concat(second), Is.EqualTo(new[] { 1, 2 }));
+    }
+
+    [Test]
+    public void A_message_whose_receipt_is_late_is_reported_as_delivered()
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { SuspicionMultiplier = 100 });
+        List<int> lengths = Receive(cluster, cluster.Nodes[1]);
+        cluster.Run(() => SendAsync(cluster, 1));
+        cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(2.Seconds()) };
+
+        cluster.Run(() => SendAsync(cluster, 2));
+
+        Assert.That(lengths, Is.EqualTo(new[] { 1, 2 }));
+    }
+
+    [Test]
+    public void A_silent_link_ends_when_it_gets_a_new_use()
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { SuspicionMultiplier = 100 });
+        cluster.Nodes[1].Pause();
+
+        List<Link> links = Keep(cluster, 0, 1);
+        cluster.Advance(Quiet.StreamTimeout + 1.Seconds());
+
+        Assert.That(links.Single().IsOpen, Is.False);
+    }
+
+    [Test]
+    public void A_silent_link_is_replaced_after_a_key_is_removed()
+    {
+        byte[] former = Keyring.GenerateKey();
+        var keys = new Keyring(new byte[32], former);
+        using VirtualCluster cluster = Agreeing(Quiet with { Keyring = keys });
+        List<Link> links = Keep(cluster, 0, 1);
+
+        keys.Remove(former);
+        cluster.Advance(4.Seconds());
+
+        Assert.That(links.Select(link => (link.HasBroken, link.IsOpen, link.IsOutdated)), Is.EqualTo(new[] { (false, false, true), (false, true, false) }));
     }
 
     private static Task SendAsync(VirtualCluster cluster, int length) =>

@@ -56,7 +56,8 @@ public sealed class SharedUseTests
         {
             if (Interlocked.Increment(ref calls) <= 2)
             {
-                bothHaveRead.SignalAndWait(Schedule.Limit);
+                // Gives the other change time to read the same metadata, if it can.
+                bothHaveRead.SignalAndWait(TimeSpan.FromMilliseconds(200));
             }
 
             return (byte[])[.. before.Span, part];

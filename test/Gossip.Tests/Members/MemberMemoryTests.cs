@@ -31,19 +31,14 @@ public sealed class MemberMemoryTests
     public MemberMemoryTests()
     {
         var local = new LocalNode("local", RuleFixture.At("a"), [], RuleFixture.Versions);
-        _probeOrder = new ProbeOrder(_table, local.Name, new Random(1));
         var events = new EventHub(_table, TimeProvider.System);
         var node = new NodeContext(_options, local, _table, new NodeDiagnostics(_options));
-        _effects = new MembershipEffects(
-            node,
-            new Announcements(node, _news, sender: null!, new Random(1)),
-            new SuspicionTimers(new MembershipMailbox(_options.Limits.HandoffQueueDepth), TimeProvider.System),
-            _probeOrder,
-            claims: null!,
-            events)
-        {
-            Crashes = null!,
-        };
+        var mailbox = new MembershipMailbox(_options.Limits.HandoffQueueDepth);
+        var errands = new Errands(node.Diagnostics.PartFailed);
+        var network = new NetworkParts(node, transport: null!, mailbox, errands);
+        var detection = new DetectionParts(node, network, mailbox, errands);
+        _probeOrder = detection.Order;
+        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, new Random(1)), detection, events);
         _rules = new MembershipRules(_table, local, _effects, _options);
     }
 

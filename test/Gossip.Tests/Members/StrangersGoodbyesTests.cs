@@ -16,7 +16,7 @@ public sealed class StrangersGoodbyesTests
         node.Hear(Alive("b", alive));
 
         Assert.That(node.Knows("b"), Is.False);
-        Assert.That(node.Happened(), Is.EqualTo([$"tell b at 10.0.0.2:7946 that it is dead {goodbye} from b"]));
+        Assert.That(node.Happened(), Is.EqualTo([$"tell b at 10.0.0.2:7946 that it is dead {goodbye} from b", $"tell dead b {goodbye} from b"]));
     }
 
     [Test]

@@ -1,0 +1,96 @@
+using Gossip.Scheduling;
+using Gossip.Wire;
+
+namespace Gossip.Links;
+
+/// <summary>
+/// Sends short reliable messages over one link, which saves a connection for each. The other side answers each with a receipt, in order. An empty
+/// message only asks whether the link still works. Only for the loops of the node.
+/// </summary>
+internal sealed class LinkedMessages(NodeContext node, Link link)
+{
+    /// <summary>The maximum length of a message, in bytes. Longer ones count against the memory for streams.</summary>
+    public const int Longest = StreamMemoryBudget.Free;
+
+    private const int MostUnanswered = 256;
+
+    private readonly Queue<(long Sent, TaskCompletionSource<bool?> IsTaken)> _unanswered = [];
+    private long _answered = link.Began;
+
+    /// <summary>Ends the link when it has owed a receipt for too long.</summary>
+    private ITimer? _patience;
+
+    private bool KeepsUp => link.IsOpen && _unanswered.Count < MostUnanswered && (_unanswered.Count == 0 || IsRecent(_unanswered.Peek().Sent));
+
+    /// <summary>Sends a message, if it is short and the link keeps up.</summary>
+    /// <returns>Whether the member has taken the message. If not, it never will, and the message can be sent in another way.</returns>
+    /// <exception cref="IOException">It is not certain whether the member has taken the message.</exception>
+    public async Task<bool> TrySendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    {
+        if (message.Length > Longest || link.IsOutdated)
+        {
+            return false;
+        }
+
+        if (Check() is { } answer)
+        {
+            using var deadline = new Deadline(node.Options.ProbeTimeout, node.Time, CancellationToken.None, () => answer.TrySetResult(null));
+            if (await answer.AwaitAsync(cancellationToken) is null)
+            {
+                return false;
+            }
+        }
+
+        return KeepsUp
+            && (await Send(message.ToArray()).AwaitAsync(cancellationToken) ?? throw new IOException("the link ended without an acknowledgement."));
+    }
+
+    /// <summary>Asks a link that has been silent whether it still works. A firewall or the other machine may have forgotten it.</summary>
+    public TaskCompletionSource<bool?>? Check() => KeepsUp && !IsRecent(_answered) ? Send(default) : null;
+
+    /// <exception cref="WireException">The receipt is malformed, or belongs to no message.</exception>
+    public void Receive(ReadOnlySpan<byte> receipt)
+    {
+        if (receipt is not [0 or 1] || _unanswered.Count == 0)
+        {
+            throw new WireException("A receipt on a link is malformed, or belongs to no message.");
+        }
+
+        _unanswered.Dequeue().IsTaken.TrySetResult(receipt[0] == 1);
+        _answered = node.Time.GetTimestamp();
+        RestartPatience();
+    }
+
+    /// <summary>Answers the remaining messages. A member that has closed the link has sent a receipt for each one that it took.</summary>
+    public void End(bool hasMemberClosed)
+    {
+        _patience?.Dispose();
+        while (_unanswered.Count > 0)
+        {
+            _unanswered.Dequeue().IsTaken.TrySetResult(hasMemberClosed ? false : null);
+        }
+    }
+
+    private TaskCompletionSource<bool?> Send(ReadOnlyMemory<byte> message)
+    {
+        TaskCompletionSource<bool?> isTaken = Completions.New<bool?>();
+        _unanswered.Enqueue((node.Time.GetTimestamp(), isTaken));
+        if (_unanswered.Count == 1)
+        {
+            RestartPatience();
+        }
+
+        link.Send(new Frame(FrameKind.Message, message));
+        return isTaken;
+    }
+
+    private void RestartPatience()
+    {
+        _patience?.Dispose();
+        _patience = _unanswered.Count == 0
+            ? null
+            : node.Time.CreateTimer(static link => ((Link)link!).Abort(), link, node.Options.StreamTimeout, Timeout.InfiniteTimeSpan);
+    }
+
+    private bool IsRecent(long timestamp) => node.Time.GetElapsedTime(timestamp) < node.Options.ProbeTimeout;
+}
