@@ -261,6 +261,13 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <summary>Serialises a message after room for a header.</summary>
     private Memory<byte> Serialize<T>(T message, int headerLength)
     {
+        if (typeof(T) == typeof(byte[]) && message is byte[] { Length: <= MaximumMessageLength } plain)
+        {
+            byte[] copy = GC.AllocateUninitializedArray<byte>(headerLength + plain.Length);
+            plain.CopyTo(copy, headerLength);
+            return copy;
+        }
+
         ArrayBufferWriter<byte> output = Interlocked.Exchange(ref _output, null) ?? new ArrayBufferWriter<byte>();
         output.ResetWrittenCount();
         output.GetSpan(headerLength);

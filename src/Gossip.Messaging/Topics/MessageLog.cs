@@ -13,6 +13,19 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
     /// <summary>The memory for a message besides its bytes.</summary>
     private const int Overhead = 96;
 
+    private const int BlockLength = 256 << 10;
+
+    /// <summary>
+    /// Messages up to this length are copied into blocks that are used again. As arrays of their own, they would live long enough for the garbage
+    /// collector to move them, which stops the process for milliseconds.
+    /// </summary>
+    private const int LongestCopied = BlockLength / 8;
+
+    /// <summary>The full blocks, each with the position after its last message.</summary>
+    private readonly Queue<(byte[] Bytes, long End)> _full = [];
+    private byte[]? _spare;
+    private byte[]? _block;
+    private int _used;
     private LoggedMessage[] _messages = new LoggedMessage[64];
     private int _count;
     private long _bytes;
@@ -24,6 +37,10 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
     public long End => Start + _count;
 
     public ref readonly LoggedMessage this[long position] => ref _messages[position & (_messages.Length - 1)];
+
+    /// <summary>Returns the bytes of a message, which stay the same after it has left the log.</summary>
+    public ReadOnlyMemory<byte> Read(long position) =>
+        this[position].Message is { Length: > LongestCopied } own ? own : this[position].Message.ToArray();
 
     /// <summary>Adds a message.</summary>
     /// <returns>Its position.</returns>
@@ -41,7 +58,7 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
         }
 
         long added = End;
-        _messages[added & (_messages.Length - 1)] = new LoggedMessage(topic, number, message, time.GetTimestamp());
+        _messages[added & (_messages.Length - 1)] = new LoggedMessage(topic, number, Keep(message), time.GetTimestamp());
         _count++;
         _bytes += Overhead + message.Length;
         Trim();
@@ -63,13 +80,40 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
             oldest = default;
             Start++;
             _count--;
+            while (_full.Count > 0 && _full.Peek().End <= Start)
+            {
+                _spare = _full.Dequeue().Bytes;
+            }
         }
+    }
+
+    private ReadOnlyMemory<byte> Keep(ReadOnlyMemory<byte> message)
+    {
+        if (message.Length > LongestCopied)
+        {
+            return message;
+        }
+
+        if (_block is null || _used + message.Length > BlockLength)
+        {
+            if (_block is not null)
+            {
+                _full.Enqueue((_block, End));
+            }
+
+            (_block, _spare, _used) = (_spare ?? GC.AllocateUninitializedArray<byte>(BlockLength), null, 0);
+        }
+
+        Memory<byte> kept = _block.AsMemory(_used, message.Length);
+        message.CopyTo(kept);
+        _used += message.Length;
+        return kept;
     }
 }
 
 /// <summary>A message that was published.</summary>
 /// <param name="Topic">Its topic.</param>
 /// <param name="Number">Its number in the topic.</param>
-/// <param name="Message">Its bytes, as they are sent.</param>
+/// <param name="Message">Its bytes, as they are sent. Valid only while it is in the log.</param>
 /// <param name="Time">When it was published.</param>
 internal readonly record struct LoggedMessage(LocalTopic Topic, ulong Number, ReadOnlyMemory<byte> Message, long Time);

@@ -34,10 +34,10 @@ internal sealed class Subscriber(Peer peer, long end)
         long position = Math.Max(next, log.Start);
         for (; position < log.End && most > 0; position++, most--)
         {
-            (LocalTopic topic, ulong number, ReadOnlyMemory<byte> message, _) = log[position];
+            (LocalTopic topic, ulong number, _, _) = log[position];
             if (Topics.Contains(topic) && (Older.TryGetValue(topic, out ulong first) ? number >= first : position >= Position))
             {
-                if (!peer.TrySend(ExchangeKind.Topics, message))
+                if (!peer.TrySend(ExchangeKind.Topics, log.Read(position)))
                 {
                     Position = Math.Max(Position, position);
                     return null;

@@ -13,12 +13,20 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
     private const int LongestFrame = 64 << 10;
     private const int HeaderLength = sizeof(ushort) + 1;
 
+    /// <summary>
+    /// After this many bytes, reading or writing lets other work run. A busy stream never has to wait, and would keep its thread from the code
+    /// that consumes what it reads, and from other links.
+    /// </summary>
+    private const int Turn = 256 << 10;
+
     private readonly int _tagLength = cipher is null ? 0 : LinkCipher.TagLength;
 
     /// <summary>Grows with what arrives, not with what is announced. Most links are silent.</summary>
     private byte[] _received = new byte[64];
     private int _start;
     private int _end;
+    private int _readInTurn;
+    private int _writtenInTurn;
 
     /// <inheritdoc cref="LinkCipher.KeyRemoved"/>
     public CancellationToken KeyRemoved => cipher?.KeyRemoved ?? default;
@@ -31,6 +39,12 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
         Frame frame;
         while (!TryTake(out frame))
         {
+            if (_readInTurn >= Turn)
+            {
+                _readInTurn = 0;
+                await Task.Yield();
+            }
+
             byte[] next = _end == _received.Length && _end <= LongestFrame ? new byte[2 * _end] : _received;
             _received.AsSpan(_start.._end).CopyTo(next);
             (_received, _start, _end) = (next, 0, _end - _start);
@@ -41,6 +55,7 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
             }
 
             _end += count;
+            _readInTurn += count;
         }
 
         return frame;
@@ -66,6 +81,13 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
 
         // Not after a failed write: a transport may still use the buffer then.
         ArrayPool<byte>.Shared.Return(buffer);
+        _writtenInTurn = length == 0 ? 0 : _writtenInTurn + length;
+        if (_writtenInTurn >= Turn)
+        {
+            _writtenInTurn = 0;
+            await Task.Yield();
+        }
+
         return length > 0;
     }
 
