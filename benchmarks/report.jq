@@ -79,7 +79,7 @@ def ack_row($window; $title; f):
 def message_row($bytes; $title; f; compare):
   [$messaging[] | select(.bytes == $bytes)] as $rows
   | of($rows; "gossip"; f) as $ours | of($rows; "redis"; f) as $redis
-  | "| \($title) | \($ours | short) | \($redis | short) | \([$ours, $redis] | compare) |";
+  | "| \($title) | \($ours | short) | \($redis | short) | \([$ours, $redis] | compare) | \(of($rows; "sockets"; f) | short) |";
 
 "# Benchmarks",
 "",
@@ -130,11 +130,11 @@ micro_row("AES-256-GCM, 1,400 bytes: open"; "Open"),
 "",
 "Topics beside Redis pub/sub (Debian's redis-server \($redis), StackExchange.Redis): one publisher and two subscribers, each in its own process."
 + " The latency is measured at 1,000 messages a second. The highest rate is one that both subscribers keep up with, without losing any."
-+ " The 99th percentile and the rates vary from run to run.",
++ " The 99th percentile and the rates vary from run to run. Bare sockets write each message directly to TCP, and show what the machine alone costs.",
 ([$messaging[].bytes] | unique[] as $bytes
   | "",
-    "| \($bytes) bytes | Gossip | Redis | Gossip is better by |",
-    "| --- | ---: | ---: | ---: |",
+    "| \($bytes) bytes | Gossip | Redis | Gossip is better by | bare sockets |",
+    "| --- | ---: | ---: | ---: | ---: |",
     message_row($bytes; "median latency, µs"; .median_us; ratio(.[1]; .[0])),
     message_row($bytes; "99th percentile of the latency, µs"; .p99_us; ratio(.[1]; .[0])),
     message_row($bytes; "messages a second"; .messages_per_second; ratio(.[0]; .[1]))),

@@ -16,7 +16,7 @@ internal sealed class Comparison : IAsyncDisposable
     private int _phase;
 
     /// <summary>Starts the processes.</summary>
-    /// <param name="system">"gossip" or "redis".</param>
+    /// <param name="system">"gossip", "redis" or "sockets".</param>
     /// <param name="address">The address of the server, if the system has one.</param>
     public static async Task<Comparison> StartAsync(string system, string address)
     {

@@ -35,7 +35,7 @@ root.SetAction(async parsed =>
     {
         foreach (int length in parsed.GetValue(lengths)!)
         {
-            foreach ((string name, string server) in new[] { ("redis", $"127.0.0.1:{port}"), ("gossip", "") })
+            foreach ((string name, string server) in new[] { ("redis", $"127.0.0.1:{port}"), ("gossip", ""), ("sockets", "") })
             {
                 await using Comparison comparison = await Comparison.StartAsync(name, server);
 
@@ -67,8 +67,12 @@ root.SetAction(async parsed =>
 });
 return await root.Parse(args).InvokeAsync();
 
-static Task<IBus> ConnectAsync(string system, string address) =>
-    system == "redis" ? RedisBus.ConnectAsync(address) : GossipBus.StartAsync(address);
+static Task<IBus> ConnectAsync(string system, string address) => system switch
+{
+    "redis" => RedisBus.ConnectAsync(address),
+    "sockets" => SocketBus.StartAsync(address),
+    _ => GossipBus.StartAsync(address),
+};
 
 static int FreePort()
 {
