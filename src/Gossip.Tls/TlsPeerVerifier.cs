@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Gossip.Scheduling;
 
 namespace Gossip.Transports.Tls;
 
@@ -75,6 +76,35 @@ internal sealed class TlsPeerVerifier
         return failure is null && _options.RevocationMode != X509RevocationMode.NoCheck
             ? AskAuthoritiesAsync(chain!, cancellationToken)
             : Task.FromResult(failure);
+    }
+
+    /// <summary>
+    /// Checks the certificate of a lasting stream after each <see cref="TlsTransportOptions.MaximumLinkAge"/> and when it expires, until it is no
+    /// longer valid. Replacing the stream instead would fail the requests that are under way on it.
+    /// </summary>
+    /// <param name="encoded">The peer's certificate, followed by the rest of its chain.</param>
+    /// <param name="cancellationToken">Stops checking.</param>
+    public async Task WaitUntilInvalidAsync(byte[][] encoded, CancellationToken cancellationToken)
+    {
+        X509Certificate2[] certificates = Array.ConvertAll(encoded, X509CertificateLoader.LoadCertificate);
+        try
+        {
+            while (certificates[0].NotAfter - _options.TimeProvider.GetUtcNow() is var left && left > TimeSpan.Zero)
+            {
+                await _options.TimeProvider.DelayAsync(left < _options.MaximumLinkAge ? left : _options.MaximumLinkAge, cancellationToken);
+                using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
+                chain.ChainPolicy.ExtraStore.AddRange(certificates[1..]);
+                SslPolicyErrors errors = chain.Build(certificates[0]) ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
+                if (await CheckAsync(certificates[0], chain, errors, cancellationToken) is not null)
+                {
+                    return;
+                }
+            }
+        }
+        finally
+        {
+            Array.ForEach(certificates, certificate => certificate.Dispose());
+        }
     }
 
     /// <summary>Returns what is wrong if a peer with this valid certificate uses a name, or <see langword="null"/>.</summary>

@@ -37,6 +37,9 @@ internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream
     /// <inheritdoc />
     public string PeerName { get; set; } = "";
 
+    /// <summary>Implements <see cref="WaitUntilInvalidAsync"/>, once the other side has been authenticated.</summary>
+    public Func<CancellationToken, Task> Recheck { get; set; } = _ => Task.CompletedTask;
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -50,6 +53,9 @@ internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
+
+    /// <inheritdoc />
+    public ValueTask WaitUntilInvalidAsync(CancellationToken cancellationToken) => new(Recheck(cancellationToken));
 
     private bool IsDisposed => Volatile.Read(ref _isDisposed) != 0;
 

@@ -35,8 +35,13 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     }
 
     /// <summary>Follows the changes of other members from now on.</summary>
-    public void Listen() => requests.Handlers.TryAdd(Type, (request, _, _) =>
+    public void Listen() => requests.Handlers.TryAdd(Type, (request, asker, _) =>
     {
+        if (!requests.IsTrusted(asker))
+        {
+            throw new InvalidOperationException($"{asker.Name} may not change the key: it has left, or a key was removed since it connected.");
+        }
+
         Take((Step)request.Span[0], request.Span[1..]);
         return ValueTask.FromResult(new byte[RequestExchange.AnswerHeaderLength].AsMemory());
     });
@@ -70,7 +75,9 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     /// <summary>Asks all live members, also those that have no messenger and so cannot follow.</summary>
     private async Task<List<RequestFailedException>> AskAllAsync(Step step, ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
     {
-        RequestFailedException?[] outcomes = await Task.WhenAll(cluster.Members.ToArray().Select(member => AskAsync(member, step, key, cancellationToken)));
+        // This node is asked last: once it has removed a key, further requests have to wait for new links.
+        Member[] members = [.. cluster.Members.OrderBy(member => member.Name == cluster.LocalMember.Name)];
+        RequestFailedException?[] outcomes = await Task.WhenAll(members.Select(member => AskAsync(member, step, key, cancellationToken)));
         return [.. outcomes.OfType<RequestFailedException>()];
     }
 
@@ -81,7 +88,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         key.CopyTo(request.AsMemory(RequestExchange.RequestHeaderLength + 1));
         try
         {
-            await requests.AskAsync(member, Type, request, cancellationToken);
+            await requests.AskAsync(member, Type, request, cancellationToken, isSecret: true);
             return null;
         }
         catch (RequestFailedException failure)

@@ -9,6 +9,9 @@ internal abstract class Peer
     /// <summary>Identifies this run of the member's messenger.</summary>
     public abstract ulong Instance { get; }
 
+    /// <summary>Whether a key was removed since the link began. The other side may have nothing but that key. The link ends soon.</summary>
+    public virtual bool IsOutdated => false;
+
     /// <summary>
     /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls. If the other side does not
     /// keep up, the link ends.

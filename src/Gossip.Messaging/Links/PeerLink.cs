@@ -52,6 +52,8 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     public override ulong Instance => _instance;
 
+    public override bool IsOutdated => link.IsOutdated;
+
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
     public bool IsGreeted => Volatile.Read(ref _instance) != 0;
 

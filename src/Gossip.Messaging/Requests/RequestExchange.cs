@@ -41,20 +41,32 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         }
     }
 
+    /// <summary>Whether a member that asks is this node, or is live and has shown a key that is still valid.</summary>
+    public bool IsTrusted(Member asker)
+    {
+        lock (_gate)
+        {
+            return asker.Name == cluster.LocalMember.Name
+                || (_peers.GetValueOrDefault(asker.Name) is { IsOutdated: false } && cluster.TryGetMember(asker.Name, out Member? member) && member.IsLive);
+        }
+    }
+
     /// <summary>Asks a member.</summary>
     /// <param name="member">The member, which may be this node.</param>
     /// <param name="type">The type of the request.</param>
     /// <param name="request">The request, after <see cref="RequestHeaderLength"/> bytes that this method fills in.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
+    /// <param name="isSecret">Whether the request waits for a new link if a key was removed since the present one began.</param>
     /// <returns>The bytes of the answer.</returns>
-    public async Task<ReadOnlyMemory<byte>> AskAsync(Member member, ulong type, Memory<byte> request, CancellationToken cancellationToken)
+    public async Task<ReadOnlyMemory<byte>> AskAsync(
+        Member member, ulong type, Memory<byte> request, CancellationToken cancellationToken, bool isSecret = false)
     {
         using var deadline = new Deadline(options.RequestTimeout, cluster.Context.Time, cancellationToken);
         try
         {
             return member.Name == cluster.LocalMember.Name
                 ? await AskItselfAsync(member, type, request[RequestHeaderLength..], deadline.Token)
-                : await AskAsync(await FindAsync(member.Name, deadline.Token), member, type, request, deadline.Token);
+                : await AskAsync(await FindAsync(member.Name, isSecret, deadline.Token), member, type, request, deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -210,7 +222,7 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
     }
 
     /// <summary>Finds a member that is linked, or waits for the link.</summary>
-    private async ValueTask<Peer> FindAsync(string name, CancellationToken cancellationToken)
+    private async ValueTask<Peer> FindAsync(string name, bool isSecret, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -218,7 +230,7 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
             lock (_gate)
             {
                 ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
-                if (_peers.TryGetValue(name, out Peer? peer))
+                if (_peers.TryGetValue(name, out Peer? peer) && !(isSecret && peer.IsOutdated))
                 {
                     return peer;
                 }

@@ -129,7 +129,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         Count--;
         if (link.HasBroken)
         {
-            CheckUnlessLinked(link.Member);
+            CheckUnlessLinked(link);
         }
 
         if (!cancellationToken.IsCancellationRequested)
@@ -138,16 +138,18 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
             errands.Start("checking a member without a link", async stopping =>
             {
                 await node.Time.DelayAsync(ShortestPause / 2, stopping);
-                CheckUnlessLinked(link.Member);
+                CheckUnlessLinked(link);
             });
         }
     }
 
-    private void CheckUnlessLinked(Member former)
+    private void CheckUnlessLinked(Link former)
     {
-        if (!node.Local.IsLeaving && links.Find(former.Address) is null && node.Table.Find(former.Address) is { IsLive: true } member)
+        NodeAddress address = former.Member.Address;
+        if (!node.Local.IsLeaving && links.Find(address) is null && node.Table.Find(address) is { IsLive: true } member)
         {
-            crashes.Check(member, isPatient: false);
+            // A link that this node ended alone says nothing about the other process.
+            crashes.Check(member, isPatient: !former.HasBroken && !former.HasMemberClosed);
         }
     }
 }

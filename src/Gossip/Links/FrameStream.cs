@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Links;
@@ -30,6 +31,9 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
 
     /// <inheritdoc cref="LinkCipher.KeyRemoved"/>
     public CancellationToken KeyRemoved => cipher?.KeyRemoved ?? default;
+
+    /// <summary>The stream, if its other side has shown a certificate.</summary>
+    public ICertifiedStream? Certified => stream as ICertifiedStream;
 
     /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
     /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>

@@ -30,7 +30,6 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     private volatile bool _acceptsData;
     private volatile bool _isClosing;
     private volatile bool _isEndAnnounced;
-    private bool _hasMemberClosed;
 
     /// <summary>The other side, as it was when the link began.</summary>
     public Member Member => member;
@@ -53,6 +52,9 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
 
     /// <summary>Whether the link has ended although neither side announced that. The other process may have ended.</summary>
     public bool HasBroken { get; private set; }
+
+    /// <summary>Whether the other side has sent its last frame.</summary>
+    public bool HasMemberClosed { get; private set; }
 
     /// <summary>Queues a frame. Does nothing if the link has ended or sends its last frames.</summary>
     /// <param name="frame">The frame.</param>
@@ -107,6 +109,7 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     public async Task RunAsync(Action<Frame> receive)
     {
         Task closing = CloseWhenDueAsync();
+        Task checking = GuardAsync(CloseWhenInvalidAsync);
         Task writing = GuardAsync(() => Aside.RunAsync(WriteAsync));
         await GuardAsync(async () =>
         {
@@ -118,7 +121,8 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         await writing;
         Abort();
         await closing;
-        Messages.End(_hasMemberClosed);
+        await checking;
+        Messages.End(HasMemberClosed);
         while (_waiting.Reader.TryRead(out (Frame, TaskCompletionSource? Written) unsent))
         {
             unsent.Written?.TrySetResult();
@@ -144,7 +148,16 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         _wake.Set();
     }
 
-    /// <summary>Runs one direction. Its failure ends the other one too.</summary>
+    private async ValueTask CloseWhenInvalidAsync()
+    {
+        if (frames.Certified is { } certified)
+        {
+            await Aside.RunAsync(() => certified.WaitUntilInvalidAsync(_aborted.Token));
+            Close(node.Options.ProbeTimeout);
+        }
+    }
+
+    /// <summary>Runs a part of the link. Its failure ends the others too.</summary>
     private async Task GuardAsync(Func<ValueTask> run)
     {
         try
@@ -189,7 +202,7 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
                     break;
                 case FrameKind.Close:
                     _acceptsData = false;
-                    _hasMemberClosed = true;
+                    HasMemberClosed = true;
                     Close();
                     return null;
                 default:

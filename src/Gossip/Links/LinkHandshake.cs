@@ -41,8 +41,11 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
         byte[] secret = NewSecret();
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
         AckMessage.Write(writer.Message, sequenceNumber, secret, instances.Own);
+
+        // Before the answer is sent, so that the removal of a key in the meantime counts for this link.
+        FrameStream frames = Frames(stream, [.. otherSecret, .. secret], StreamRole.Listener);
         await writer.SendAsync(stream, compress: false, cancellationToken);
-        return Frames(stream, [.. otherSecret, .. secret], StreamRole.Listener);
+        return frames;
     }
 
     public Frame NewGreeting()
@@ -65,6 +68,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
             return await frames.ReadAsync(either.Token) switch
             {
                 null => null,
+                _ when frames.KeyRemoved.IsCancellationRequested => null,
                 { Kind: FrameKind.Greeting, Payload.Span: { Length: >= 2 * sizeof(ulong) } bytes } =>
                     new Greeting(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..])),
                 _ => throw new WireException("The first frame of a link is not a greeting."),

@@ -19,6 +19,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>A link that has lasted this long is replaced without a pause.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a member that has left may keep a link, to serve its last clients. A host drains for ten minutes at most.</summary>
+    private static readonly TimeSpan LongestDrain = TimeSpan.FromMinutes(15);
+
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
     private readonly HashSet<Task> _running = [];
     private bool _isClosed;
@@ -135,7 +138,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private async Task DialAsync(string name, Partner partner, CancellationToken cancellationToken)
     {
-        if (partner.Link is not null || partner.IsDialling || node.Local.IsLeaving || Live(name) is not { } member || IsForeign(member))
+        if (partner is not { Link: null, Dialled: null } || node.Local.IsLeaving || Live(name) is not { } member || IsForeign(member))
         {
             return;
         }
@@ -196,7 +199,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     {
         Partner partner = PartnerOf(link.Member.Name);
         Link? former = partner.Link;
-        (partner.Link, partner.ForeignIncarnation) = (link, null);
+        (partner.Link, partner.ForeignIncarnation, partner.IsDraining) = (link, null, false);
         former?.Abort();
         if (node.Local.IsLeaving && !node.Local.HasNamesake)
         {
@@ -255,6 +258,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     private void Update(string name, Partner partner)
     {
         Member? member = node.Table.TryFind(name, out MemberRecord? record) ? record.Current : null;
+        bool isLive = member is { IsLive: true };
         if (partner.Link is { } link)
         {
             // A connection with a former address may stay silent for minutes.
@@ -262,16 +266,21 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             {
                 link.Abort();
             }
-            else if (partner.Users == 0 && member is not { IsLive: true })
+            else if (partner.Users == 0 && !isLive)
             {
                 link.Close();
+            }
+            else if (link.IsOpen && partner.IsDraining == isLive)
+            {
+                partner.IsDraining = !isLive;
+                link.AbortAfter(partner.IsDraining ? LongestDrain : Timeout.InfiniteTimeSpan);
             }
         }
         else if (partner.Dialled is { } dialled && HasMoved(dialled))
         {
             partner.Interrupt();
         }
-        else if (partner.Users == 0 && !(member is { IsLive: true } && IsForeign(member)) && _partners.GetValueOrDefault(name) == partner)
+        else if (partner.Users == 0 && !(isLive && IsForeign(member!)) && _partners.GetValueOrDefault(name) == partner)
         {
             _partners.Remove(name);
         }
@@ -295,7 +304,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         /// <summary>The member, while this node opens a link to it.</summary>
         public Member? Dialled { get; set; }
 
-        public bool IsDialling => Dialled is not null;
+        /// <summary>Whether the member has left, and still has its link.</summary>
+        public bool IsDraining { get; set; }
 
         /// <summary>Whether this node has sent its greeting, and waits for the answer.</summary>
         public bool HasGreeted { get; set; }

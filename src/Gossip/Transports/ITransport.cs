@@ -106,6 +106,9 @@ internal interface ICertifiedStream
 {
     /// <summary>The name of the node on the other side.</summary>
     string PeerName { get; }
+
+    /// <summary>Checks the certificate of the other side again from time to time, and completes when it is no longer valid.</summary>
+    ValueTask WaitUntilInvalidAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>A transport that shows its peers a certificate.</summary>
