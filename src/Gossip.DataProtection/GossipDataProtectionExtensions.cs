@@ -15,7 +15,7 @@ public static class GossipDataProtectionExtensions
     /// <summary>
     /// Keeps the keys in a folder of this instance, and exchanges them with all other instances. What one of them protects, such as a login cookie,
     /// the others can read. A new instance gets their keys before it would make one of its own. Needs a cluster with a messenger
-    /// (<c>AddGossip(…).AddMessaging()</c>), and the host does not start unless the cluster is encrypted.
+    /// (<c>AddGossip(…).AddMessaging()</c>), and the host does not start unless the cluster is encrypted and the folder is writable.
     /// </summary>
     /// <param name="builder">The data protection.</param>
     /// <param name="folder">
@@ -34,7 +34,7 @@ public static class GossipDataProtectionExtensions
         ArgumentException.ThrowIfNullOrWhiteSpace(folder);
         IServiceCollection services = builder.Services;
         services.TryAddSingleton(provider => new KeyExchange(
-            new FileSystemXmlRepository(Directory.CreateDirectory(folder), provider.GetRequiredService<ILoggerFactory>()),
+            new FileSystemXmlRepository(Writable(folder), provider.GetRequiredService<ILoggerFactory>()),
             provider.GetService<IMessengerAccessor>() ?? throw new InvalidOperationException(
                 "PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging()."),
             provider.GetRequiredService<ILoggerFactory>()));
@@ -45,5 +45,21 @@ public static class GossipDataProtectionExtensions
         services.Replace(ServiceDescriptor.Singleton<IKeyManager>(
             provider => new SharedKeyManager(ActivatorUtilities.CreateInstance<XmlKeyManager>(provider), provider.GetRequiredService<KeyExchange>())));
         return builder;
+    }
+
+    /// <summary>An instance that cannot store keys rejects every login. It must not start, or a deployment would replace the working ones.</summary>
+    private static DirectoryInfo Writable(string folder)
+    {
+        try
+        {
+            DirectoryInfo directory = Directory.CreateDirectory(folder);
+            File.Create(Path.Combine(directory.FullName, $"{Guid.NewGuid():N}.tmp"), bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
+            return directory;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new InvalidOperationException(
+                $"PersistKeysToGossip cannot write to the folder '{folder}'. Choose a writable folder, or mount a volume there. {exception.Message}", exception);
+        }
     }
 }

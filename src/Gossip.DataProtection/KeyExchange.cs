@@ -290,7 +290,7 @@ internal sealed partial class KeyExchange(IXmlRepository local, IMessengerAccess
         : element.Element("key")?.Attribute("id") is { Value: not "*" } revoked ? $"revocation-{revoked.Value}"
         : $"revocation-{DateTimeOffset.Parse(element.Element("revocationDate")?.Value ?? "", CultureInfo.InvariantCulture).UtcTicks}";
 
-    [LoggerMessage(1, LogLevel.Information, "{Count} data protection keys arrived from {Member}.")]
+    [LoggerMessage(1, LogLevel.Information, "Data protection keys arrived from {Member}: {Count}.")]
     private static partial void KeysArrived(ILogger log, int count, string member);
 
     [LoggerMessage(2, LogLevel.Information, "No other instance was found within {Seconds} s, so this one makes the first data protection key.")]

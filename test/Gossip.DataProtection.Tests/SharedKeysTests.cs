@@ -36,6 +36,15 @@ public sealed class SharedKeysTests : IAsyncDisposable
     }
 
     [Test]
+    [Platform("Linux", Reason = "Needs a folder that even an administrator cannot write to")]
+    public async Task An_instance_that_cannot_write_to_its_folder_does_not_start()
+    {
+        Directory.CreateSymbolicLink(Path.Combine(_folder, "a"), "/proc/self/fdinfo");
+
+        await Assert.ThatAsync(() => StartAsync("a"), Throws.InvalidOperationException.With.Message.Contains("cannot write to the folder"));
+    }
+
+    [Test]
     public async Task A_new_instance_uses_the_existing_keys()
     {
         await StartAsync("a");

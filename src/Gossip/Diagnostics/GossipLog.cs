@@ -108,7 +108,7 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(EventId = 34, Message = "{Count} more lines of {Cause} were left out")]
     public partial void LinesLeftOut(LogLevel level, long count, string cause);
 
-    [LoggerMessage(40, LogLevel.Warning, "No node joined yet; retrying in {Wait}. {Count} failures, the first: {Reason}{LeftOut}")]
+    [LoggerMessage(40, LogLevel.Warning, "No node joined yet; retrying in {Wait}. Failures: {Count}, the first: {Reason}{LeftOut}")]
     public partial void JoinFailed(TimeSpan wait, int count, string reason, LeftOut leftOut);
 
     [LoggerMessage(41, LogLevel.Information, "This node is alone: it has no seeds, or only its own address. If there are other nodes, add some of them to Seeds. Retrying in {Wait}{LeftOut}")]

@@ -63,7 +63,7 @@ internal static class PortBinder
             string reason = new SocketException(exception.ErrorCode).Message;
             string advice = exception.SocketErrorCode switch
             {
-                SocketError.AddressAlreadyInUse => " Another process or node uses this port; choose another one.",
+                SocketError.AddressAlreadyInUse => " Another process or node uses this port; choose another one. The option is BindEndPoints.",
                 SocketError.AddressNotAvailable => " This machine does not have this address.",
                 _ => "",
             };

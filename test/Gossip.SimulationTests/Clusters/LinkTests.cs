@@ -80,6 +80,34 @@ public sealed class LinkTests
     }
 
     [Test]
+    public void A_member_of_another_implementation_is_asked_once()
+    {
+        using VirtualCluster cluster = Agreeing(Quiet with { ProbeInterval = TimeSpan.Zero });
+        InMemoryTransport peer = cluster.Network.CreateTransport();
+        Member own = cluster.Nodes[0].Cluster.LocalMember;
+        ArrayBufferWriter<byte> alive = new(), ack = new();
+        cluster.Run(async () => await peer.StartAsync(CancellationToken.None));
+        AliveMessage.Write(alive, 1, "go", peer.EndPoint.Address.GetAddressBytes(), (ushort)peer.EndPoint.Port, [], own.Versions);
+        peer.TrySendPacket(alive.WrittenSpan, own.Address);
+        bool isForeign = false;
+        var use = new LinkUse(_ => throw new AssertionException("There is a link."), () => isForeign = true, 1.Seconds(), 5.Seconds());
+        _ = cluster.Simulator.Start(() => cluster.Nodes[0].Cluster.KeepLinkAsync("go", use, CancellationToken.None));
+
+        cluster.Run(async () =>
+        {
+            await using Stream stream = (await peer.Connections.ReadAsync()).Stream;
+            byte[] request = new byte[1000];
+            int length = await stream.ReadAsync(request);
+            AckMessage.Write(ack, PingMessage.TryRead(request.AsMemory(1..length), out PingMessage ping) ? ping.SequenceNumber : 0);
+            await stream.WriteAsync(ack.WrittenMemory);
+        });
+        long before = cluster.Network.Statistics.Connections;
+        cluster.Advance(TimeSpan.FromHours(2));
+
+        Assert.That((isForeign, cluster.Network.Statistics.Connections), Is.EqualTo((true, before)));
+    }
+
+    [Test]
     public void A_link_that_breaks_is_opened_again()
     {
         using VirtualCluster cluster = Agreeing(Unwatched);

@@ -249,7 +249,7 @@ public sealed class BackgroundJoinTests
     }
 
     [Test]
-    public void A_seed_that_accepts_a_connection_and_stays_silent_leads_to_advice_about_the_port()
+    public void A_seed_that_accepts_and_stays_silent_leads_to_advice_about_the_port()
     {
         using var cluster = new VirtualCluster(seed: 1);
         InMemoryTransport other = cluster.Network.CreateTransport();

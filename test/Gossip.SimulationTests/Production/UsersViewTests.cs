@@ -37,7 +37,7 @@ public sealed class UsersViewTests
     }
 
     [Test]
-    public void A_goodbye_of_the_former_instance_is_true_although_it_arrives_when_a_new_one_runs()
+    public void A_late_goodbye_of_the_former_instance_counts_as_true()
     {
         using VirtualCluster cluster = Start(out UsersView view, out VirtualNode observer, out VirtualNode subject);
         int told = observer.Events.Count;

@@ -54,7 +54,7 @@ public sealed class IncarnationTests
     }
 
     [Test]
-    public void An_accusation_of_ourselves_that_leaves_no_numbers_to_refute_with_is_not_believed()
+    public void An_accusation_that_leaves_no_incarnation_to_refute_with_is_ignored()
     {
         RuleFixture node = new RuleFixture().With("b");
 

@@ -15,7 +15,7 @@ public sealed class NameConflictTests
     [TestCase(MemberState.Alive, OtherPort)]
     [TestCase(MemberState.Suspect, Elsewhere)]
     [TestCase(MemberState.Suspect, OtherPort)]
-    public void The_holder_of_a_claimed_name_is_asked_and_is_a_conflict_only_when_both_are_there(MemberState state, string claimant)
+    public void A_claimed_name_is_a_conflict_only_when_both_nodes_answer(MemberState state, string claimant)
     {
         RuleFixture node = new RuleFixture().With("b", state);
         Member before = node["b"];
