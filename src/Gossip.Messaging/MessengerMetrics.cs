@@ -4,7 +4,7 @@ using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;
 
-/// <summary>The meter "Gossip.Messaging" of one messenger. Its instruments read numbers that are counted anyway, so they cost nothing until somebody looks.</summary>
+/// <summary>The meter "Gossip.Messaging" of one messenger. Its instruments read numbers that are counted anyway, so they cost nothing until a tool looks.</summary>
 internal static class MessengerMetrics
 {
     public const string MeterName = "Gossip.Messaging";

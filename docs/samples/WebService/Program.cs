@@ -10,7 +10,7 @@ builder.Services.AddGossip(builder.Configuration.GetSection("Gossip"))
     .PublishService("web")
     .AddEventHandler<Greeter>();
 
-// http://web is whoever publishes "web" and is alive.
+// http://web is any live member that publishes "web".
 builder.Services.AddGossipServiceDiscovery();
 builder.Services.AddHttpClient("web", client => client.BaseAddress = new Uri("http://web")).AddServiceDiscovery();
 

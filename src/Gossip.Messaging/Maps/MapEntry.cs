@@ -33,7 +33,7 @@ internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
     /// <summary>Since when this member has had this version, in ticks. Only for shared entries.</summary>
     public long Known { get; set; }
 
-    /// <summary>The value as an object, once somebody has read it.</summary>
+    /// <summary>The value as an object, once it has been read.</summary>
     public object? Read { get; set; }
 
     /// <summary>Identifies this version.</summary>

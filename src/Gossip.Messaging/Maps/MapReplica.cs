@@ -5,7 +5,7 @@ namespace Gossip.Messaging.Maps;
 
 /// <summary>
 /// This member's copy of one map, and its conversation with the linked members that have a map of the same name. Writes go straight to all of them.
-/// Copies are compared when a link begins, and now and then afterwards: a writer may have failed before it told everybody.
+/// Copies are compared when a link begins, and now and then afterwards: a writer may have failed before it told all members.
 /// </summary>
 internal sealed class MapReplica
 {

@@ -1,7 +1,7 @@
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// The entries that belong to everybody, and the removals that are remembered. They lie in buckets by the hash of their key. Each bucket has a hash of
+/// The entries that belong to all members, and the removals that are remembered. They are in buckets by the hash of their key. Each bucket has a hash of
 /// its content, so that two members find their differences without comparing all entries.
 /// </summary>
 internal sealed class SharedEntries

@@ -95,7 +95,8 @@ internal sealed class ReliableMessageTests : ChaosTest
         var fates = new Dictionary<string, (int Failures, bool Acknowledged)>();
         for (int i = 0; i < Messages; i++)
         {
-            string text = $"{sender.Name} {i} {Convert.ToHexString(RandomNumberGenerator.GetBytes(i * 50))}";
+            // Every second message is too long for a link, and gets a stream of its own.
+            string text = $"{sender.Name} {i} {Convert.ToHexString(RandomNumberGenerator.GetBytes(i * 50))}".PadRight(i % 2 * 17_000, '.');
             int failures = 0;
             bool acknowledged = false;
             while (!acknowledged && failures < Tries)

@@ -126,7 +126,7 @@ public sealed class MistakeTests
         IPEndPoint taken = (await StartAsync("a", null, "shop")).Cluster().LocalMember.EndPoint;
         IHost second = _hosts.Build(services => services.AddGossip(options => options.BindEndPoints = [taken]));
 
-        Assert.That(() => second.StartAsync(), Throws.TypeOf<TransportException>().With.Message.Contains($"{taken}").And.Message.EndsWith("choose another one."));
+        Assert.That(() => second.StartAsync(), Throws.TypeOf<TransportException>().With.Message.Contains($"{taken}").And.Message.EndsWith("choose another one. The option is BindEndPoints."));
     }
 
     [Test]

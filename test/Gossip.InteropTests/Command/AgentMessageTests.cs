@@ -67,6 +67,7 @@ internal sealed class AgentMessageTests : ClusterTest
     }
 
     [Test]
+    [NonParallelizable] // The ping has 500 ms, while the agent still compiles its code.
     public async Task A_ping_is_answered_with_the_round_trip_and_health_with_a_score()
     {
         (GossipAgent first, GossipAgent second) = await StartTwoAgentsAsync([], []);

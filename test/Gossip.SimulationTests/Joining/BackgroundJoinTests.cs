@@ -230,7 +230,7 @@ public sealed class BackgroundJoinTests
 
         cluster.Advance(TimeSpan.FromMinutes(29));
 
-        Assert.That(log.Lines.Count(line => line.StartsWith("No node joined yet", StringComparison.Ordinal) && line.Contains("1 failures, the first: 10.9.9.9:7946", StringComparison.Ordinal)), Is.InRange(5, 6));
+        Assert.That(log.Lines.Count(line => line.StartsWith("No node joined yet", StringComparison.Ordinal) && line.Contains("Failures: 1, the first: 10.9.9.9:7946", StringComparison.Ordinal)), Is.InRange(5, 6));
     }
 
     [Test]
@@ -245,7 +245,7 @@ public sealed class BackgroundJoinTests
         cluster.Advance(TimeSpan.FromSeconds(5));
 
         Assert.That(node.Cluster.JoinFailures.Select(failure => failure.Address), Is.EqualTo(new[] { $"{stranger.EndPoint}", $"{gone.EndPoint}" }));
-        Assert.That(log.Lines, Has.Some.Contains($"2 failures, the first: {stranger.EndPoint}"));
+        Assert.That(log.Lines, Has.Some.Contains($"Failures: 2, the first: {stranger.EndPoint}"));
     }
 
     [Test]
