@@ -67,7 +67,8 @@ public sealed class CrashTimesTests
     private static VirtualCluster Start(int nodes, int seed, GossipOptions options)
     {
         var cluster = new VirtualCluster(seed, options) { KeepsEvents = nodes <= 10 };
-        cluster.AddAcquainted([.. Enumerable.Range(0, nodes).Select(i => $"node-{seed}-{i}")]);
+        VirtualNode[] all = [.. cluster.AddAcquainted([.. Enumerable.Range(0, nodes).Select(i => $"node-{seed}-{i}")])];
+        Assert.That(all, Has.Length.EqualTo(nodes));
         return cluster;
     }
 

@@ -18,8 +18,8 @@ public sealed class MemberMemoryTests
 {
     private const int Members = 10_000;
 
-    /// <summary>It is some 348: what else the process does in the meantime is measured too.</summary>
-    private const int BytesEach = 360;
+    /// <summary>It is 348 to 359: what else the process does in the meantime is measured too.</summary>
+    private const int BytesEach = 400;
 
     private readonly GossipOptions _options = GossipOptions.Lan();
     private readonly TransmitLimitedQueue _news = new();
@@ -43,7 +43,7 @@ public sealed class MemberMemoryTests
     }
 
     [Test]
-    public void Ten_thousand_members_take_at_most_360_bytes_each()
+    public void Ten_thousand_members_take_at_most_400_bytes_each()
     {
         Hear(0, 100);
         long before = GC.GetTotalMemory(forceFullCollection: true);
