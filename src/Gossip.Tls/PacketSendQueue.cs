@@ -1,82 +1,66 @@
 using System.Buffers;
-using System.Threading.Channels;
+using System.Buffers.Binary;
 
 namespace Gossip.Transports.Tls;
 
-/// <summary>
-/// The packets that wait to be sent to one peer. The queue is limited in packets and bytes, and adding never waits. Any thread can add; one
-/// reads.
-/// </summary>
+/// <summary>The packets that wait for one link. The queue is limited in packets and bytes, and adding never waits. Thread-safe.</summary>
 internal sealed class PacketSendQueue(int capacity, int maximumBytes, TlsMetrics metrics)
 {
-    /// <summary>The maximum length of a batch, unless a single packet is longer: the largest TLS record.</summary>
-    private const int BatchLength = 16 << 10;
+    private readonly Lock _gate = new();
+    private readonly Queue<ArraySegment<byte>> _packets = [];
+    private int _bytes;
+    private bool _isClosed;
 
-    private readonly Channel<Waiting> _channel = Channel.CreateBounded<Waiting>(
-        new BoundedChannelOptions(capacity) { SingleReader = true, FullMode = BoundedChannelFullMode.Wait });
-    private long _bytes;
-    private Waiting? _next;
+    public int Count => _packets.Count;
 
-    public int Count => _channel.Reader.Count;
-
-    /// <returns>Whether the packet was added. False if the queue is full or completed.</returns>
-    public bool TryAdd(PacketFrameKind kind, ReadOnlySpan<byte> payload)
+    /// <returns>Whether the packet was added. If not, it is counted as dropped.</returns>
+    public bool TryAdd(ReadOnlySpan<byte> packet)
     {
-        if (Interlocked.Add(ref _bytes, payload.Length) > maximumBytes)
+        lock (_gate)
         {
-            Interlocked.Add(ref _bytes, -payload.Length);
-            metrics.Dropped("queue_full");
-            return false;
+            if (!_isClosed && _packets.Count < capacity && _bytes + packet.Length <= maximumBytes)
+            {
+                byte[] copy = ArrayPool<byte>.Shared.Rent(packet.Length);
+                packet.CopyTo(copy);
+                _packets.Enqueue(new ArraySegment<byte>(copy, 0, packet.Length));
+                _bytes += packet.Length;
+                return true;
+            }
         }
 
-        byte[] buffer = payload.IsEmpty ? [] : ArrayPool<byte>.Shared.Rent(payload.Length);
-        payload.CopyTo(buffer);
-        var waiting = new Waiting(kind, buffer, payload.Length);
-        if (_channel.Writer.TryWrite(waiting))
-        {
-            return true;
-        }
-
-        Release(waiting);
-        metrics.Dropped(_channel.Reader.Completion.IsCompleted ? "closed" : "queue_full");
+        metrics.Dropped(_isClosed ? "closed" : "queue_full");
         return false;
     }
 
-    /// <summary>Accepts no more packets. Waiting packets can still be read.</summary>
-    public void Complete() => _channel.Writer.TryComplete();
-
-    /// <summary>Waits until there is something to send.</summary>
-    /// <returns>Whether there is a packet. False if no more packets will come.</returns>
-    public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _channel.Reader.WaitToReadAsync(cancellationToken);
-
-    /// <summary>Takes waiting packets for one write, as frames in a buffer. The caller must return the buffer to the shared pool.</summary>
-    /// <returns>The buffer and its used length, which is 0 if no packet waits.</returns>
-    public (byte[] Buffer, int Length) TakeBatch()
+    /// <summary>Moves as many packets as fit into a frame, each after its length (two bytes, big-endian).</summary>
+    /// <returns>The number of bytes written.</returns>
+    public int Fill(Span<byte> frame)
     {
-        _next ??= _channel.Reader.TryRead(out Waiting first) ? first : null;
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(Math.Max(BatchLength, (_next?.Length ?? 0) + PacketFrame.HeaderLength));
         int length = 0;
-        while (_next is { } waiting && length + PacketFrame.HeaderLength + waiting.Length <= buffer.Length)
+        lock (_gate)
         {
-            PacketFrame.WriteHeader(buffer.AsSpan(length), waiting.Kind, waiting.Length);
-            waiting.Buffer.AsSpan(0, waiting.Length).CopyTo(buffer.AsSpan(length + PacketFrame.HeaderLength));
-            length += PacketFrame.HeaderLength + waiting.Length;
-            Release(waiting);
-            _next = _channel.Reader.TryRead(out Waiting following) ? following : null;
+            while (_packets.TryPeek(out ArraySegment<byte> packet) && length + sizeof(ushort) + packet.Count <= frame.Length)
+            {
+                BinaryPrimitives.WriteUInt16BigEndian(frame[length..], (ushort)packet.Count);
+                packet.AsSpan().CopyTo(frame[(length + sizeof(ushort))..]);
+                length += sizeof(ushort) + packet.Count;
+                _bytes -= packet.Count;
+                ArrayPool<byte>.Shared.Return(_packets.Dequeue().Array!);
+            }
         }
 
-        return (buffer, length);
+        return length;
     }
 
-    /// <summary>Drops all waiting packets. Call it only after the last write.</summary>
+    /// <summary>Drops all waiting packets, and accepts no more.</summary>
     /// <param name="reason">The reason for the metric: a constant.</param>
     public void Discard(string reason)
     {
-        Complete();
-        int count = 0;
-        for (; _next is { } waiting || _channel.Reader.TryRead(out waiting); _next = null, count++)
+        int count;
+        lock (_gate)
         {
-            Release(waiting);
+            (_isClosed, count) = (true, _packets.Count);
+            _packets.Clear();
         }
 
         if (count > 0)
@@ -84,15 +68,4 @@ internal sealed class PacketSendQueue(int capacity, int maximumBytes, TlsMetrics
             metrics.Dropped(reason, count);
         }
     }
-
-    private void Release(in Waiting waiting)
-    {
-        Interlocked.Add(ref _bytes, -waiting.Length);
-        if (waiting.Buffer.Length > 0)
-        {
-            ArrayPool<byte>.Shared.Return(waiting.Buffer);
-        }
-    }
-
-    private readonly record struct Waiting(PacketFrameKind Kind, byte[] Buffer, int Length);
 }

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Gossip.Scheduling;
 
 namespace Gossip.Transports.Tls;
 
@@ -264,6 +265,12 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
         public TlsPeerConnection Result(TlsPreambleKind kind, TlsPreamble theirs)
         {
             Stream.PeerName = theirs.Text;
+            if (kind == TlsPreambleKind.Packets)
+            {
+                // Such a link is replaced instead.
+                Stream.Recheck = ended => Completions.WhenCancelledAsync(ended);
+            }
+
             return new(Stream, kind, theirs.Text, theirs.Port, new DateTimeOffset(Certificate.NotAfter));
         }
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 
 namespace Gossip.Transports.Tls;
 
@@ -12,25 +13,25 @@ internal sealed class TlsMetrics : IDisposable
     private static readonly KeyValuePair<string, object?> Outbound = new("gossip.direction", "outbound");
 
     private readonly Meter _meter;
-    private readonly Counter<long> _dropped;
-    private readonly Counter<long> _handshakes;
-    private readonly Counter<long> _failures;
-    private readonly Histogram<double> _duration;
+    private readonly GuardedCounter _dropped;
+    private readonly GuardedCounter _handshakes;
+    private readonly GuardedCounter _failures;
+    private readonly GuardedHistogram _duration;
 
     /// <param name="nodeName">The node's name, a tag of all metrics.</param>
     public TlsMetrics(string nodeName)
     {
         _meter = new Meter(new MeterOptions(MeterName) { Tags = [new("gossip.node", nodeName)] });
-        _dropped = _meter.CreateCounter<long>("gossip.tls.packets.dropped", "{packet}", "Packets that were not sent, by reason.");
-        _handshakes = _meter.CreateCounter<long>("gossip.tls.handshakes", "{handshake}", "Connections whose peer was authenticated, by direction.");
-        _failures = _meter.CreateCounter<long>("gossip.tls.handshake.failures", "{handshake}", "Connections that failed, by direction and reason.");
-        _duration = _meter.CreateHistogram<double>("gossip.tls.handshake.duration", "s", "Time from the connection to mutual authentication.");
+        _dropped = new(_meter.CreateCounter<long>("gossip.tls.packets.dropped", "{packet}", "Packets that were not sent, by reason."));
+        _handshakes = new(_meter.CreateCounter<long>("gossip.tls.handshakes", "{handshake}", "Connections whose peer was authenticated, by direction."));
+        _failures = new(_meter.CreateCounter<long>("gossip.tls.handshake.failures", "{handshake}", "Connections that failed, by direction and reason."));
+        _duration = new(_meter.CreateHistogram<double>("gossip.tls.handshake.duration", "s", "Time from the connection to mutual authentication."));
     }
 
     /// <summary>Adds the observable gauges.</summary>
     public void Observe(Func<int> links, Func<int> queued)
     {
-        _meter.CreateObservableGauge("gossip.tls.links", links, "{link}", "Open connections for packets.");
+        _meter.CreateObservableGauge("gossip.tls.links", links, "{link}", "Open links that can carry packets.");
         _meter.CreateObservableGauge("gossip.tls.packets.queued", queued, "{packet}", "Packets that wait to be sent, for all peers together.");
     }
 

@@ -9,7 +9,7 @@ internal enum TlsPreambleKind : byte
     /// <summary>The sender does not trust the peer. The text contains the reason.</summary>
     Refusal = 0,
 
-    /// <summary>The connection carries packets in both directions.</summary>
+    /// <summary>The connection is a link from its start, and carries only packets.</summary>
     Packets = 1,
 
     /// <summary>The connection is one stream.</summary>
@@ -31,7 +31,7 @@ internal sealed record TlsPreamble(TlsPreambleKind Kind, ushort Port, string Tex
     /// <summary>In bytes. The same as the limit for member names.</summary>
     public const int LongestName = 255;
 
-    private const byte Version = 1;
+    private const byte Version = 2;
     private const int HeaderLength = 6;
     private const int LongestText = 512;
 

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Gossip.Links;
 
 namespace Gossip.Transports.Tls;
 
@@ -8,7 +9,7 @@ namespace Gossip.Transports.Tls;
 /// A TLS connection that ends in the same way as the connections of other transports. Only the closing message of TLS is an orderly end. A
 /// connection that ends without it is broken, because anyone on the network path can cause that.
 /// </summary>
-internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream
+internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream, IPacketStream
 {
     /// <summary>The time in which the closing message must be sent to a slow reader. After that, the connection is reset.</summary>
     private static readonly TimeSpan ClosingTime = TimeSpan.FromSeconds(5);
@@ -40,6 +41,9 @@ internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream
     /// <summary>Implements <see cref="WaitUntilInvalidAsync"/>, once the other side has been authenticated.</summary>
     public Func<CancellationToken, Task> Recheck { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Implements <see cref="Share"/>.</summary>
+    public Action<MemberLink>? Shared { get; set; }
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -56,6 +60,9 @@ internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream
 
     /// <inheritdoc />
     public ValueTask WaitUntilInvalidAsync(CancellationToken cancellationToken) => new(Recheck(cancellationToken));
+
+    /// <inheritdoc />
+    public void Share(MemberLink link) => Shared?.Invoke(link);
 
     private bool IsDisposed => Volatile.Read(ref _isDisposed) != 0;
 

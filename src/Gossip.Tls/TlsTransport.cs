@@ -11,9 +11,9 @@ namespace Gossip.Transports.Tls;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Packets are sent over one persistent connection with each peer, for both directions, which is opened when the first packet is sent. The
-/// queue for each connection is limited, and sending never waits: if a peer is slow or stuck, only its own packets are dropped and counted.
-/// Each stream has its own connection.
+/// Packets are sent over the link that two members share. If there is none, or if it is busy with long messages, the transport opens one for
+/// packets alone. The queue for each link is limited, and sending never waits: if a peer is slow or stuck, only its own packets are dropped and
+/// counted. Each stream has its own connection.
 /// </para>
 /// <para>
 /// Both ends need this transport. Other implementations, such as memberlist in Go, do not support it. See docs/security.md for the setup.
@@ -42,7 +42,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
     private BoundPort[] _ports = [];
     private (IPEndPoint EndPoint, bool BothFamilies)[] _locals = [];
     private RunningTasks? _tasks;
-    private volatile PacketLinks? _links;
+    private volatile PacketLanes? _lanes;
     private volatile IPEndPoint[] _localEndPoints = [];
 
     /// <summary>Creates a transport that does not listen yet.</summary>
@@ -103,9 +103,10 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
             _locals = Array.ConvertAll(_ports, port => (port.EndPoint, port.EndPoint.AddressFamily == AddressFamily.InterNetworkV6 && port.Listener.DualMode));
             var tasks = new RunningTasks(TaskScheduler.Current, _reports.Unexpected);
             _tasks = tasks;
-            var links = new PacketLinks(_options, _queues, _reports, _logger, tasks, DialForPacketsAsync);
-            _links = links;
-            tasks.Start(() => links.TendAsync(_stopped));
+            var lanes = new PacketLanes(_options, _queues, _reports, _logger, tasks, DialForPacketsAsync);
+            _lanes = lanes;
+            _reports.Metrics.Observe(() => lanes.OpenCount, () => lanes.QueuedCount);
+            tasks.Start(() => lanes.TendAsync(_stopped));
             foreach (BoundPort port in _ports)
             {
                 var acceptor = new ConnectionAcceptor(port.Listener, (socket, source) => Take(socket, source, tasks), _queues, _counters, _options.TimeProvider, _logger);
@@ -129,16 +130,16 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
     public bool TrySendPacket(ReadOnlySpan<byte> payload, in NodeAddress destination)
     {
         ArgumentNullException.ThrowIfNull(destination.EndPoint);
-        if (_links is not { } links)
+        if (_lanes is not { } lanes)
         {
             return false;
         }
 
         var canonical = new NodeAddress(destination.Name ?? "", NetworkAddresses.Canonical(destination.EndPoint));
-        if (payload.Length <= PacketFrame.LargestPayload
+        if (payload.Length <= PacketLane.LongestPacket
             && canonical.EndPoint.Port != 0
             && LocalFor(canonical.EndPoint) is not null
-            && links.TrySend(payload, canonical))
+            && lanes.TrySend(payload, canonical))
         {
             _counters.PacketSent();
             return true;
@@ -157,7 +158,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
     {
         ArgumentNullException.ThrowIfNull(destination.EndPoint);
         cancellationToken.ThrowIfCancellationRequested();
-        if (_links is null)
+        if (_lanes is not { } lanes)
         {
             throw new TransportException($"Cannot connect to {destination}: the transport is not listening.");
         }
@@ -166,7 +167,8 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
         try
         {
             NodeAddress canonical = destination with { EndPoint = NetworkAddresses.Canonical(destination.EndPoint) };
-            return (await _handshaker.DialAsync(canonical, TlsPreambleKind.Stream, from: null, giveUp.Token)).Stream;
+            TlsPeerConnection connection = await _handshaker.DialAsync(canonical, TlsPreambleKind.Stream, from: null, giveUp.Token);
+            return lanes.Follow(connection, canonical.EndPoint.Address);
         }
         catch (Exception exception)
         {
@@ -187,12 +189,12 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
     /// <returns>A task that completes when all work of the transport has ended.</returns>
     public async ValueTask DisposeAsync()
     {
-        if (BeginDisposal(out PacketLinks? links))
+        if (BeginDisposal(out PacketLanes? lanes))
         {
             try
             {
                 _stopping.Cancel();
-                links?.Close();
+                lanes?.Close();
                 Array.ForEach(_ports, port => port.Dispose());
                 await (_tasks?.WhenAllAsync() ?? Task.CompletedTask);
                 _queues.Close();
@@ -208,14 +210,14 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
         await _disposed.Task;
     }
 
-    private bool BeginDisposal(out PacketLinks? links)
+    private bool BeginDisposal(out PacketLanes? lanes)
     {
         lock (_gate)
         {
             bool isFirst = !_isDisposed;
-            links = _links;
+            lanes = _lanes;
             _isDisposed = true;
-            _links = null;
+            _lanes = null;
             return isFirst;
         }
     }
@@ -265,23 +267,23 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
             _admission.Leave(source.Address);
         }
 
-        if (_links is not { } links)
+        if (_lanes is not { } lanes)
         {
             connection.Stream.Reset();
             await connection.Stream.DisposeAsync();
         }
         else if (connection.Kind == TlsPreambleKind.Packets)
         {
-            await links.ServeAsync(connection, source.Address);
+            await lanes.ServeAsync(connection, source.Address);
         }
-        else if (!_queues.TryAdd(new StreamConnection(connection.Stream, source)))
+        else if (!_queues.TryAdd(new StreamConnection(lanes.Follow(connection, source.Address), source)))
         {
             TransportLog.ConnectionRefused(_logger, source);
         }
     }
 
-    private Task<TlsPeerConnection> DialForPacketsAsync(NodeAddress destination, CancellationToken cancellationToken) =>
-        _handshaker.DialAsync(destination, TlsPreambleKind.Packets, LocalFor(destination.EndPoint), cancellationToken);
+    private Task<TlsPeerConnection> DialForPacketsAsync(NodeAddress destination) =>
+        _handshaker.DialAsync(destination, TlsPreambleKind.Packets, LocalFor(destination.EndPoint), _stopped);
 
     /// <summary>
     /// Returns the local endpoint for packets to a destination and their answers, or <see langword="null"/> if none has its address family.

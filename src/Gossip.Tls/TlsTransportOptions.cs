@@ -91,16 +91,19 @@ public sealed record TlsTransportOptions
     public int SendQueueBytes { get; init; } = 1 << 20;
 
     /// <summary>
-    /// Maximum number of packet connections, including those that peers opened. When there are more, the least recently used one is closed. One peer
-    /// has at most 4. The default is 1024. Range 1 to 65,536.
+    /// Maximum number of links for packets alone, including those that peers opened. When there are more, the least recently used one is closed. One
+    /// peer has at most 4. The default is 1024. Range 1 to 65,536.
     /// </summary>
     public int MaximumLinks { get; init; } = 1024;
 
-    /// <summary>How long an unused packet connection is kept. The default is 2 minutes. At least 1 second, at most 24 days.</summary>
+    /// <summary>
+    /// How long an unused link for packets alone is kept, and how long packets avoid a link after it was busy with messages. The default is 2
+    /// minutes. At least 1 second, at most 24 days.
+    /// </summary>
     public TimeSpan LinkIdleTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Maximum age of a packet connection. It is then replaced by a new one, so that replaced or revoked certificates take effect. A connection
+    /// How often the certificate of a link is checked again, so that revocations take effect. A link for packets alone is replaced then. A link
     /// never outlives the peer's certificate. The default is 1 hour. At least 1 second, at most 24 days.
     /// </summary>
     public TimeSpan MaximumLinkAge { get; init; } = TimeSpan.FromHours(1);

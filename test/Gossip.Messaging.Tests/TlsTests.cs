@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Text;
+using Gossip.Security;
 using Gossip.Tests.Transports.Tls;
 using Gossip.Transports.Tls;
 using Gossip.Wire;
@@ -51,8 +52,43 @@ public sealed class TlsTests
         Assert.That(Encoding.UTF8.GetString(answer), Does.Contain("'mallory' cannot open a link as 'bob'"));
     }
 
+    [Test]
+    public async Task Packets_share_the_link_of_two_members_except_while_it_is_busy([Values] bool hasKey)
+    {
+        string name = $"alice-{Guid.NewGuid():N}";
+        using var measured = new TlsMeasurements(name);
+        GossipOptions quiet = GossipOptions.Wan() with { PushPullInterval = TimeSpan.Zero, Keyring = hasKey ? new Keyring(new byte[32]) : null };
+        var transport = new TlsTransport(_authority.Options(name) with { LinkIdleTimeout = TimeSpan.FromSeconds(2) });
+        await using Cluster alice = await Cluster.StartAsync(quiet with { NodeName = name, Transport = transport }), bob = await StartAsync("bob", quiet);
+        await bob.JoinAsync([$"{alice.LocalMember.EndPoint}"], _limit.Token);
+        await PingUntilAsync(links: 1);
+
+        await using Messenger first = Messenger.Start(alice), second = Messenger.Start(bob);
+        first.Answer<int, byte[]>((length, _, _) => ValueTask.FromResult(new byte[length]));
+        await second.AskAsync<int, byte[]>(alice.LocalMember, 100, _limit.Token);
+        await PingUntilAsync(links: 1);
+
+        await second.AskAsync<int, byte[]>(alice.LocalMember, 100_000, _limit.Token);
+        await PingUntilAsync(links: 2);
+        await PingUntilAsync(links: 1);
+
+        await second.DisposeAsync();
+        await alice.PingAsync(bob.LocalMember, _limit.Token);
+
+        // Each ping must be answered, also while packets move to another link.
+        async Task PingUntilAsync(int links)
+        {
+            do
+            {
+                await alice.PingAsync(bob.LocalMember, _limit.Token);
+                await Task.Delay(20, _limit.Token);
+            }
+            while (measured["gossip.tls.links"] != links);
+        }
+    }
+
     /// <summary>
-    /// Shows why packets have connections of their own (docs/architecture.md). A short reliable message goes before all data that waits for
+    /// Shows why packets avoid a busy link (docs/architecture.md). A short reliable message goes before all data that waits for
     /// its link, as a ping would, but not before the data that the kernel has taken.
     /// </summary>
     [Test]

@@ -9,14 +9,14 @@ public sealed class LayeringTests
     /// <summary>From the ground up; a folder may use what stands before it, and its own floor.</summary>
     private static readonly string[][] Floors =
     [
-        ["Gossip.Scheduling", "Gossip.Transports", "Gossip.Transports.Tls"],
+        ["Gossip.Scheduling", "Gossip.Transports"],
         ["Gossip.Security"],
         ["Gossip.Wire"],
         ["Gossip.Members", "Gossip.Diagnostics"],
         ["Gossip.Events"],
         ["Gossip.Dissemination"],
         ["Gossip.Messaging", "Gossip.Detection", "Gossip.Links"],
-        ["Gossip.Synchronization"],
+        ["Gossip.Synchronization", "Gossip.Transports.Tls"],
         ["Gossip.Joining", "Gossip.Reception"],
     ];
 

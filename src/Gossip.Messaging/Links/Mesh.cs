@@ -159,7 +159,7 @@ internal sealed class Mesh(
         }
     }
 
-    private async Task ExchangeAsync(Neighbour neighbour, Link link)
+    private async Task ExchangeAsync(Neighbour neighbour, MemberLink link)
     {
         if (_isClosing || neighbour.Gone.IsCancellationRequested)
         {

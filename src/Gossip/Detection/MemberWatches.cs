@@ -122,7 +122,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         await links.KeepAsync(member.Name, use, either.Token);
     }
 
-    private async Task WatchAsync(Link link, CancellationToken cancellationToken)
+    private async Task WatchAsync(MemberLink link, CancellationToken cancellationToken)
     {
         Count++;
         await link.WaitForEndAsync(cancellationToken);
@@ -143,7 +143,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         }
     }
 
-    private void CheckUnlessLinked(Link former)
+    private void CheckUnlessLinked(MemberLink former)
     {
         NodeAddress address = former.Member.Address;
         if (!node.Local.IsLeaving && links.Find(address) is null && node.Table.Find(address) is { IsLive: true } member)

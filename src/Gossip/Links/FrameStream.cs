@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Links;
@@ -11,6 +10,9 @@ namespace Gossip.Links;
 /// </summary>
 internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDisposable
 {
+    /// <summary>In bytes. Fits into a frame, also if that is encrypted.</summary>
+    public const int LongestPayload = LongestFrame - HeaderLength - LinkCipher.TagLength;
+
     private const int LongestFrame = 64 << 10;
     private const int HeaderLength = sizeof(ushort) + 1;
 
@@ -32,8 +34,10 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
     /// <inheritdoc cref="LinkCipher.KeyRemoved"/>
     public CancellationToken KeyRemoved => cipher?.KeyRemoved ?? default;
 
-    /// <summary>The stream, if its other side has shown a certificate.</summary>
-    public ICertifiedStream? Certified => stream as ICertifiedStream;
+    public Stream Stream => stream;
+
+    /// <summary>Counts the frames that were at least half full of data. What follows one may have to wait in the buffers of the network.</summary>
+    public int LongFrames { get; private set; }
 
     /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
     /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>
@@ -74,18 +78,19 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
 
     /// <summary>Writes one frame with the next bytes of a protocol.</summary>
     /// <returns>Whether the protocol had any.</returns>
-    public async ValueTask<bool> WriteAsync(ILinkProtocol protocol, CancellationToken cancellationToken)
+    public async ValueTask<bool> WriteAsync(FrameKind kind, ILinkProtocol protocol, CancellationToken cancellationToken)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(LongestFrame);
         int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)));
         if (length > 0)
         {
-            await stream.WriteAsync(Finish(buffer, FrameKind.Data, length), cancellationToken);
+            LongFrames += kind == FrameKind.Data && length >= LongestFrame / 2 ? 1 : 0;
+            await stream.WriteAsync(Finish(buffer, kind, length), cancellationToken);
         }
 
         // Not after a failed write: a transport may still use the buffer then.
         ArrayPool<byte>.Shared.Return(buffer);
-        _writtenInTurn = length == 0 ? 0 : _writtenInTurn + length;
+        _writtenInTurn = length == 0 && kind == FrameKind.Data ? 0 : _writtenInTurn + length;
         if (_writtenInTurn >= Turn)
         {
             _writtenInTurn = 0;
@@ -161,4 +166,10 @@ internal enum FrameKind : byte
 
     /// <summary>The next bytes of that protocol.</summary>
     Data = 8,
+
+    /// <summary>Packets of a transport without datagrams, each after its length. An empty frame says that the sender accepts them.</summary>
+    Packets = 9,
+
+    /// <summary>Asks whether the link still carries packets. The answer is an empty frame of packets.</summary>
+    Question = 10,
 }

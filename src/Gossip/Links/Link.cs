@@ -1,17 +1,17 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Net;
 using System.Threading.Channels;
 using Gossip.Scheduling;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Links;
 
 /// <summary>
-/// The lasting, ordered connection with one member. It reads and writes beside the strand, so its data never holds up the membership. The
+/// A lasting, ordered connection with another node. It reads and writes beside the strand, so its data never holds up the membership. The
 /// node's own frames go before data that waits. Can be called from any thread.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The sources hold no resources once they are cancelled, which they are in the end.")]
-internal sealed class Link(NodeContext node, Member member, FrameStream frames, Greeting greeting)
+internal class Link(FrameStream frames, LinkContext context)
 {
     /// <summary>The maximum number of frames that wait. Only a member that sends without reading causes more, and its link ends.</summary>
     private const int MostWaiting = 1024;
@@ -23,27 +23,29 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         Channel.CreateBounded<(Frame, TaskCompletionSource?)>(MostWaiting);
 
     private readonly Signal _wake = new();
-    private readonly CancellationTokenSource _aborted = new(Timeout.InfiniteTimeSpan, node.Time);
+    private readonly CancellationTokenSource _aborted = new(Timeout.InfiniteTimeSpan, context.Time);
     private readonly CancellationTokenSource _closeWanted = new();
     private readonly CancellationTokenSource _ended = new();
     private ILinkProtocol? _protocol;
     private volatile bool _acceptsData;
     private volatile bool _isClosing;
     private volatile bool _isEndAnnounced;
+    private long _lastHeard = context.Time.GetTimestamp();
 
-    /// <summary>The other side, as it was when the link began.</summary>
-    public Member Member => member;
+    /// <summary>The packets of a transport that has no datagrams. They take turns with data. Must be set before the link runs.</summary>
+    public ILinkProtocol? Packets { get; set; }
 
-    /// <summary>The greeting of the other side.</summary>
-    public Greeting Greeting => greeting;
+    /// <summary>When the last frame arrived.</summary>
+    public long LastHeard => Volatile.Read(ref _lastHeard);
 
-    /// <summary>The address that this node advertised when the link began.</summary>
-    public IPEndPoint LocalEndPoint { get; } = node.Local.EndPoint;
+    /// <inheritdoc cref="FrameStream.LongFrames"/>
+    public int LongFrames => frames.LongFrames;
 
-    public LinkedMessages Messages => field ??= new LinkedMessages(node, this);
+    /// <summary>Cancelled when the link has ended, and calls its protocols no more.</summary>
+    public CancellationToken Ended => _ended.Token;
 
     /// <summary>When the link began.</summary>
-    public long Began { get; } = node.Time.GetTimestamp();
+    public long Began { get; } = context.Time.GetTimestamp();
 
     public bool IsOpen => !_closeWanted.IsCancellationRequested && !_aborted.IsCancellationRequested;
 
@@ -86,12 +88,12 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     public void Wake() => _wake.Set();
 
     /// <summary>Sends what waits, and ends the link in a way that the other side does not take for a crash.</summary>
-    /// <param name="patience">How long that may take. The default is <see cref="GossipOptions.StreamTimeout"/>.</param>
+    /// <param name="patience">How long that may take. The default is <see cref="LinkContext.ClosingTime"/>.</param>
     public void Close(TimeSpan? patience = null)
     {
         if (IsOpen)
         {
-            AbortAfter(patience ?? node.Options.StreamTimeout);
+            AbortAfter(patience ?? context.ClosingTime);
             _closeWanted.Cancel();
         }
     }
@@ -108,6 +110,7 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     /// <param name="receive">Gets the frames that are meant for the node, on the caller's strand.</param>
     public async Task RunAsync(Action<Frame> receive)
     {
+        OnStart(frames.Stream);
         Task closing = CloseWhenDueAsync();
         Task checking = GuardAsync(CloseWhenInvalidAsync);
         Task writing = GuardAsync(() => Aside.RunAsync(WriteAsync));
@@ -122,7 +125,7 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         Abort();
         await closing;
         await checking;
-        Messages.End(HasMemberClosed);
+        OnEnd();
         while (_waiting.Reader.TryRead(out (Frame, TaskCompletionSource? Written) unsent))
         {
             unsent.Written?.TrySetResult();
@@ -132,15 +135,23 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         _ended.Cancel();
     }
 
+    protected virtual void OnStart(Stream stream)
+    {
+    }
+
+    protected virtual void OnEnd()
+    {
+    }
+
     /// <summary>Runs on the strand, so that no message is taken whose receipt can no longer be queued.</summary>
     private async Task CloseWhenDueAsync()
     {
         await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, frames.KeyRemoved);
         if (IsOpen)
         {
-            using var grace = new CancellationTokenSource(Grace, node.Time);
+            using var grace = new CancellationTokenSource(Grace, context.Time);
             await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, grace.Token);
-            Close(node.Options.ProbeTimeout);
+            Close(context.UrgentClosingTime);
         }
 
         _waiting.Writer.TryComplete();
@@ -150,10 +161,10 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
 
     private async ValueTask CloseWhenInvalidAsync()
     {
-        if (frames.Certified is { } certified)
+        if (frames.Stream is ICertifiedStream certified)
         {
             await Aside.RunAsync(() => certified.WaitUntilInvalidAsync(_aborted.Token));
-            Close(node.Options.ProbeTimeout);
+            Close(context.UrgentClosingTime);
         }
     }
 
@@ -166,12 +177,12 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         }
         catch (WireException exception)
         {
-            node.Diagnostics.StreamFailed(member.EndPoint, exception);
+            context.Failed(exception);
             Abort();
         }
         catch (Exception exception)
         {
-            node.Diagnostics.TellUnexpected("a link", exception);
+            context.Failed(exception);
             Break();
         }
     }
@@ -191,8 +202,15 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
     {
         while (await frames.ReadAsync(_aborted.Token) is { } frame)
         {
+            Volatile.Write(ref _lastHeard, context.Time.GetTimestamp());
             switch (frame.Kind)
             {
+                case FrameKind.Packets:
+                    Packets?.Receive(frame.Payload.Span);
+                    break;
+                case FrameKind.Question when Packets is not null:
+                    Send(new Frame(FrameKind.Packets));
+                    break;
                 case FrameKind.Data:
                     (_protocol ?? throw new WireException("A link carries data that this node did not ask for.")).Receive(frame.Payload.Span);
                     break;
@@ -227,8 +245,12 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
                 await frames.WriteAsync(next.Frame, aborted);
                 _waiting.Reader.TryRead(out _);
                 next.Written?.TrySetResult();
+                continue;
             }
-            else if (!_acceptsData || _protocol is not { } protocol || !await frames.WriteAsync(protocol, aborted))
+
+            bool hasWritten = Packets is not null && await frames.WriteAsync(FrameKind.Packets, Packets, aborted);
+            hasWritten |= _acceptsData && _protocol is { } protocol && await frames.WriteAsync(FrameKind.Data, protocol, aborted);
+            if (!hasWritten)
             {
                 if (isClosing)
                 {
@@ -241,6 +263,13 @@ internal sealed class Link(NodeContext node, Member member, FrameStream frames, 
         }
     }
 }
+
+/// <summary>What a link needs from its owner.</summary>
+/// <param name="Time">The clock.</param>
+/// <param name="ClosingTime">How long a link that closes may take to send what waits.</param>
+/// <param name="UrgentClosingTime">The same, if the other side is no longer trusted.</param>
+/// <param name="Failed">Reports an exception that ends the link.</param>
+internal sealed record LinkContext(TimeProvider Time, TimeSpan ClosingTime, TimeSpan UrgentClosingTime, Action<Exception> Failed);
 
 /// <summary>A stream of bytes in both directions that a package above the core sends over a link.</summary>
 internal interface ILinkProtocol

@@ -32,7 +32,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     public int Count { get; private set; }
 
     /// <summary>Returns the open link with the member that has this name and address, if there is one.</summary>
-    public Link? Find(in NodeAddress address) =>
+    public MemberLink? Find(in NodeAddress address) =>
         _partners.GetValueOrDefault(address.Name)?.Link is { IsOpen: true } link && link.Member.EndPoint.Equals(address.EndPoint) ? link : null;
 
     /// <summary>Whether a member is known to be of another implementation. With a new incarnation, it may be another program.</summary>
@@ -97,7 +97,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         FrameStream frames = await handshake.AgreeAsync(stream, sequenceNumber, secret, cancellationToken);
         if (await handshake.GreetAsync(frames, member, StreamRole.Listener, cancellationToken) is { } greeting && Accepts(member, greeting))
         {
-            var link = new Link(node, member, frames, greeting);
+            var link = new MemberLink(node, member, frames, greeting);
             link.Send(handshake.NewGreeting());
             Start(link);
             return;
@@ -118,7 +118,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>Tells all linked members that this node leaves, so that they do not take the end of the link for a crash.</summary>
     public async Task SayGoodbyeAsync(CancellationToken cancellationToken)
     {
-        TaskCompletionSource[] writes = [.. _partners.Values.Select(partner => partner.Link).OfType<Link>().ToArray().Select(SayGoodbye)];
+        TaskCompletionSource[] writes = [.. _partners.Values.Select(partner => partner.Link).OfType<MemberLink>().ToArray().Select(SayGoodbye)];
 
         // A member that does not read hears the goodbye through gossip.
         using var deadline = new Deadline(node.Options.ProbeTimeout, node.Time, cancellationToken, () => Array.ForEach(writes, write => write.TrySetResult()));
@@ -158,7 +158,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             if (partner.HasGreeted && await handshake.GreetAsync(frames, member, StreamRole.Dialler, needed.Token) is { } greeting
                 && !needed.IsCancellationRequested)
             {
-                Start(new Link(node, member, frames, greeting));
+                Start(new MemberLink(node, member, frames, greeting));
                 return;
             }
 
@@ -195,10 +195,10 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         }
     }
 
-    private void Start(Link link)
+    private void Start(MemberLink link)
     {
         Partner partner = PartnerOf(link.Member.Name);
-        Link? former = partner.Link;
+        MemberLink? former = partner.Link;
         (partner.Link, partner.ForeignIncarnation, partner.IsDraining) = (link, null, false);
         former?.Abort();
         if (node.Local.IsLeaving && !node.Local.HasNamesake)
@@ -212,7 +212,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         partner.Interrupt();
     }
 
-    private async Task RunAsync(Link link, Partner partner)
+    private async Task RunAsync(MemberLink link, Partner partner)
     {
         Count++;
         await link.RunAsync(frame => Receive(link, partner, frame));
@@ -225,7 +225,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         }
     }
 
-    private void Receive(Link link, Partner partner, Frame frame)
+    private void Receive(MemberLink link, Partner partner, Frame frame)
     {
         switch (frame.Kind)
         {
@@ -246,7 +246,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         }
     }
 
-    private TaskCompletionSource SayGoodbye(Link link)
+    private TaskCompletionSource SayGoodbye(MemberLink link)
     {
         byte[] incarnation = new byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(incarnation, node.Local.Incarnation);
@@ -296,7 +296,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>A member that has a link, should have one, or cannot have one.</summary>
     private sealed class Partner
     {
-        public Link? Link { get; set; }
+        public MemberLink? Link { get; set; }
 
         /// <summary>The number of parts of this node that need the link.</summary>
         public int Users { get; set; }
@@ -332,7 +332,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 /// <param name="FoundForeign">Called when the member is of another implementation, which has no links.</param>
 /// <param name="ShortestPause">The first pause between two attempts. It doubles each time.</param>
 /// <param name="LongestPause">The longest pause.</param>
-internal sealed record LinkUse(Func<Link, Task> RunAsync, Action FoundForeign, TimeSpan ShortestPause, TimeSpan LongestPause)
+internal sealed record LinkUse(Func<MemberLink, Task> RunAsync, Action FoundForeign, TimeSpan ShortestPause, TimeSpan LongestPause)
 {
     public TimeSpan After(TimeSpan pause) => pause < ShortestPause ? ShortestPause : pause < LongestPause / 2 ? 2 * pause : LongestPause;
 }

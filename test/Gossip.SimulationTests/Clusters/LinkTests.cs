@@ -298,7 +298,7 @@ public sealed class LinkTests
         _ = cluster.Simulator.Start(() => cluster.Nodes[from].Cluster.KeepLinkAsync(cluster.Nodes[to].Name, use, cancellationToken));
         return links;
 
-        Task UseAsync(Link link)
+        Task UseAsync(MemberLink link)
         {
             links.Add(link);
             return link.WaitForEndAsync(cancellationToken);

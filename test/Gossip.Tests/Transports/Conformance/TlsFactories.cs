@@ -14,7 +14,7 @@ public abstract class TlsFactory : TransportFactory, IDisposable
     private readonly Lazy<Socket> _silent = new(SilentListener.Listen);
     private int _count;
 
-    public override int LargestPacket => 65_535;
+    public override int LargestPacket => 65_515;
 
     public override int MostPacketsKept => 4_096;
 

@@ -51,7 +51,8 @@ public sealed class TlsFaultTests : TlsFixture
 
         TlsTransport bob = await StartAsync(Options("bob") with { BindEndPoints = [place] });
 
-        await DeliverAsync(alice, bob, AddressOf("bob", bob), [2]);
+        // A packet that is queued before the first attempt has failed is lost with it.
+        await EventuallyAsync(() => alice.TrySendPacket([2], AddressOf("bob", bob)) && bob.Statistics.PacketsReceived > 0);
     }
 
     [Test]

@@ -40,6 +40,21 @@ public sealed class TlsLinkTests : TlsFixture
     }
 
     [Test]
+    public async Task Peers_that_dial_each_other_keep_one_connection()
+    {
+        TlsTransport alice = await StartAsync(_name), bob = await StartAsync("bob");
+
+        alice.TrySendPacket([1], AddressOf("bob", bob));
+        bob.TrySendPacket([2], AddressOf(_name, alice));
+        await Task.WhenAll(ReceiveAsync(alice), ReceiveAsync(bob));
+
+        await EventuallyAsync(() => _measured["gossip.tls.links"] == 1);
+        await DeliverAsync(bob, alice, AddressOf(_name, alice), [3]);
+        await DeliverAsync(alice, bob, AddressOf("bob", bob), [4]);
+        Assert.That(_measured["gossip.tls.handshakes"], Is.AtMost(2));
+    }
+
+    [Test]
     public async Task A_connection_is_not_used_for_another_name_at_the_same_address()
     {
         TlsTransport alice = await StartAsync(_name), bob = await StartAsync("bob");
@@ -81,13 +96,13 @@ public sealed class TlsLinkTests : TlsFixture
         TlsTransport alice = await StartAsync(_name), bob = await StartAsync("bob");
         NodeAddress address = AddressOf("bob", bob);
         await DeliverAsync(alice, bob, address, [1]);
-        Exchange(alice, bob, address, 1_000);
+        Exchange(alice, bob, address, 300);
 
         long before = GC.GetAllocatedBytesForCurrentThread();
-        Exchange(alice, bob, address, 1_000);
+        Exchange(alice, bob, address, 300);
 
         // Now and then the pool has none of the buffers that another thread gave back.
-        Assert.That((GC.GetAllocatedBytesForCurrentThread() - before) / 1_000, Is.Zero);
+        Assert.That((GC.GetAllocatedBytesForCurrentThread() - before) / 300, Is.Zero);
     }
 
     [Test]
@@ -147,10 +162,12 @@ public sealed class TlsLinkTests : TlsFixture
         await using RawTlsPeer first = await accepting;
         await EventuallyAsync(() => _measured["gossip.tls.links"] == 1);
 
+        Assert.That(await ReadAsync(first.Stream, 6), Is.EqualTo(new byte[] { 0, 4, 9, 0, 1, 0 }), "a packet");
         time.Advance(TimeSpan.FromSeconds(1));
         alice.TrySendPacket([], address);
+        Assert.That(await ReadAsync(first.Stream, 5), Is.EqualTo(new byte[] { 0, 3, 9, 0, 0 }), "an empty one");
         time.Advance(TimeSpan.FromSeconds(6));
-        Assert.That(await ReadAsync(first.Stream, 10), Is.EqualTo(new byte[] { 0, 0, 1, 0, 0, 0, 0, 1, 0, 0 }), "a packet, an empty one, a question");
+        Assert.That(await ReadAsync(first.Stream, 3), Is.EqualTo(new byte[] { 0, 1, 10 }), "a question");
         time.Advance(TimeSpan.FromSeconds(6));
         await EventuallyAsync(() => Log.Lines.Any(line => line.Contains("it no longer answers")));
 
@@ -224,7 +241,7 @@ public sealed class TlsLinkTests : TlsFixture
         await using RawTlsPeer stuck = await OpenLinkAsync(alice, "stuck", 9, Authority.Issue("stuck"));
         var address = new NodeAddress("stuck", new IPEndPoint(IPAddress.Loopback, 9));
         await FillAsync(alice, address);
-        await stuck.Stream.WriteAsync(new byte[] { 0, 0, 1, 42 }, Deadline);
+        await stuck.Stream.WriteAsync(new byte[] { 0, 4, 9, 0, 1, 42 }, Deadline);
         Assert.That((await ReceiveAsync(alice)).Payload, Is.EqualTo(new byte[] { 42 }));
 
         time.Advance(TimeSpan.FromHours(1));
@@ -234,7 +251,7 @@ public sealed class TlsLinkTests : TlsFixture
             {
                 while (true)
                 {
-                    await stuck.Stream.WriteAsync(new byte[] { 0, 0, 1, 43 }, Deadline);
+                    await stuck.Stream.WriteAsync(new byte[] { 0, 4, 9, 0, 1, 43 }, Deadline);
                     time.Advance(TimeSpan.FromMilliseconds(100));
                 }
             },
@@ -252,10 +269,10 @@ public sealed class TlsLinkTests : TlsFixture
         await TlsPreamble.WriteAsync(raw.Stream, new TlsPreamble(TlsPreambleKind.Packets, 9, "raw"), Deadline);
         await TlsPreamble.ReadAsync(raw.Stream, Deadline);
 
-        await raw.Stream.WriteAsync(new byte[] { 0, 0, 1, 42, 99, 99, 99 }, Deadline);
+        await raw.Stream.WriteAsync(new byte[] { 0, 4, 9, 0, 1, 42, 0, 3, 9, 99, 99 }, Deadline);
 
         Assert.That((await ReceiveAsync(bob)).Payload, Is.EqualTo(new byte[] { 42 }));
-        await EventuallyAsync(() => Log.Lines.Any(line => line.Contains("It sent 636363 instead of a packet")));
+        await EventuallyAsync(() => Log.Lines.Any(line => line.Contains("A packet on a link is longer than the 2 bytes")));
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [1]);
     }
 
@@ -307,7 +324,7 @@ public sealed class TlsLinkTests : TlsFixture
             Packet packet;
             while (!to.Packets.TryRead(out packet) && !Deadline.IsCancellationRequested)
             {
-                Thread.Yield();
+                Thread.Sleep(1);
             }
 
             packet.Return();
