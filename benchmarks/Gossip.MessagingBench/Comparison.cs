@@ -15,12 +15,14 @@ internal sealed class Comparison : IAsyncDisposable
     private readonly List<Process> _processes = [];
     private int _phase;
 
+    public required string Name { get; init; }
+
     /// <summary>Starts the processes.</summary>
     /// <param name="system">"gossip", "redis" or "sockets".</param>
     /// <param name="address">The address of the server, if the system has one.</param>
     public static async Task<Comparison> StartAsync(string system, string address)
     {
-        var comparison = new Comparison();
+        var comparison = new Comparison { Name = system };
         string publisher = await comparison.StartProcessAsync("publish", system, address);
         await comparison.StartProcessAsync("subscribe", system, publisher);
         await comparison.StartProcessAsync("subscribe", system, publisher);

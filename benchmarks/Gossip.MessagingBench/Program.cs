@@ -22,50 +22,64 @@ subscribe.SetAction(async parsed =>
 
 var lengths = new Option<int[]>("--bytes") { Description = "The lengths of the messages.", DefaultValueFactory = _ => [100, 10_000], AllowMultipleArgumentsPerToken = true };
 var rate = new Option<int>("--rate") { Description = "The messages a second at which the latency is measured.", DefaultValueFactory = _ => 1000 };
-var seconds = new Option<double>("--seconds") { Description = "How long the latency is measured, five times. The median counts.", DefaultValueFactory = _ => 2 };
-var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, publish, subscribe };
+var seconds = new Option<double>("--seconds") { Description = "How long the latency is measured in each round.", DefaultValueFactory = _ => 1 };
+var rounds = new Option<int>("--rounds") { Description = "The number of rounds. The median counts.", DefaultValueFactory = _ => 21 };
+var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, publish, subscribe };
 root.SetAction(async parsed =>
 {
     int port = FreePort();
     string command = $"redis-server --bind 127.0.0.1 --port {port} --save '' --appendonly no > /dev/null & cat; kill $!";
 
     // It ends with this process, even if that is killed.
-    using var redis = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", command]) { RedirectStandardInput = true })!;
+    using var server = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", command]) { RedirectStandardInput = true })!;
     try
     {
         foreach (int length in parsed.GetValue(lengths)!)
         {
-            foreach ((string name, string server) in new[] { ("redis", $"127.0.0.1:{port}"), ("gossip", ""), ("sockets", "") })
-            {
-                await using Comparison comparison = await Comparison.StartAsync(name, server);
-
-                // Until .NET has compiled the hot code.
-                await comparison.LatencyAsync(length, 4 * parsed.GetValue(rate), seconds: 10);
-                var latencies = new (double Median, double Percentile99)[5];
-                for (int i = 0; i < latencies.Length; i++)
-                {
-                    latencies[i] = await comparison.LatencyAsync(length, parsed.GetValue(rate), parsed.GetValue(seconds));
-                }
-
-                int highest = await comparison.HighestRateAsync(length, seconds: 1);
-                Console.WriteLine(JsonSerializer.Serialize(new
-                {
-                    who = name,
-                    bytes = length,
-                    median_us = Math.Round(latencies.Select(latency => latency.Median).Order().ElementAt(2)),
-                    p99_us = Math.Round(latencies.Select(latency => latency.Percentile99).Order().ElementAt(2)),
-                    messages_per_second = highest,
-                }));
-            }
+            await using Comparison redis = await Comparison.StartAsync("redis", $"127.0.0.1:{port}"),
+                gossip = await Comparison.StartAsync("gossip", ""),
+                sockets = await Comparison.StartAsync("sockets", "");
+            await CompareAsync([redis, gossip, sockets], length, parsed.GetValue(rate), parsed.GetValue(seconds), parsed.GetValue(rounds));
         }
     }
     finally
     {
-        redis.StandardInput.Close();
-        await redis.WaitForExitAsync();
+        server.StandardInput.Close();
+        await server.WaitForExitAsync();
     }
 });
 return await root.Parse(args).InvokeAsync();
+
+// The systems take turns. On a shared machine, the 99th percentile changes tenfold within a minute, for bare sockets too.
+static async Task CompareAsync(Comparison[] systems, int length, int rate, double seconds, int rounds)
+{
+    // Until .NET has compiled the hot code.
+    await InTurnsAsync(systems, 2, system => system.LatencyAsync(length, 4 * rate, seconds: 4));
+    var latencies = await InTurnsAsync(systems, rounds, system => system.LatencyAsync(length, rate, seconds));
+    var rates = await InTurnsAsync(systems, 1, system => system.HighestRateAsync(length, seconds: 1));
+    foreach (Comparison system in systems)
+    {
+        Console.WriteLine(JsonSerializer.Serialize(new
+        {
+            who = system.Name,
+            bytes = length,
+            median_us = Math.Round(latencies[system].Select(latency => latency.Median).Order().ElementAt(rounds / 2)),
+            p99_us = Math.Round(latencies[system].Select(latency => latency.Percentile99).Order().ElementAt(rounds / 2)),
+            messages_per_second = rates[system].Single(),
+        }));
+    }
+}
+
+static async Task<ILookup<Comparison, T>> InTurnsAsync<T>(Comparison[] systems, int rounds, Func<Comparison, Task<T>> measure)
+{
+    List<(Comparison System, T Value)> results = [];
+    foreach (Comparison system in Enumerable.Repeat(systems, rounds).SelectMany(round => round))
+    {
+        results.Add((system, await measure(system)));
+    }
+
+    return results.ToLookup(result => result.System, result => result.Value);
+}
 
 static Task<IBus> ConnectAsync(string system, string address) => system switch
 {
