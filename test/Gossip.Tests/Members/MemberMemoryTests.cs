@@ -14,6 +14,7 @@ namespace Gossip.Tests.Members;
 
 /// <summary>What it takes to remember a member, with all that the node keeps for it once the news has been passed on.</summary>
 [NonParallelizable]
+[Category("Long")] // needs a process of its own: the garbage of other tests would be measured too
 public sealed class MemberMemoryTests
 {
     private const int Members = 10_000;
@@ -52,7 +53,7 @@ public sealed class MemberMemoryTests
 
         long each = (GC.GetTotalMemory(forceFullCollection: true) - before) / Members;
         TestContext.Out.WriteLine($"{each} bytes");
-        Assert.That(each, Is.LessThanOrEqualTo(BytesEach));
+        Assert.That(each, Is.InRange(100, BytesEach));
         Assert.That(_table.Snapshot, Has.Count.EqualTo(100 + Members));
     }
 
