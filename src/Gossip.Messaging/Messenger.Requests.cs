@@ -64,7 +64,9 @@ public sealed partial class Messenger
     /// <typeparam name="TAnswer">The type of the answers.</typeparam>
     /// <param name="request">The request, at most <see cref="MaximumMessageLength"/> bytes when serialised.</param>
     /// <param name="cancellationToken">Cancels the request, also at the members.</param>
-    /// <returns>One entry for each connected member, also for one that does not answer in time. Members that do not know the type are left out.</returns>
+    /// <returns>
+    /// One entry for each member, also for one that is not connected or does not answer in time. Members that do not know the type are left out.
+    /// </returns>
     /// <exception cref="ArgumentException">The request is too long.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public IAsyncEnumerable<Answer<TAnswer>> AskAllAsync<TRequest, TAnswer>(TRequest request, CancellationToken cancellationToken = default) =>
@@ -76,12 +78,19 @@ public sealed partial class Messenger
     {
         await StartedAsync(cancellationToken);
         await _mesh.SettleAsync(cancellationToken);
+        Member[] unlinked = await _mesh.FindUnlinkedAsync();
         Member[] members = [_cluster.LocalMember, .. _requests.Members];
         Channel<Answer<TAnswer>> answers = Channel.CreateUnbounded<Answer<TAnswer>>();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task all = Task.WhenAll(members.Select(async member => answers.Writer.TryWrite(await TryAskAsync<TRequest, TAnswer>(name, member, request, end.Token))));
         try
         {
+            foreach (Member member in unlinked.ExceptBy(members.Select(member => member.Name), member => member.Name))
+            {
+                yield return new Answer<TAnswer>(
+                    member, default, new RequestFailedException(member, RequestFailure.NotConnected, $"{member.Name} could not be asked: it is not connected."));
+            }
+
             for (int i = 0; i < members.Length; i++)
             {
                 Answer<TAnswer> answer = await answers.Reader.ReadAsync(cancellationToken);

@@ -78,7 +78,7 @@ public sealed partial class Messenger : IAsyncDisposable
             [ExchangeKind.Maps] = _maps,
             [ExchangeKind.Shards] = _shards,
         };
-        _mesh = new Mesh(cluster, _host, _errands, settings, exchanges) { ClusterEnded = End };
+        _mesh = new Mesh(cluster, _host, _errands, settings, exchanges) { ClusterEnded = End, Crashed = _topics.Crashed };
         MessengerMetrics.AddTo(_metrics, _mesh, _topics);
         Reports = new ReportExchange(cluster, _requests, () => _mesh.LinkCount);
         Reports.Listen();
@@ -111,6 +111,7 @@ public sealed partial class Messenger : IAsyncDisposable
 
         var messenger = new Messenger(cluster, options);
         messenger._host.Start("errands", messenger._errands.RunAsync);
+        messenger._host.Start("topics", stopping => messenger._topics.RunAsync(() => cluster.Context.Local.IsLeaving, stopping));
         messenger._host.Start("maps", messenger._maps.RunAsync);
         messenger._host.StartAside("files of maps", messenger._maps.SaveAsync);
         messenger._mesh.Start();
@@ -235,7 +236,7 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         if (message.Missed > 0)
         {
-            return new Received<T>(message.Topic, message.Publisher, message.Missed);
+            return new Received<T>(message.Topic, message.Publisher, message.Missed) { IsEstimate = message.IsEstimate };
         }
 
         try
@@ -295,6 +296,7 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         using (var deadline = new CancellationTokenSource(TimeToClose, _cluster.Context.Time))
         {
+            await FlushMapsAsync();
             await _host.RunAsync(() => _mesh.CloseAsync(deadline.Token));
         }
 
@@ -305,6 +307,23 @@ public sealed partial class Messenger : IAsyncDisposable
         }
 
         _cluster.SetHasMessenger(false);
+    }
+
+    /// <summary>Waits until the writes to maps are queued on the links, for most of <see cref="TimeToClose"/> at the longest.</summary>
+    private async Task FlushMapsAsync()
+    {
+        using var deadline = new CancellationTokenSource(0.75 * TimeToClose, _cluster.Context.Time);
+        if (_maps.Replicas.Any(map => map.HasEarlyWrites))
+        {
+            // Links are ordered. A member that refuses this request has answered for its maps before.
+            await _mesh.Started;
+            await Task.WhenAll(_requests.Members.Select(member => TryAskAsync<string, string>("gossip: flush", member, "", deadline.Token)));
+        }
+
+        while (_maps.Replicas.Any(map => map.IsSending) && !deadline.IsCancellationRequested)
+        {
+            await _cluster.Context.Time.DelayAsync(TimeSpan.FromMilliseconds(10), CancellationToken.None);
+        }
     }
 
     /// <summary>Ends all subscriptions and requests.</summary>

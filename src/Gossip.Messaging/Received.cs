@@ -38,9 +38,15 @@ public readonly record struct Received<T>
 
     /// <summary>
     /// 0 for a message. Otherwise the number of messages that were missed at this point, because a connection broke, the cluster was partitioned,
-    /// or this subscriber was too slow. It is never too low, but may count messages from shortly before the subscription.
+    /// or this subscriber was too slow. It may be too high, and is never too low unless <see cref="IsEstimate"/> is set.
     /// </summary>
     public long Missed { get; }
+
+    /// <summary>
+    /// Whether the publisher can no longer say how many messages were missed, mostly because it ended while it had no connection with this node.
+    /// There may have been none, or more than <see cref="Missed"/>. If several publishers have ended, <see cref="Publisher"/> is one of them.
+    /// </summary>
+    public bool IsEstimate { get; init; }
 
     /// <summary>The message.</summary>
     /// <exception cref="InvalidOperationException">There is none, because messages were missed: see <see cref="Missed"/>.</exception>

@@ -11,6 +11,9 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
     /// <summary>In bytes. A little more than UDP over IPv4 carries.</summary>
     public const int LongestPacket = FrameStream.LongestPayload - sizeof(ushort);
 
+    /// <summary>A link is busy if it sends this many bytes between two calls of <see cref="Tend"/>. They take 65 ms at 1 Mbit/s.</summary>
+    private const int BusyBytes = 8 << 10;
+
     private const string Expired = "it has expired and will be replaced";
 
     /// <summary>The time in which a link that closes must send its waiting packets.</summary>
@@ -23,7 +26,9 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
     private TlsPeerConnection? _connection;
     private long _lastQueued = options.TimeProvider.GetTimestamp();
     private long _asked;
-    private (int Count, long? Seen) _longFrames;
+    private volatile uint _written;
+    private volatile bool _isAvoided;
+    private long? _lastHeldUp;
     private string? _endReason;
 
     /// <summary>The other side. Its name is verified once the lane is open.</summary>
@@ -38,13 +43,16 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
         _ => LaneState.Ended,
     };
 
-    /// <summary>Whether the link has carried much data lately, behind which a ping would have to wait.</summary>
-    public bool IsBusy { get; private set; }
+    /// <summary>Whether this is the link of two members, and has lately been silent, or busy with data behind which a ping would wait.</summary>
+    public bool IsAvoided => origin == LaneOrigin.Shared && (_isAvoided || _link!.Written - _written >= BusyBytes);
+
+    /// <summary>Whether the last attempt to open another link has failed. Packets then do not wait for the next one.</summary>
+    public bool IsOnlyWay { get; set; }
 
     /// <summary>Of several lanes with one peer, the highest rank is used. If both sides have dialled, they agree by their names.</summary>
     public int Rank => origin switch
     {
-        LaneOrigin.Shared => IsBusy ? 0 : 3,
+        LaneOrigin.Shared => IsAvoided ? 0 : 3,
         LaneOrigin.Dialled => string.CompareOrdinal(options.NodeName, Peer.Name) < 0 ? 2 : 1,
         _ => string.CompareOrdinal(Peer.Name, options.NodeName) < 0 ? 2 : 1,
     };
@@ -114,10 +122,14 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
             return;
         }
 
-        _longFrames = link.LongFrames == _longFrames.Count ? _longFrames : (link.LongFrames, Time.GetTimestamp());
-        IsBusy = _longFrames.Seen is { } seen && Time.GetElapsedTime(seen) < options.LinkIdleTimeout;
-        bool isOwn = origin != LaneOrigin.Shared;
-        if (_isAccepted && !IsBusy && IsSilent(link))
+        bool isOwn = origin != LaneOrigin.Shared, isSilent = _isAccepted && IsSilent(link);
+        uint written = link.Written;
+        _lastHeldUp = isSilent || written - _written >= BusyBytes ? Time.GetTimestamp() : _lastHeldUp;
+        _isAvoided = _lastHeldUp is { } heldUp && Time.GetElapsedTime(heldUp) < options.LinkIdleTimeout;
+        _written = written;
+
+        // The node has its own, longer timeouts for the link that it shares.
+        if (isOwn && isSilent)
         {
             Abort("it no longer answers");
         }

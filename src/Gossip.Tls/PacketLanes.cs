@@ -46,7 +46,7 @@ internal sealed class PacketLanes(
     /// <returns>Whether the packet was queued.</returns>
     public bool TrySend(ReadOnlySpan<byte> payload, in NodeAddress destination)
     {
-        if (!_routes.TryGetValue(destination, out PacketLane? lane) || lane.State != LaneState.Open)
+        if (!_routes.TryGetValue(destination, out PacketLane? lane) || lane.State != LaneState.Open || lane.IsAvoided)
         {
             lane = FindOrDial(destination);
         }
@@ -141,20 +141,16 @@ internal sealed class PacketLanes(
             return;
         }
 
+        best.IsOnlyWay |= ofPeer.Any(lane => lane.State == LaneState.Failed);
         foreach (PacketLane worse in ofPeer.Where(lane => lane.State == LaneState.Open && lane.Rank < best.Rank))
         {
+            worse.IsOnlyWay = false;
             _routes.TryRemove(KeyValuePair.Create(worse.Peer, worse));
             _routes.TryRemove(KeyValuePair.Create(worse.Peer with { Name = "" }, worse));
             if (worse.Origin == LaneOrigin.Dialled)
             {
                 worse.Close("another link has taken its place");
             }
-        }
-
-        if (best.IsBusy && !ofPeer.Any(lane => lane.Origin == LaneOrigin.Dialled) && Own.Count() < options.MaximumLinks)
-        {
-            Dial(best.Peer, out PacketLane? evicted);
-            evicted?.Abort(MadeRoom);
         }
     }
 
@@ -164,11 +160,13 @@ internal sealed class PacketLanes(
     {
         // The key is a copy, because endpoints are mutable.
         destination = destination with { EndPoint = new IPEndPoint(destination.EndPoint.Address, destination.EndPoint.Port) };
-        PacketLane? lane, evicted = null;
+        PacketLane? best, lane, evicted = null;
         lock (_gate)
         {
-            lane = BestOf(_lanes.Where(lane => destination.Name.Length == 0 ? lane.Peer.EndPoint.Equals(destination.EndPoint) : lane.Peer == destination))
-                ?? (_routes.GetValueOrDefault(destination) is { State: not LaneState.Ended } known ? known : Dial(destination, out evicted));
+            best = BestOf(_lanes.Where(lane => destination.Name.Length == 0 ? lane.Peer.EndPoint.Equals(destination.EndPoint) : lane.Peer == destination));
+            lane = best is { IsAvoided: false } ? best
+                : _routes.GetValueOrDefault(destination) is { State: not LaneState.Ended, IsAvoided: false } known ? known
+                : Dial(destination, out evicted);
             if (lane is not null)
             {
                 _routes[destination] = lane;
@@ -176,7 +174,7 @@ internal sealed class PacketLanes(
         }
 
         evicted?.Abort(MadeRoom);
-        return lane;
+        return best is not null && (best.IsOnlyWay || lane is null or { State: LaneState.Failed }) ? best : lane;
     }
 
     private PacketLane? Dial(NodeAddress destination, out PacketLane? evicted)

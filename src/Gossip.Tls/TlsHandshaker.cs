@@ -257,7 +257,7 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
                 // TLS continues with any result, so that the other side can be told the reason.
                 verdict = verifier.CheckAsync(certificate, chain, errors, cancellationToken);
                 byte[][] certificates = [.. chain?.ChainElements.Select(element => element.Certificate.RawData) ?? []];
-                Stream.Recheck = ended => verifier.WaitUntilInvalidAsync(certificates, ended);
+                Stream.Recheck = ended => verifier.WaitUntilInvalidAsync(certificates, Stream.PeerName, ended);
                 return true;
             }
         }

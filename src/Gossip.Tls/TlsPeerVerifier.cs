@@ -83,8 +83,9 @@ internal sealed class TlsPeerVerifier
     /// longer valid. Replacing the stream instead would fail the requests that are under way on it.
     /// </summary>
     /// <param name="encoded">The peer's certificate, followed by the rest of its chain.</param>
+    /// <param name="nodeName">The name that the peer uses.</param>
     /// <param name="cancellationToken">Stops checking.</param>
-    public async Task WaitUntilInvalidAsync(byte[][] encoded, CancellationToken cancellationToken)
+    public async Task WaitUntilInvalidAsync(byte[][] encoded, string nodeName, CancellationToken cancellationToken)
     {
         X509Certificate2[] certificates = Array.ConvertAll(encoded, X509CertificateLoader.LoadCertificate);
         try
@@ -95,7 +96,7 @@ internal sealed class TlsPeerVerifier
                 using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
                 chain.ChainPolicy.ExtraStore.AddRange(certificates[1..]);
                 SslPolicyErrors errors = chain.Build(certificates[0]) ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
-                if (await CheckAsync(certificates[0], chain, errors, cancellationToken) is not null)
+                if (await CheckAsync(certificates[0], chain, errors, cancellationToken) is not null || CheckName(certificates[0], nodeName) is not null)
                 {
                     return;
                 }

@@ -11,7 +11,7 @@ namespace Gossip.Transports.Tls;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Packets are sent over the link that two members share. If there is none, or if it is busy with long messages, the transport opens one for
+/// Packets are sent over the link that two members share. If there is none, or if it is busy with messages, the transport opens one for
 /// packets alone. The queue for each link is limited, and sending never waits: if a peer is slow or stuck, only its own packets are dropped and
 /// counted. Each stream has its own connection.
 /// </para>

@@ -109,7 +109,7 @@ public sealed record TlsTransportOptions
     public TimeSpan MaximumLinkAge { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// How long a peer to which packets are sent may be silent before its connection is closed. It is asked to answer meanwhile. The default is 10
+    /// How long a peer to which packets are sent may be silent before they take a new connection. It is asked to answer meanwhile. The default is 10
     /// seconds. At least 1 second, at most 24 days.
     /// </summary>
     public TimeSpan LinkSilenceTimeout { get; init; } = TimeSpan.FromSeconds(10);

@@ -108,6 +108,84 @@ public sealed class KeyRotationTests
             () => messengers.Cluster.Run(() => messengers[0].RotateKeyAsync(NewKey)), Throws.InvalidOperationException.With.Message.Contains("not encrypted"));
     }
 
+    [Test]
+    public void A_cluster_that_still_accepts_plain_messages_does_not_change_its_key()
+    {
+        using var messengers = Encrypted(2);
+        messengers.Add(seed: 0, options => WithKeyring(options) with { VerifyIncoming = false });
+
+        Assert.That(() => Rotate(messengers, 2), Throws.InvalidOperationException);
+        Assert.That(Rotate(messengers).Failures.Single().Member.Name, Is.EqualTo("node-2"));
+    }
+
+    [Test]
+    public void A_failed_member_is_named_as_absent_even_to_a_new_node()
+    {
+        using var messengers = Encrypted(3);
+        using IDisposable partition = messengers.CutOff(2);
+        messengers.Advance(120);
+        messengers.Add(seed: 0, WithKeyring);
+
+        Assert.That(Rotate(messengers, 3).Absent, Is.EqualTo(["node-2"]));
+    }
+
+    [Test]
+    public void A_member_that_has_just_joined_elsewhere_gets_the_key()
+    {
+        using var messengers = Encrypted(8);
+        messengers.Advance(10);
+        messengers.Add(seed: 5, WithKeyring);
+
+        Assert.That(Rotate(messengers).IsComplete);
+        Assert.That(Rings(messengers), Has.All.EqualTo(new[] { NewKey }));
+    }
+
+    [Test]
+    public void A_new_node_that_repeats_a_failed_change_takes_the_key_from_no_member()
+    {
+        using var messengers = Encrypted(3);
+        messengers.Messengers.ForEach(messenger => messenger.Cluster.Context.Options.Keyring!.Add(NewKey));
+        messengers[0].Cluster.Context.Options.Keyring!.Use(NewKey);
+        messengers.Add(seed: 2, WithKeyring);
+        messengers.Add(seed: 2, WithKeyring);
+        messengers.Cluster.Nodes[3].Crash();
+
+        Assert.That(Rotate(messengers, 4).Stage, Is.EqualTo(KeyRotationStage.Unchanged));
+        Assert.That(Rings(messengers).Take(3), Has.All.Contains(NewKey));
+    }
+
+    [Test]
+    public void Requests_and_owned_entries_outlast_a_change_of_the_key()
+    {
+        using var messengers = Encrypted(3);
+        ReplicatedMap<int> presence = messengers[2].Map<int>("presence");
+        messengers.Cluster.Run(async () => await messengers[1].Map<int>("presence").SetOwnedAsync("user", 1));
+        var answer = new TaskCompletionSource<int>();
+        messengers[1].Answer<int, int>(async (_, _, _) => await answer.Task);
+        Task<int> asking = messengers.Cluster.Simulator.Start(() => messengers[2].AskAsync<int, int>(messengers[1].Cluster.LocalMember, 0));
+
+        Assert.That(Rotate(messengers).IsComplete);
+
+        Assert.That(messengers.Cluster.RunUntil(() => presence.Count == 0 || asking.IsCompleted, TimeSpan.FromSeconds(6)), Is.False);
+    }
+
+    [Test]
+    public void A_member_that_has_left_is_told_that_a_change_has_cut_it_off()
+    {
+        using var messengers = Encrypted(3);
+        List<Received<int>> received = messengers.Collect<int>(2, "numbers");
+        messengers.Cluster.Run(() => messengers[2].Cluster.LeaveAsync());
+        messengers.Advance(1);
+
+        Rotate(messengers);
+        messengers.Publish(0, "numbers", 1);
+        messengers.Advance(30);
+
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+    }
+
+    private static KeyRotation Rotate(MessengerFixture messengers, int node = 0) => messengers.Cluster.Run(() => messengers[node].RotateKeyAsync(NewKey));
+
     private static MessengerFixture Encrypted(int nodes) => new(nodes, configure: WithKeyring);
 
     private static GossipOptions WithKeyring(GossipOptions options) => options with { Keyring = new Keyring(new byte[32]) };

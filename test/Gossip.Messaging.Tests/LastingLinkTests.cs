@@ -102,7 +102,7 @@ public sealed class LastingLinkTests
     }
 
     [Test]
-    public void A_rotation_right_after_another_waits_for_new_links()
+    public void A_rotation_right_after_another_succeeds()
     {
         using var messengers = new MessengerFixture(3, configure: options => options with { Keyring = new Keyring(new byte[32]) });
 

@@ -31,6 +31,23 @@ internal sealed class MessengerFixture : IDisposable
 
     public Messenger StartMessenger(VirtualNode node) => Cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster, _options)));
 
+    /// <summary>Adds a node with a messenger, which joins through another.</summary>
+    public void Add(int seed, Func<GossipOptions, GossipOptions>? configure = null)
+    {
+        VirtualNode node = Cluster.AddNode(configure: configure);
+        Cluster.Run(() => node.JoinAsync(Cluster.Nodes[seed]));
+        Messengers.Add(StartMessenger(node));
+    }
+
+    /// <summary>Ends a node in order.</summary>
+    public void Stop(int node)
+    {
+        Cluster.Run(async () => await Messengers[node].DisposeAsync());
+        Cluster.Nodes[node].Leave();
+    }
+
+    public IDisposable CutOff(int node) => Cluster.Network.Divide([Cluster.Nodes[node].Transport]);
+
     /// <summary>Waits until each messenger is linked with all others.</summary>
     public void Link() =>
         Assert.That(Cluster.RunUntil(() => Messengers.TrueForAll(messenger => messenger.LinkCount == Messengers.Count - 1), TimeSpan.FromSeconds(60)), "no links");

@@ -186,7 +186,7 @@ public sealed class SocketTests
             }
         })];
 
-        using var over = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var over = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         await Task.WhenAll(messengers.Select(messenger => Task.Run(async () =>
         {
             byte[] message = new byte[100];

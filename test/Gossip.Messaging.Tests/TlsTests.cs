@@ -53,7 +53,8 @@ public sealed class TlsTests
     }
 
     [Test]
-    public async Task Packets_share_the_link_of_two_members_except_while_it_is_busy([Values] bool hasKey)
+    [Sequential]
+    public async Task Packets_share_the_link_of_two_members_except_while_it_is_busy([Values] bool hasKey, [Values] bool isReliable)
     {
         string name = $"alice-{Guid.NewGuid():N}";
         using var measured = new TlsMeasurements(name);
@@ -68,7 +69,9 @@ public sealed class TlsTests
         await second.AskAsync<int, byte[]>(alice.LocalMember, 100, _limit.Token);
         await PingUntilAsync(links: 1);
 
-        await second.AskAsync<int, byte[]>(alice.LocalMember, 100_000, _limit.Token);
+        await (isReliable
+            ? alice.SendAsync(bob.LocalMember, new byte[10_000], Delivery.Reliable, _limit.Token)
+            : second.AskAsync<int, byte[]>(alice.LocalMember, 10_000, _limit.Token));
         await PingUntilAsync(links: 2);
         await PingUntilAsync(links: 1);
 

@@ -1,5 +1,8 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Topics;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
+using Gossip.Simulation.Production;
 
 namespace Gossip.Messaging.Tests;
 
@@ -37,6 +40,7 @@ public sealed class TopicExplorerTests
             using var run = new TopicRun(seed);
             run.Live();
             run.Check();
+            run.CheckMemory();
         }
         catch (Exception exception)
         {
@@ -102,6 +106,18 @@ internal sealed class TopicRun : IDisposable
     }
 
     public void Check() => Assert.Multiple(() => _readers.ForEach(reader => reader.Check(_published, [.. Enumerable.Range(0, Count).Select(NameOf)])));
+
+    /// <summary>A node at rest holds nothing of former links, subscribers and messages.</summary>
+    public void CheckMemory()
+    {
+        _readers.ForEach(reader => reader.Stop()); // they lead to all other nodes
+        _messengers.Advance(70);
+        Dictionary<Type, int> held = HeldObjects.Count(_messengers[0].Cluster);
+        Assert.That(held[typeof(PeerLink)], Is.EqualTo(Count - 1));
+        Assert.That(held[typeof(Subscriber)], Is.EqualTo(Count - 1));
+        Assert.That(held[typeof(LocalTopic)], Is.EqualTo(Topics.Length));
+        Assert.That(held[typeof(byte[])], Is.LessThan(50));
+    }
 
     public void Dispose() => _messengers.Dispose();
 
@@ -228,7 +244,7 @@ internal sealed class TopicRun : IDisposable
         {
             Dictionary<string, long> last = [];
             Dictionary<string, long> missed = [];
-            foreach (Received<string> message in _received)
+            foreach (Received<string> message in _received.Where(message => !message.IsEstimate))
             {
                 if (message.Missed > 0)
                 {

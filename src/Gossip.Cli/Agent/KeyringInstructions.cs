@@ -72,6 +72,11 @@ internal sealed class KeyringInstructions(Keyring? keyring, IAgentOutput output)
                 output.Failed($"{KeyRotationText.Of(rotation.Stage)}: {string.Join(" ", rotation.Failures.Select(failure => failure.Message))}");
             }
 
+            if (rotation.Absent.Count > 0)
+            {
+                output.Failed($"these members have failed, and need the new key to come back: {string.Join(", ", rotation.Absent)}");
+            }
+
             Show(ring);
         }
         catch (FormatException e)

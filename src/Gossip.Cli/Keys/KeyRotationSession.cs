@@ -58,6 +58,11 @@ internal sealed class KeyRotationSession(CommandStreams streams, StopRequests st
         }
         catch (OperationCanceledException) when (stop.Stopping.IsCancellationRequested)
         {
+            if (newKey is not null)
+            {
+                streams.Output.WriteLine(Convert.ToBase64String(newKey));
+            }
+
             streams.Complain(CommandName, "stopped before the end; run it again with the same --new-key");
             return ExitCode.Failure;
         }
@@ -89,6 +94,11 @@ internal sealed class KeyRotationSession(CommandStreams streams, StopRequests st
         foreach (RequestFailedException failure in rotation.Failures)
         {
             streams.Complain(CommandName, failure.Message);
+        }
+
+        foreach (string absent in rotation.Absent)
+        {
+            streams.Complain(CommandName, $"{absent} has failed and was not asked; if it still runs, restart it with the new key");
         }
 
         return rotation.IsComplete ? ExitCode.Success : ExitCode.Failure;

@@ -5,8 +5,14 @@ namespace Gossip.Messaging;
 /// <param name="Failures">The members that did not follow, and why. Empty if all did.</param>
 public sealed record KeyRotation(KeyRotationStage Stage, IReadOnlyList<RequestFailedException> Failures)
 {
-    /// <summary>Whether every member uses the new key, and has removed the former ones.</summary>
+    /// <summary>Whether every live member uses the new key, and has removed the former ones.</summary>
     public bool IsComplete => Stage == KeyRotationStage.Complete;
+
+    /// <summary>
+    /// The names of members that have failed lately (<see cref="GossipLimits.RememberLostMembers"/>), and so may not have the new key. One that still runs
+    /// cannot come back until it is restarted with that key. Empty if nothing has changed.
+    /// </summary>
+    public IReadOnlyList<string> Absent { get; init; } = [];
 }
 
 /// <summary>How far a change of the cluster's key came.</summary>

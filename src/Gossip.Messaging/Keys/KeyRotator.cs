@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using System.Text;
 using Gossip.Messaging.Requests;
+using Gossip.Scheduling;
 using Gossip.Security;
 
 namespace Gossip.Messaging.Keys;
@@ -7,12 +9,14 @@ namespace Gossip.Messaging.Keys;
 /// <summary>Changes the key of the cluster in three steps, each of which every member has to take before the next one begins.</summary>
 internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, TimeSpan requestTimeout)
 {
+    private const int MostAbsent = 256;
+
     private static readonly ulong Type = RequestExchange.TypeOf("gossip: keys");
 
     /// <summary>
     /// How long a change that has begun keeps others from beginning. Its next step comes within one timeout of the answers to the last one.
     /// </summary>
-    private readonly TimeSpan _patience = 3 * requestTimeout;
+    private readonly TimeSpan _patience = (3 * requestTimeout) + (5 * cluster.Context.Options.GossipInterval);
 
     private readonly Lock _gate = new();
 
@@ -35,71 +39,97 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     }
 
     /// <summary>Follows the changes of other members from now on.</summary>
-    public void Listen() => requests.Handlers.TryAdd(Type, (request, asker, _) =>
+    public void Listen() => requests.Handlers.TryAdd(Type, async (request, asker, cancellationToken) =>
     {
         if (!requests.IsTrusted(asker))
         {
             throw new InvalidOperationException($"{asker.Name} may not change the key: it has left, or a key was removed since it connected.");
         }
 
+        bool wasKnown = RequireKeyring().Contains(request.Span[1..]);
         Take((Step)request.Span[0], request.Span[1..]);
-        return ValueTask.FromResult(new byte[RequestExchange.AnswerHeaderLength].AsMemory());
+        await requests.WaitForRenewalsAsync(cancellationToken);
+
+        // A node that has joined only to change the key knows no lost members itself.
+        string lost = string.Join('\n', (await cluster.FindLostAsync()).Take(MostAbsent));
+        return (byte[])[.. new byte[RequestExchange.AnswerHeaderLength], Convert.ToByte(wasKnown), .. Encoding.UTF8.GetBytes(lost)];
     });
+
+    /// <exception cref="InvalidOperationException">Strangers could read or change the key.</exception>
+    public Keyring RequireKeyring() => cluster.Context.Options is { Keyring: { } keyring, VerifyIncoming: true, VerifyOutgoing: true }
+        ? keyring
+        : throw new InvalidOperationException(
+            $"The cluster is not encrypted. Set {nameof(GossipOptions)}.{nameof(GossipOptions.Keyring)} on every member first, with "
+            + $"{nameof(GossipOptions.VerifyIncoming)} and {nameof(GossipOptions.VerifyOutgoing)}.");
 
     /// <summary>Changes the key on all members.</summary>
     public async Task<KeyRotation> RotateAsync(ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
     {
-        // After a change that came half way, some members encrypt with the key already, so no other can do without it.
-        bool isRepeated = cluster.Context.Options.Keyring!.Contains(key.Span);
-        List<RequestFailedException> failures = await AskAllAsync(Step.Install, key, cancellationToken);
-        if (failures.Count > 0)
+        Outcome outcome = await AskAllAsync(Step.Install, key, cancellationToken);
+        if (outcome.Failures.Length > 0)
         {
-            if (!isRepeated)
+            // After a change that came half way, some members encrypt with the key already, so no other can do without it.
+            if (!outcome.WasKnown)
             {
                 await AskAllAsync(Step.Remove, key, cancellationToken);
             }
 
-            return new KeyRotation(KeyRotationStage.Unchanged, failures);
+            return new KeyRotation(KeyRotationStage.Unchanged, outcome.Failures);
         }
 
-        failures = await AskAllAsync(Step.Use, key, cancellationToken);
-        if (failures.Count > 0)
+        KeyRotationStage stage = KeyRotationStage.Installed;
+        outcome = await AskAllAsync(Step.Use, key, cancellationToken);
+        if (outcome.Failures.Length == 0)
         {
-            return new KeyRotation(KeyRotationStage.Installed, failures);
+            outcome = await AskAllAsync(Step.Keep, key, cancellationToken);
+            stage = outcome.Failures.Length > 0 ? KeyRotationStage.Used : KeyRotationStage.Complete;
         }
 
-        failures = await AskAllAsync(Step.Keep, key, cancellationToken);
-        return new KeyRotation(failures.Count > 0 ? KeyRotationStage.Used : KeyRotationStage.Complete, failures);
+        return new KeyRotation(stage, outcome.Failures) { Absent = [.. outcome.Lost.Except(cluster.Members.Select(member => member.Name))] };
     }
 
     /// <summary>Asks all live members, also those that have no messenger and so cannot follow.</summary>
-    private async Task<List<RequestFailedException>> AskAllAsync(Step step, ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
+    private async Task<Outcome> AskAllAsync(Step step, ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
     {
-        // This node is asked last: once it has removed a key, further requests have to wait for new links.
-        Member[] members = [.. cluster.Members.OrderBy(member => member.Name == cluster.LocalMember.Name)];
-        RequestFailedException?[] outcomes = await Task.WhenAll(members.Select(member => AskAsync(member, step, key, cancellationToken)));
-        return [.. outcomes.OfType<RequestFailedException>()];
+        HashSet<NodeAddress> asked = [];
+        Outcome[] outcomes = await AskOthersAsync();
+        if (step is Step.Install or Step.Use && outcomes.All(outcome => outcome.Failures.Length == 0))
+        {
+            // News of a member that has just joined through another one needs a moment.
+            await cluster.Context.Time.DelayAsync(5 * cluster.Context.Options.GossipInterval, cancellationToken);
+            outcomes = [.. outcomes, .. await AskOthersAsync()];
+        }
+
+        return new Outcome(
+            [.. outcomes.SelectMany(outcome => outcome.Failures)], outcomes.Any(outcome => outcome.WasKnown), [.. outcomes.SelectMany(outcome => outcome.Lost)]);
+
+        // This node is asked last: once it has removed a key, further requests have to wait until the links are renewed.
+        Task<Outcome[]> AskOthersAsync() => Task.WhenAll(cluster.Members
+            .Where(member => asked.Add(member.Address))
+            .OrderBy(member => member.Name == cluster.LocalMember.Name)
+            .Select(member => AskAsync(member, step, key, cancellationToken)));
     }
 
-    private async Task<RequestFailedException?> AskAsync(Member member, Step step, ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
+    private async Task<Outcome> AskAsync(Member member, Step step, ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
     {
         byte[] request = new byte[RequestExchange.RequestHeaderLength + 1 + key.Length];
         request[RequestExchange.RequestHeaderLength] = (byte)step;
         key.CopyTo(request.AsMemory(RequestExchange.RequestHeaderLength + 1));
         try
         {
-            await requests.AskAsync(member, Type, request, cancellationToken, isSecret: true);
-            return null;
+            ReadOnlyMemory<byte> answer = await requests.AskAsync(member, Type, request, cancellationToken, isSecret: true);
+            string[] lost = answer.Length > 1 ? Encoding.UTF8.GetString(answer.Span[1..]).Split('\n', MostAbsent) : [];
+            return new Outcome([], WasKnown: answer.Span is [1, ..], lost);
         }
         catch (RequestFailedException failure)
         {
-            return failure;
+            return new Outcome([failure], WasKnown: false, []);
         }
     }
 
     private void Take(Step step, ReadOnlySpan<byte> key)
     {
-        Keyring keyring = cluster.Context.Options.Keyring ?? throw new InvalidOperationException("This member has no keyring.");
+        Keyring keyring = RequireKeyring();
         Follow(step, key);
         switch (step)
         {
@@ -147,4 +177,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
             }
         }
     }
+
+    /// <summary>What members have answered: whether one had the key before, and the names of the members that they have lost.</summary>
+    private sealed record Outcome(RequestFailedException[] Failures, bool WasKnown, string[] Lost);
 }

@@ -29,6 +29,9 @@ internal sealed class Mesh(
     /// <summary>Called when the cluster has ended.</summary>
     public required Action ClusterEnded { get; init; }
 
+    /// <summary>Called with the name of a member whose process has ended.</summary>
+    public required Action<string> Crashed { get; init; }
+
     /// <summary>Sends what is queued, and closes all links.</summary>
     /// <param name="cancellationToken">Stops waiting for members that do not keep up. They learn later that they missed messages.</param>
     /// <returns>Whether all members took what was queued.</returns>
@@ -73,6 +76,11 @@ internal sealed class Mesh(
         return true;
     });
 
+    /// <summary>Returns the live members that may have a messenger, but have no link with this node.</summary>
+    public Task<Member[]> FindUnlinkedAsync() => host.RunAsync(() => Task.FromResult(cluster.Members
+        .Where(member => _neighbours.GetValueOrDefault(member.Name) is { IsForeign: false, Link: null })
+        .ToArray()));
+
     /// <summary>Starts the loops.</summary>
     public void Start()
     {
@@ -91,6 +99,11 @@ internal sealed class Mesh(
         {
             await foreach (NodeEvent change in cluster.WatchAsync(cancellationToken))
             {
+                if (change is MemberFailed { Reason: FailureReason.ProcessEnded })
+                {
+                    Crashed(change.Member.Name);
+                }
+
                 switch (change)
                 {
                     case MemberJoined or MemberUpdated:
@@ -148,7 +161,7 @@ internal sealed class Mesh(
     private async Task KeepLinkedAsync(string name, Neighbour neighbour, CancellationToken stopping)
     {
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
-        var use = new LinkUse(link => host.RunAsync(() => ExchangeAsync(neighbour, link)), () => Settle(neighbour), ShortestPause, LongestPause);
+        var use = new LinkUse(link => host.RunAsync(() => ExchangeAsync(neighbour, link)), () => Settle(neighbour, isForeign: true), ShortestPause, LongestPause);
         try
         {
             await cluster.KeepLinkAsync(name, use, neighbour.Gone.Token);
@@ -174,7 +187,7 @@ internal sealed class Mesh(
             {
                 isCounted = true;
                 Interlocked.Increment(ref _linkCount);
-                Settle(neighbour);
+                Settle(neighbour, isForeign: false);
             },
         };
         neighbour.Link = peer;
@@ -194,9 +207,9 @@ internal sealed class Mesh(
     }
 
     /// <summary>Stops waiting for a member. Can be called from any thread.</summary>
-    private void Settle(Neighbour neighbour) => errands.Start("noting a new link", _ =>
+    private void Settle(Neighbour neighbour, bool isForeign) => errands.Start("noting a new link", _ =>
     {
-        neighbour.IsSettled = true;
+        (neighbour.IsSettled, neighbour.IsForeign) = (true, isForeign);
         EndStart();
         return Task.CompletedTask;
     });
@@ -235,6 +248,8 @@ internal sealed class Mesh(
 
         /// <summary>Whether it has left the cluster. Its link lasts until it closes it.</summary>
         public bool HasLeft { get; set; }
+
+        public bool IsForeign { get; set; }
 
         public PeerLink? Link { get; set; }
 

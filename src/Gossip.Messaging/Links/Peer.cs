@@ -9,8 +9,11 @@ internal abstract class Peer
     /// <summary>Identifies this run of the member's messenger.</summary>
     public abstract ulong Instance { get; }
 
-    /// <summary>Whether a key was removed since the link began. The other side may have nothing but that key. The link ends soon.</summary>
+    /// <summary>Whether a key was removed, and the other side has not shown another one yet. It does so soon, or the link ends.</summary>
     public virtual bool IsOutdated => false;
+
+    /// <summary>Whether the member has closed the link in order, after everything that it had to send.</summary>
+    public virtual bool HasClosed => false;
 
     /// <summary>
     /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls. If the other side does not

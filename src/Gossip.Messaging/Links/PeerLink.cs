@@ -54,6 +54,8 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     public override bool IsOutdated => link.IsOutdated;
 
+    public override bool HasClosed => link.HasMemberClosed;
+
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
     public bool IsGreeted => Volatile.Read(ref _instance) != 0;
 

@@ -33,6 +33,8 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <summary>The names of the maps, and how many entries each has.</summary>
     public IEnumerable<(string Name, int Count)> Counts => Volatile.Read(ref _maps).Select(entry => (entry.Replica.Name, entry.Replica.Count));
 
+    public IEnumerable<MapReplica> Replicas => Volatile.Read(ref _maps).Select(entry => entry.Replica);
+
     /// <summary>Returns the map of this name. The first call creates it, reads its file and asks the linked members for their copies.</summary>
     /// <exception cref="ArgumentException">The name is empty or too long, or a setting is out of range.</exception>
     /// <exception cref="InvalidOperationException">The map exists with values of another type.</exception>

@@ -12,6 +12,10 @@ internal sealed class MapReplica
     /// <summary>How long a member that had no room for an entry leaves out comparisons, which would send the entry again. In ticks.</summary>
     private const long FullPause = TimeSpan.TicksPerMinute;
 
+    /// <summary>How long after its creation a map may still wait for the first answers of other members. In ticks.</summary>
+    private const long Youth = 5 * TimeSpan.TicksPerSecond;
+
+    private readonly long _created;
     private readonly Lock _gate = new();
     private readonly ulong _self;
     private readonly MapClock _clock;
@@ -26,6 +30,7 @@ internal sealed class MapReplica
     private long _fullUntil;
     private int _nextLink;
     private bool _askAll;
+    private bool _hasWritten;
     private bool _isClosed;
 
     public MapReplica(string name, ulong self, MapClock clock, MapDiagnostics diagnostics, ReplicatedMapOptions options)
@@ -33,6 +38,7 @@ internal sealed class MapReplica
         Name = name;
         _self = self;
         _clock = clock;
+        _created = clock.Own;
         _diagnostics = diagnostics;
         _options = options;
         _contents = new MapContents(options);
@@ -46,6 +52,21 @@ internal sealed class MapReplica
     public MapEntry? Find(string key) => _contents.Visible.GetValueOrDefault(key);
 
     public int Count => _contents.Visible.Count;
+
+    /// <summary>Whether this map was written so soon after its creation that other members may not be told of changes yet.</summary>
+    public bool HasEarlyWrites => _hasWritten && _clock.Own - _created < Youth;
+
+    /// <summary>Whether changes wait until a member has handled earlier ones.</summary>
+    public bool IsSending
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _hasWritten && _links.Any(link => !link.IsIdle);
+            }
+        }
+    }
 
     /// <summary>Returns what readers see at one moment.</summary>
     public MapEntry[] Snapshot()
@@ -278,6 +299,7 @@ internal sealed class MapReplica
 
     private void Offer(string key, bool isOwned)
     {
+        _hasWritten |= !isOwned;
         foreach (MapLink link in _links)
         {
             link.Offer(key, isOwned);
@@ -376,6 +398,15 @@ internal sealed class MapReplica
         var link = new MapLink(peer, Name, _contents, _self);
         _history.Meet(link);
         OfferOwned(link);
+        if (HasEarlyWrites)
+        {
+            // The comparison would find them too, but a short job may have ended by then.
+            foreach (MapEntry entry in _contents.Shared.All.Where(entry => entry.Stamp.Writer == _self))
+            {
+                link.Offer(entry.Key, isOwned: false);
+            }
+        }
+
         _links = [.. _links, link];
         return link;
     }

@@ -51,12 +51,29 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         }
     }
 
+    /// <summary>Waits until all links have renewed their keys after the removal of one, or have ended.</summary>
+    public async Task WaitForRenewalsAsync(CancellationToken cancellationToken)
+    {
+        while (IsAnyOutdated())
+        {
+            await cluster.Context.Time.DelayAsync(TimeSpan.FromMilliseconds(10), cancellationToken);
+        }
+
+        bool IsAnyOutdated()
+        {
+            lock (_gate)
+            {
+                return _peers.Values.Any(peer => peer.IsOutdated);
+            }
+        }
+    }
+
     /// <summary>Asks a member.</summary>
     /// <param name="member">The member, which may be this node.</param>
     /// <param name="type">The type of the request.</param>
     /// <param name="request">The request, after <see cref="RequestHeaderLength"/> bytes that this method fills in.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <param name="isSecret">Whether the request waits for a new link if a key was removed since the present one began.</param>
+    /// <param name="isSecret">Whether the request waits while the link is outdated.</param>
     /// <returns>The bytes of the answer.</returns>
     public async Task<ReadOnlyMemory<byte>> AskAsync(
         Member member, ulong type, Memory<byte> request, CancellationToken cancellationToken, bool isSecret = false)
@@ -64,9 +81,18 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         using var deadline = new Deadline(options.RequestTimeout, cluster.Context.Time, cancellationToken);
         try
         {
-            return member.Name == cluster.LocalMember.Name
-                ? await AskItselfAsync(member, type, request[RequestHeaderLength..], deadline.Token)
-                : await AskAsync(await FindAsync(member.Name, isSecret, deadline.Token), member, type, request, deadline.Token);
+            if (member.Name == cluster.LocalMember.Name)
+            {
+                return await AskItselfAsync(member, type, request[RequestHeaderLength..], deadline.Token);
+            }
+
+            Peer peer;
+            while ((peer = await FindAsync(member.Name, deadline.Token)).IsOutdated && isSecret)
+            {
+                await WaitForRenewalsAsync(deadline.Token);
+            }
+
+            return await AskAsync(peer, member, type, request, deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -222,7 +248,7 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
     }
 
     /// <summary>Finds a member that is linked, or waits for the link.</summary>
-    private async ValueTask<Peer> FindAsync(string name, bool isSecret, CancellationToken cancellationToken)
+    private async ValueTask<Peer> FindAsync(string name, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -230,7 +256,7 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
             lock (_gate)
             {
                 ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
-                if (_peers.TryGetValue(name, out Peer? peer) && !(isSecret && peer.IsOutdated))
+                if (_peers.TryGetValue(name, out Peer? peer))
                 {
                     return peer;
                 }

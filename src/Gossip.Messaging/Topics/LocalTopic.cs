@@ -36,7 +36,16 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     /// <summary>Completed when <see cref="Unconfirmed"/> is empty.</summary>
     public List<TaskCompletionSource> Waiting { get; } = [];
 
-    public bool IsUsed => Subscribers.Length > 0 || Queues.Count > 0;
+    /// <summary>When this node last published here.</summary>
+    public long LastPublished => _marks.Count > 0 ? _marks[^1].Last : long.MinValue;
+
+    /// <summary>Up to when this node may have published to a topic of this name that it has forgotten.</summary>
+    public long ForgottenUntil { get; init; }
+
+    /// <summary>The number of subscribers whose link has just ended, and may come back.</summary>
+    public int Expected { get; set; }
+
+    public bool IsUsed => Expected > 0 || Subscribers.Length > 0 || Queues.Count > 0;
 
     /// <summary>Counts a message that this node publishes.</summary>
     /// <returns>Its number.</returns>

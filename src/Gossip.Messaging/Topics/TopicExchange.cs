@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Net;
 using System.Text;
 using Gossip.Messaging.Links;
 using Gossip.Scheduling;
@@ -37,11 +38,16 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
     /// </summary>
     private static readonly TimeSpan OnItsWay = TimeSpan.FromSeconds(0.1);
 
+    /// <summary>How long the topics of a lost subscriber are kept. A topic that was forgotten reports too many missed messages.</summary>
+    private static readonly TimeSpan TimeToReturn = TimeSpan.FromMinutes(1);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, LocalTopic> _byName = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, LocalTopic> _byId = [];
     private readonly Queue<LocalTopic> _unused = new();
     private readonly Positions _positions = new();
+    private readonly LostPublishers _lost = new(time);
+    private readonly Queue<(LocalTopic Topic, long Since)> _expected = new();
 
     private readonly MessageLog _log = new(logBytes, time);
 
@@ -50,6 +56,9 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
 
     /// <summary>The first number of new topics: above those of all forgotten ones.</summary>
     private ulong _firstNumber = 1;
+
+    /// <summary>When this node last published to a topic that it has forgotten.</summary>
+    private long _forgottenUntil = long.MinValue;
 
     /// <summary>The number of topics that this node subscribes to.</summary>
     private int _subscribedCount;
@@ -75,6 +84,12 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
 
         /// <summary>Word of messages that are lost: the number of the next one that can come.</summary>
         Reach = 5,
+
+        /// <summary>The sender no longer knows whether it has published to a topic since the subscription began.</summary>
+        Forgotten = 6,
+
+        /// <summary>The sender lost a publisher while it had no link with the receiver: its instance, and "address name" as text.</summary>
+        Gone = 7,
     }
 
     public long PublishedCount => Volatile.Read(ref _published);
@@ -253,12 +268,47 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
         }
     }
 
+    /// <summary>Gives up on publishers and subscribers that do not come back.</summary>
+    /// <param name="hasLeft">Whether this node has left the cluster, and so gets no more links.</param>
+    /// <param name="cancellationToken">Ends the loop.</param>
+    public async Task RunAsync(Func<bool> hasLeft, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
+            lock (_gate)
+            {
+                ReleaseExpected();
+                _log.Trim();
+                if (hasLeft())
+                {
+                    _lost.StartWaiting();
+                }
+
+                if (_lost.GiveUp() is { } publisher)
+                {
+                    foreach (LocalTopic topic in _byName.Values)
+                    {
+                        TellEstimate(publisher, topic);
+                    }
+                }
+            }
+        }
+    }
+
     public void Linked(Peer peer)
     {
         lock (_gate)
         {
             _peers.Add(peer, new Subscriber(peer, _log.End));
             _positions.Linked(peer.Instance);
+            foreach ((ulong instance, Member member) in _lost.Linked(peer.Instance))
+            {
+                byte[] gone = [.. new byte[1 + sizeof(ulong)], .. Encoding.UTF8.GetBytes($"{member.EndPoint} {member.Name}")];
+                WriteHeader(gone, Operation.Gone, instance);
+                peer.Send(ExchangeKind.Topics, gone);
+            }
+
             foreach (LocalTopic topic in _byName.Values)
             {
                 if (topic.Queues.Count > 0)
@@ -280,15 +330,28 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             }
 
             _positions.Lost(peer.Instance);
+            _lost.Add(peer.Instance, peer.Member, peer.HasClosed);
             foreach (LocalTopic topic in subscriber.Topics)
             {
+                topic.Expected++;
+                _expected.Enqueue((topic, time.GetTimestamp()));
                 Remove(topic, subscriber);
             }
 
+            ReleaseExpected();
             foreach (LocalTopic topic in _byName.Values)
             {
                 Confirm(topic, peer);
             }
+        }
+    }
+
+    /// <inheritdoc cref="LostPublishers.Crashed"/>
+    public void Crashed(string name)
+    {
+        lock (_gate)
+        {
+            _lost.Crashed(name);
         }
     }
 
@@ -324,10 +387,40 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
                 case Operation.Message when rest.Length >= sizeof(ulong):
                     OnMessage(peer, first, BinaryPrimitives.ReadUInt64LittleEndian(rest), rest[sizeof(ulong)..]);
                     break;
+                case Operation.Forgotten when Subscribed(first) is { } topic:
+                    TellEstimate(peer.Member, topic);
+                    break;
+                case Operation.Gone when !_peers.Keys.Any(linked => linked.Instance == first):
+                    _lost.Heard(first, ReadMember(rest));
+                    break;
                 case Operation.Reach when rest.Length >= sizeof(ulong) && Subscribed(first) is { } topic:
                     TellMissed(peer, topic, _positions.Reach(peer.Instance, first, BinaryPrimitives.ReadUInt64LittleEndian(rest)));
                     break;
             }
+        }
+    }
+
+    private static Member ReadMember(ReadOnlySpan<byte> text) =>
+        text.Length <= 2 * WireLimits.MaximumNameLength && Encoding.UTF8.GetString(text).Split(' ', 2) is [var address, var name]
+        && IPEndPoint.TryParse(address, out IPEndPoint? endPoint)
+            ? new Member(name, endPoint, [], default, 0, MemberState.Failed)
+            : throw new WireException("A message about a lost publisher must have its address and its name.");
+
+    private static void TellEstimate(Member publisher, LocalTopic topic)
+    {
+        foreach (TopicQueue queue in topic.Queues)
+        {
+            queue.Add(0, new QueuedMessage(topic.Name, publisher, default, Missed: 1) { IsEstimate = true });
+        }
+    }
+
+    private void ReleaseExpected()
+    {
+        while (_expected.Count > MostOfOneMember / 2 || (_expected.Count > 0 && time.GetElapsedTime(_expected.Peek().Since) > TimeToReturn))
+        {
+            LocalTopic topic = _expected.Dequeue().Topic;
+            topic.Expected--;
+            ForgetIfUnused(topic);
         }
     }
 
@@ -353,6 +446,11 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
         }
 
         long began = time.GetTimestamp() - (long)(age.TotalSeconds * time.TimestampFrequency);
+        if (next == 0 && age > TimeSpan.Zero && began <= topic.ForgottenUntil)
+        {
+            peer.Send(ExchangeKind.Topics, Position(Operation.Forgotten, topic, 0));
+        }
+
         next = next > 0 ? next : age == TimeSpan.Zero ? topic.Next : topic.NextAt(began);
         peer.Send(ExchangeKind.Topics, Position(Operation.Begin, topic, next));
         if (next < topic.Next)
@@ -465,7 +563,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             throw new InvalidOperationException($"There are {MostTopics:N0} topics already.");
         }
 
-        topic = new LocalTopic(name, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name)), _firstNumber);
+        topic = new LocalTopic(name, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name)), _firstNumber) { ForgottenUntil = _forgottenUntil };
         _byId.Add(topic.Id, topic);
         _byName.Add(name, topic);
         ForgetIfUnused(topic);
@@ -487,6 +585,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             _byName.Remove(oldest.Name);
             _byId.Remove(oldest.Id);
             _firstNumber = Math.Max(_firstNumber, oldest.Next);
+            _forgottenUntil = Math.Max(_forgottenUntil, oldest.LastPublished);
         }
     }
 

@@ -10,11 +10,15 @@ internal sealed class TopicQueue(int maximumCount, long maximumBytes)
     private readonly Lock _gate = new();
     private readonly Queue<QueuedMessage> _messages = new();
     private readonly Dictionary<(ulong Publisher, string Topic), QueuedMessage> _leftOut = [];
+
+    /// <summary>At most one for each topic. They come for all topics together, and must not take the room of messages.</summary>
+    private readonly OrderedDictionary<string, QueuedMessage> _estimates = [];
     private readonly Signal _wake = new();
+    private int _beforeEstimates;
     private long _bytes;
     private bool _isComplete;
 
-    private bool IsEmpty => _messages.Count == 0 && _leftOut.Count == 0;
+    private bool IsEmpty => _messages.Count == 0 && _leftOut.Count == 0 && _estimates.Count == 0;
 
     /// <summary>Adds a message, or word of missed ones. Can be called from any thread.</summary>
     public void Add(ulong publisher, in QueuedMessage message)
@@ -24,7 +28,12 @@ internal sealed class TopicQueue(int maximumCount, long maximumBytes)
         {
             wasEmpty = IsEmpty;
             bool isFull = _messages.Count >= maximumCount || _bytes >= maximumBytes;
-            if (_leftOut.Count == 0 && !isFull)
+            if (message.IsEstimate)
+            {
+                _estimates[message.Topic] = message;
+                _beforeEstimates = _messages.Count;
+            }
+            else if (_leftOut.Count == 0 && !isFull)
             {
                 _messages.Enqueue(message);
                 _bytes += message.Payload.Length;
@@ -76,6 +85,13 @@ internal sealed class TopicQueue(int maximumCount, long maximumBytes)
     {
         lock (_gate)
         {
+            if (_estimates.Count > 0 && _beforeEstimates-- <= 0)
+            {
+                message = _estimates.GetAt(_estimates.Count - 1).Value;
+                _estimates.RemoveAt(_estimates.Count - 1);
+                return true;
+            }
+
             if (_messages.Count == 0)
             {
                 foreach (QueuedMessage leftOut in _leftOut.Values)
@@ -99,4 +115,8 @@ internal sealed class TopicQueue(int maximumCount, long maximumBytes)
 /// <param name="Payload">The bytes of the message.</param>
 /// <param name="Missed">The number of missed messages that this stands for; 0 for a message.</param>
 /// <param name="OwnedArray">The array of the bytes, if it belongs to this subscriber alone, which may change it; otherwise <see langword="null"/>.</param>
-internal readonly record struct QueuedMessage(string Topic, Member Publisher, ReadOnlyMemory<byte> Payload, long Missed, byte[]? OwnedArray = null);
+internal readonly record struct QueuedMessage(string Topic, Member Publisher, ReadOnlyMemory<byte> Payload, long Missed, byte[]? OwnedArray = null)
+{
+    /// <inheritdoc cref="Received{T}.IsEstimate"/>
+    public bool IsEstimate { get; init; }
+}

@@ -38,8 +38,8 @@ internal sealed class MessengerBus : IHubBus
         Messenger messenger = await _messengers.WaitUntilStartedAsync(cancellationToken);
         await foreach (Received<ReadOnlyMemory<byte>> received in (await _subscription).ReadAsync(cancellationToken))
         {
-            // The clients of this server have its own messages already.
-            if (received.Publisher.Name != messenger.Cluster.LocalMember.Name)
+            // The clients of this server have its own messages already. An estimate comes for every client and group, and would only fill the log.
+            if (received.Publisher.Name != messenger.Cluster.LocalMember.Name && !received.IsEstimate)
             {
                 yield return new BusMessage(
                     received.Topic, received.Publisher.Name, received.Missed > 0 ? default : received.Message, received.Missed);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Security.Cryptography;
 using Gossip.Wire;
 
 namespace Gossip.Links;
@@ -8,7 +9,7 @@ namespace Gossip.Links;
 /// Sends and receives the frames of a link. A frame is its length (two bytes, big-endian), its kind, its payload and, if the link is encrypted,
 /// a tag. Allows one read and one write at a time.
 /// </summary>
-internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDisposable
+internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher Opening)? cipher) : IAsyncDisposable
 {
     /// <summary>In bytes. Fits into a frame, also if that is encrypted.</summary>
     public const int LongestPayload = LongestFrame - HeaderLength - LinkCipher.TagLength;
@@ -32,12 +33,13 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
     private int _writtenInTurn;
 
     /// <inheritdoc cref="LinkCipher.KeyRemoved"/>
-    public CancellationToken KeyRemoved => cipher?.KeyRemoved ?? default;
+    public CancellationToken KeyRemoved =>
+        cipher?.Sealing.KeyRemoved is { IsCancellationRequested: true } removed ? removed : cipher?.Opening.KeyRemoved ?? default;
 
     public Stream Stream => stream;
 
-    /// <summary>Counts the frames that were at least half full of data. What follows one may have to wait in the buffers of the network.</summary>
-    public int LongFrames { get; private set; }
+    /// <summary>Counts the bytes that were written, except packets. Starts again at 0 when it overflows.</summary>
+    public uint Written { get; private set; }
 
     /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
     /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>
@@ -71,9 +73,15 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
 
     public async ValueTask WriteAsync(Frame frame, CancellationToken cancellationToken)
     {
+        LinkCipher.Renewal? renewal = frame.Kind is FrameKind.Renew or FrameKind.Renewed ? cipher?.Sealing.PrepareRenewal() : null;
+        frame = renewal is null ? frame : frame with { Payload = renewal.Proof };
         byte[] buffer = new byte[HeaderLength + frame.Payload.Length + _tagLength];
         frame.Payload.CopyTo(buffer.AsMemory(HeaderLength));
         await stream.WriteAsync(Finish(buffer, frame.Kind, frame.Payload.Length), cancellationToken);
+        if (renewal is not null)
+        {
+            cipher?.Sealing.Renew(renewal);
+        }
     }
 
     /// <summary>Writes one frame with the next bytes of a protocol.</summary>
@@ -84,7 +92,6 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
         int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)));
         if (length > 0)
         {
-            LongFrames += kind == FrameKind.Data && length >= LongestFrame / 2 ? 1 : 0;
             await stream.WriteAsync(Finish(buffer, kind, length), cancellationToken);
         }
 
@@ -102,7 +109,8 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
 
     public ValueTask DisposeAsync()
     {
-        cipher?.Dispose();
+        cipher?.Sealing.Dispose();
+        cipher?.Opening.Dispose();
         return stream.DisposeAsync();
     }
 
@@ -121,9 +129,16 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
         }
 
         Memory<byte> body = bytes.Slice(sizeof(ushort), length);
-        cipher?.Open(body.Span);
+        cipher?.Opening.Open(body.Span);
         _start += sizeof(ushort) + length;
         frame = new Frame((FrameKind)body.Span[0], body[1..^_tagLength]);
+        if (frame.Kind is FrameKind.Renew or FrameKind.Renewed && cipher?.Opening.PrepareRenewal() is { } renewal)
+        {
+            cipher?.Opening.Renew(CryptographicOperations.FixedTimeEquals(renewal.Proof, frame.Payload.Span)
+                ? renewal
+                : throw new WireException("A key was removed, and the other side of the link has another primary key.") { Fault = WireFault.WrongKey });
+        }
+
         return true;
     }
 
@@ -132,7 +147,8 @@ internal sealed class FrameStream(Stream stream, LinkCipher? cipher) : IAsyncDis
         Span<byte> body = buffer.AsSpan(sizeof(ushort), 1 + payloadLength + _tagLength);
         BinaryPrimitives.WriteUInt16BigEndian(buffer, checked((ushort)body.Length));
         body[0] = (byte)kind;
-        cipher?.Seal(body);
+        Written += kind == FrameKind.Packets ? 0 : (uint)body.Length;
+        cipher?.Sealing.Seal(body);
         return buffer.AsMemory(0, sizeof(ushort) + body.Length);
     }
 }
@@ -172,4 +188,10 @@ internal enum FrameKind : byte
 
     /// <summary>Asks whether the link still carries packets. The answer is an empty frame of packets.</summary>
     Question = 10,
+
+    /// <summary>The sender has removed a key. It proves that it has the primary one, and renews its cipher with it. The receiver must do the same.</summary>
+    Renew = 11,
+
+    /// <summary>The same, as the answer.</summary>
+    Renewed = 12,
 }

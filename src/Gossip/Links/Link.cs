@@ -16,8 +16,11 @@ internal class Link(FrameStream frames, LinkContext context)
     /// <summary>The maximum number of frames that wait. Only a member that sends without reading causes more, and its link ends.</summary>
     private const int MostWaiting = 1024;
 
-    /// <summary>How long the link lasts after a key was removed, so that the answer to the request to remove it arrives.</summary>
+    /// <summary>How long the other side has after the removal of a key to prove that it has the primary one.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+
+    /// <summary>How often it is asked meanwhile. Another key may be removed while its answer is on the way.</summary>
+    private static readonly TimeSpan BetweenRenewals = TimeSpan.FromSeconds(0.25);
 
     private readonly Channel<(Frame Frame, TaskCompletionSource? Written)> _waiting =
         Channel.CreateBounded<(Frame, TaskCompletionSource?)>(MostWaiting);
@@ -38,8 +41,8 @@ internal class Link(FrameStream frames, LinkContext context)
     /// <summary>When the last frame arrived.</summary>
     public long LastHeard => Volatile.Read(ref _lastHeard);
 
-    /// <inheritdoc cref="FrameStream.LongFrames"/>
-    public int LongFrames => frames.LongFrames;
+    /// <inheritdoc cref="FrameStream.Written"/>
+    public uint Written => frames.Written;
 
     /// <summary>Cancelled when the link has ended, and calls its protocols no more.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -49,7 +52,7 @@ internal class Link(FrameStream frames, LinkContext context)
 
     public bool IsOpen => !_closeWanted.IsCancellationRequested && !_aborted.IsCancellationRequested;
 
-    /// <summary>Whether a key of the cluster was removed since the link began. The link closes soon.</summary>
+    /// <summary>Whether a key of the cluster was removed, and the link has not renewed its own keys yet.</summary>
     public bool IsOutdated => frames.KeyRemoved.IsCancellationRequested;
 
     /// <summary>Whether the link has ended although neither side announced that. The other process may have ended.</summary>
@@ -146,13 +149,23 @@ internal class Link(FrameStream frames, LinkContext context)
     /// <summary>Runs on the strand, so that no message is taken whose receipt can no longer be queued.</summary>
     private async Task CloseWhenDueAsync()
     {
-        await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, frames.KeyRemoved);
-        if (IsOpen)
+        do
         {
-            using var grace = new CancellationTokenSource(Grace, context.Time);
-            await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, grace.Token);
-            Close(context.UrgentClosingTime);
+            await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, frames.KeyRemoved);
+            for (TimeSpan waited = TimeSpan.Zero; IsOpen && IsOutdated; waited += BetweenRenewals)
+            {
+                if (waited >= Grace)
+                {
+                    Close(context.UrgentClosingTime);
+                    break;
+                }
+
+                Send(new Frame(FrameKind.Renew));
+                using var pause = new CancellationTokenSource(BetweenRenewals, context.Time);
+                await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, pause.Token);
+            }
         }
+        while (IsOpen);
 
         _waiting.Writer.TryComplete();
         _isClosing = true;
@@ -213,6 +226,9 @@ internal class Link(FrameStream frames, LinkContext context)
                     break;
                 case FrameKind.Data:
                     (_protocol ?? throw new WireException("A link carries data that this node did not ask for.")).Receive(frame.Payload.Span);
+                    break;
+                case FrameKind.Renew:
+                    Send(new Frame(FrameKind.Renewed));
                     break;
                 case FrameKind.Attached:
                     _acceptsData = true;

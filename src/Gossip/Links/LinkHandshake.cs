@@ -90,7 +90,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     private byte[] NewSecret() => node.Layers.Keyring is null ? [0] : RandomNumberGenerator.GetBytes(LinkCipher.KeyLength);
 
     private FrameStream Frames(Stream stream, byte[] secrets, StreamRole role) =>
-        new(stream, secrets.Length < LinkCipher.KeyLength ? null : new LinkCipher(secrets, role, node.Layers.Keyring));
+        new(stream, secrets.Length < LinkCipher.KeyLength ? null : LinkCipher.Derive(secrets, role, node.Layers.Keyring));
 }
 
 /// <summary>What each side of a link says first.</summary>

@@ -59,7 +59,7 @@ public sealed class Keyring
         }
     }
 
-    /// <summary>Cancelled when the next key is removed. Links end then.</summary>
+    /// <summary>Cancelled when the next key is removed. Links renew their own keys then.</summary>
     internal CancellationToken NextRemoval
     {
         get

@@ -156,6 +156,10 @@ public sealed class MapExchangeTests
             one.SetOwned($"own-{i}", "one");
         }
 
+        // Apart at first: a new map sends its writes without a comparison.
+        network.Side = network.Members.IndexOf;
+        network.Run(TimeSpan.FromSeconds(10));
+        network.Side = _ => 0;
         network.Run(TimeSpan.FromSeconds(10));
         return network.Records.Select(message => message.ToArray());
     }

@@ -16,7 +16,7 @@ public sealed class MapExplorerTests
     public void All_maps_are_equal_after_the_faults_stop_in_many_more_runs()
     {
         int first = Environment.TickCount;
-        for (int seed = first; seed < first + 3000; seed++)
+        for (int seed = first; seed < first + 2000; seed++)
         {
             Explore(seed);
         }

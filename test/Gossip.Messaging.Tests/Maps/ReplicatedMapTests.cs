@@ -259,6 +259,7 @@ public sealed class ReplicatedMapTests
     }
 
     [Test]
+    [Category("Long")]
     public void The_number_of_remembered_removals_is_limited()
     {
         FakeMember[] members = Start(2);

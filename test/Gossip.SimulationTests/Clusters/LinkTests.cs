@@ -136,7 +136,7 @@ public sealed class LinkTests
             Stream stream = await from.Transport.ConnectAsync(new NodeAddress("", to.EndPoint), CancellationToken.None);
             await stream.WriteAsync(ping.WrittenMemory);
             Assert.That(await stream.ReadAsync(new byte[1000]), Is.Positive);
-            await using var frames = new FrameStream(stream, new LinkCipher(new byte[64], StreamRole.Dialler, null));
+            await using var frames = new FrameStream(stream, LinkCipher.Derive(new byte[64], StreamRole.Dialler, null));
             await frames.WriteAsync(new Frame(FrameKind.Greeting, new byte[16]), CancellationToken.None);
             Assert.That(await frames.ReadAsync(CancellationToken.None), Is.Null);
         });
@@ -261,7 +261,7 @@ public sealed class LinkTests
     }
 
     [Test]
-    public void A_silent_link_is_replaced_after_a_key_is_removed()
+    public void A_silent_link_renews_its_keys_after_one_is_removed()
     {
         byte[] former = Keyring.GenerateKey();
         var keys = new Keyring(new byte[32], former);
@@ -271,7 +271,7 @@ public sealed class LinkTests
         keys.Remove(former);
         cluster.Advance(4.Seconds());
 
-        Assert.That(links.Select(link => (link.HasBroken, link.IsOpen, link.IsOutdated)), Is.EqualTo(new[] { (false, false, true), (false, true, false) }));
+        Assert.That(links.Select(link => (link.HasBroken, link.IsOpen, link.IsOutdated)), Is.EqualTo(new[] { (false, true, false) }));
     }
 
     private static Task SendAsync(VirtualCluster cluster, int length) =>

@@ -1,0 +1,106 @@
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Topics;
+
+/// <summary>
+/// The latest publishers whose links have ended. One that comes back says what was missed. One that does not may have gone on publishing behind a
+/// partition, so subscribers are warned when that may be over: soon after the next link with any member. Guarded by <see cref="TopicExchange"/>.
+/// </summary>
+internal sealed class LostPublishers(TimeProvider time)
+{
+    private const int Maximum = 256;
+
+    /// <summary>How long the others have to come back, after the first one has.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a link may have been dead before that was noticed.</summary>
+    private static readonly TimeSpan Unnoticed = TimeSpan.FromSeconds(30);
+
+    private readonly OrderedDictionary<ulong, Entry> _lost = [];
+    private long _checked = time.GetTimestamp();
+    private bool _wasPaused;
+
+    private bool IsCheckLate => time.GetElapsedTime(_checked) > 1.5 * PeerLink.BetweenBeats;
+
+    /// <summary>Records the end of a link.</summary>
+    public void Add(ulong instance, Member member, bool hasClosed)
+    {
+        _lost.Remove(instance);
+        _lost.Add(instance, new Entry(member, time.GetTimestamp()) { HasClosed = hasClosed, IsInDoubt = !hasClosed });
+        if (_lost.Count > Maximum)
+        {
+            _lost.RemoveAt(0);
+        }
+    }
+
+    /// <summary>
+    /// Records that the process of a member has ended. If that ended its link, only its last moment is lost, which is not worth clearing every cache.
+    /// A node that was paused cannot tell when the link ended.
+    /// </summary>
+    public void Crashed(string name)
+    {
+        if (!_wasPaused && !IsCheckLate
+            && _lost.Values.LastOrDefault(entry => entry.Member.Name == name) is { } last && time.GetElapsedTime(last.Lost) < PeerLink.BetweenBeats)
+        {
+            (last.HasClosed, last.IsInDoubt, last.WaitingSince) = (true, false, null);
+        }
+    }
+
+    /// <summary>Records a new link.</summary>
+    /// <returns>The publishers that were lost while this member was away. It may never have heard of them.</returns>
+    public (ulong Instance, Member Member)[] Linked(ulong instance)
+    {
+        _lost.Remove(instance, out Entry? returned);
+        StartWaiting();
+        return
+        [
+            .. from lost in _lost
+               where returned is not null && time.GetElapsedTime(lost.Value.Lost, returned.Lost) < Unnoticed
+               select (lost.Key, lost.Value.Member),
+        ];
+    }
+
+    /// <summary>Records a publisher that another member has lost while it had no link with this one.</summary>
+    public void Heard(ulong instance, Member member)
+    {
+        if (!_lost.ContainsKey(instance))
+        {
+            Add(instance, member, hasClosed: false);
+        }
+
+        _lost[instance].IsInDoubt = !_lost[instance].HasClosed;
+        StartWaiting();
+    }
+
+    /// <summary>From now on, the publishers in doubt have only a moment to come back.</summary>
+    public void StartWaiting()
+    {
+        foreach (Entry entry in _lost.Values.Where(entry => entry.IsInDoubt))
+        {
+            entry.WaitingSince ??= time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Gives up on the publishers that have not come back in time, and returns one of them. Called once in each beat.</summary>
+    public Member? GiveUp()
+    {
+        (_wasPaused, _checked) = (IsCheckLate, time.GetTimestamp());
+        Member? member = null;
+        foreach (Entry entry in _lost.Values.Where(entry => entry.WaitingSince is { } since && time.GetElapsedTime(since) >= Patience))
+        {
+            (member, entry.IsInDoubt, entry.WaitingSince) = (entry.Member, false, null);
+        }
+
+        return member;
+    }
+
+    private sealed record Entry(Member Member, long Lost)
+    {
+        /// <summary>Whether this node had a link with it up to its end.</summary>
+        public bool HasClosed { get; set; }
+
+        public bool IsInDoubt { get; set; }
+
+        public long? WaitingSince { get; set; }
+    }
+}

@@ -1,0 +1,132 @@
+using Gossip.Simulation;
+using Gossip.Simulation.Network;
+
+namespace Gossip.Messaging.Tests;
+
+/// <summary>Losses that the numbers of messages do not show.</summary>
+public sealed class SilentLossTests
+{
+    [Test]
+    public void A_subscriber_is_warned_of_a_publisher_that_ended_behind_a_partition([Values] bool wasKnown)
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(1, "numbers");
+        int publisher = wasKnown ? 0 : 2;
+        using (messengers.CutOff(1))
+        {
+            messengers.Advance(30);
+            messengers.Add(seed: 0);
+            messengers.Publish(publisher, "numbers", 1, 2, 3);
+            messengers.Stop(publisher);
+            messengers.Advance(60);
+        }
+
+        messengers.Cluster.Run(() => messengers.Cluster.Nodes[1].JoinAsync(messengers.Cluster.Nodes[2 - publisher]));
+        messengers.Advance(60);
+
+        Assert.That(received.Select(message => (message.Publisher.Name, message.IsEstimate)), Is.EqualTo([($"node-{publisher}", true)]));
+    }
+
+    [Test]
+    public void A_rolling_restart_causes_no_warning([Values] bool crashes)
+    {
+        using var messengers = new MessengerFixture(4);
+        List<Received<int>> received = messengers.Collect<int>(0, "numbers");
+        for (int node = 1; node < 4; node++)
+        {
+            if (crashes)
+            {
+                messengers.Advance(5);
+                messengers.Cluster.Nodes[node].Crash(CrashKind.ProcessLost);
+            }
+            else
+            {
+                messengers.Stop(node);
+            }
+
+            messengers.Add(seed: 0);
+            messengers.Advance(20);
+        }
+
+        Assert.That(received, Is.Empty);
+    }
+
+    [Test]
+    public void A_subscriber_is_warned_if_the_publisher_has_forgotten_the_topic()
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(1, "0");
+        using (messengers.CutOff(1))
+        {
+            messengers.Add(seed: 0);
+            for (int topic = 0; topic <= 10_001; topic++)
+            {
+                messengers.Publish(2, $"{topic}", 1);
+            }
+        }
+
+        messengers.Advance(120);
+
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+    }
+
+    [Test]
+    public void A_short_partition_reports_no_loss_in_12000_silent_topics()
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(1, [.. Enumerable.Range(0, 12_000).Select(topic => $"{topic}")]);
+        messengers.Publish(0, "0", 1);
+        messengers.Advance(1);
+        using (messengers.CutOff(1))
+        {
+            Assert.That(messengers.Cluster.RunUntil(() => messengers[0].LinkCount == 0, TimeSpan.FromSeconds(30)));
+        }
+
+        messengers.Link();
+        messengers.Advance(30);
+
+        Assert.That(received, Has.Count.EqualTo(1));
+    }
+
+    [Test]
+    public void A_request_to_all_names_a_member_that_has_no_link()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Add(seed: 1);
+        var refusing = new LinkConditions { RefusesConnections = true };
+        messengers.Cluster.Network.SetLink(messengers.Cluster.Nodes[0].Transport, messengers.Cluster.Nodes[2].Transport, refusing);
+        messengers.Cluster.Network.SetLink(messengers.Cluster.Nodes[2].Transport, messengers.Cluster.Nodes[0].Transport, refusing);
+        messengers.Advance(30);
+
+        List<Answer<int>> answers = [];
+        messengers.Cluster.Run(async () =>
+        {
+            await foreach (Answer<int> answer in messengers[0].AskAllAsync<int, int>(1))
+            {
+                answers.Add(answer);
+            }
+        });
+
+        Assert.That(answers.Select(answer => (answer.Member.Name, answer.Failure!.Failure)), Is.EqualTo([("node-2", RequestFailure.NotConnected)]));
+    }
+
+    [Test]
+    public void A_job_that_writes_to_a_map_and_ends_loses_no_entry([Values(1, 5000)] int count)
+    {
+        using var messengers = new MessengerFixture(1);
+        ReplicatedMap<byte[]> map = messengers[0].Map<byte[]>("map");
+        messengers.Add(seed: 0);
+
+        messengers.Cluster.Run(async () =>
+        {
+            for (int key = 0; key < count; key++)
+            {
+                await messengers[1].Map<byte[]>("map").SetAsync($"{key}", new byte[1000]);
+            }
+
+            await messengers[1].DisposeAsync();
+        });
+
+        Assert.That(map.Count, Is.EqualTo(count));
+    }
+}
