@@ -111,7 +111,7 @@ public sealed partial class Messenger : IAsyncDisposable
 
         var messenger = new Messenger(cluster, options);
         messenger._host.Start("errands", messenger._errands.RunAsync);
-        messenger._host.Start("topics", stopping => messenger._topics.RunAsync(() => cluster.Context.Local.IsLeaving, stopping));
+        messenger._host.Start("topics", messenger._topics.RunAsync);
         messenger._host.Start("maps", messenger._maps.RunAsync);
         messenger._host.StartAside("files of maps", messenger._maps.SaveAsync);
         messenger._mesh.Start();
@@ -204,6 +204,17 @@ public sealed partial class Messenger : IAsyncDisposable
 
     /// <summary>Whether other members subscribe to a topic, as far as this one knows.</summary>
     internal bool HasOtherSubscribers(string topic) => _topics.HasOtherSubscribers(topic);
+
+    /// <summary>Waits for the join and the first links if a new map was written, at most for a second. A node that has left gets no links.</summary>
+    internal async Task LinkForEarlyWritesAsync(CancellationToken cancellationToken)
+    {
+        using var deadline = new Deadline(TimeToClose / 2, _cluster.Context.Time, cancellationToken);
+        while (_maps.Replicas.Any(map => map.HasEarlyWrites) && !_cluster.Context.Local.IsLeaving && !deadline.Token.IsCancellationRequested
+            && (_cluster.JoinState == JoinState.Joining || !await _host.RunAsync(() => Task.FromResult(_mesh.IsSettled()))))
+        {
+            await _cluster.Context.Time.DelayAsync(TimeSpan.FromMilliseconds(10), CancellationToken.None);
+        }
+    }
 
     internal static void CheckName(string name)
     {
@@ -316,12 +327,18 @@ public sealed partial class Messenger : IAsyncDisposable
         if (_maps.Replicas.Any(map => map.HasEarlyWrites))
         {
             // Links are ordered. A member that refuses this request has answered for its maps before.
-            await _mesh.Started;
+            await LinkForEarlyWritesAsync(deadline.Token);
             await Task.WhenAll(_requests.Members.Select(member => TryAskAsync<string, string>("gossip: flush", member, "", deadline.Token)));
         }
 
-        while (_maps.Replicas.Any(map => map.IsSending) && !deadline.IsCancellationRequested)
+        while (_maps.Replicas.Any(map => map.IsSending))
         {
+            if (deadline.IsCancellationRequested)
+            {
+                _cluster.Context.Diagnostics.PartFailed("sending the last writes of maps", new TimeoutException("A member did not take all of them in time."));
+                return;
+            }
+
             await _cluster.Context.Time.DelayAsync(TimeSpan.FromMilliseconds(10), CancellationToken.None);
         }
     }

@@ -46,9 +46,6 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
     /// <summary>Whether this is the link of two members, and has lately been silent, or busy with data behind which a ping would wait.</summary>
     public bool IsAvoided => origin == LaneOrigin.Shared && (_isAvoided || _link!.Written - _written >= BusyBytes);
 
-    /// <summary>Whether the last attempt to open another link has failed. Packets then do not wait for the next one.</summary>
-    public bool IsOnlyWay { get; set; }
-
     /// <summary>Of several lanes with one peer, the highest rank is used. If both sides have dialled, they agree by their names.</summary>
     public int Rank => origin switch
     {

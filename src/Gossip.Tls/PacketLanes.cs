@@ -141,10 +141,14 @@ internal sealed class PacketLanes(
             return;
         }
 
-        best.IsOnlyWay |= ofPeer.Any(lane => lane.State == LaneState.Failed);
+        if (best.IsAvoided && Own.Count() < options.MaximumLinks)
+        {
+            // The next ping should find the other link open.
+            FindOrDial(best.Peer);
+        }
+
         foreach (PacketLane worse in ofPeer.Where(lane => lane.State == LaneState.Open && lane.Rank < best.Rank))
         {
-            worse.IsOnlyWay = false;
             _routes.TryRemove(KeyValuePair.Create(worse.Peer, worse));
             _routes.TryRemove(KeyValuePair.Create(worse.Peer with { Name = "" }, worse));
             if (worse.Origin == LaneOrigin.Dialled)
@@ -174,7 +178,9 @@ internal sealed class PacketLanes(
         }
 
         evicted?.Abort(MadeRoom);
-        return best is not null && (best.IsOnlyWay || lane is null or { State: LaneState.Failed }) ? best : lane;
+
+        // A busy link is better than one that may never open.
+        return lane is { State: LaneState.Open } ? lane : best ?? lane;
     }
 
     private PacketLane? Dial(NodeAddress destination, out PacketLane? evicted)

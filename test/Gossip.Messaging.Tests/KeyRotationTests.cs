@@ -179,9 +179,22 @@ public sealed class KeyRotationTests
 
         Rotate(messengers);
         messengers.Publish(0, "numbers", 1);
-        messengers.Advance(30);
+        messengers.Advance(40);
 
         Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+    }
+
+    [Test]
+    public void A_member_cannot_take_over_a_change_by_hand()
+    {
+        using var messengers = Encrypted(2);
+        Keyring honest = messengers[0].Cluster.Context.Options.Keyring!;
+        honest.Add(NewKey);
+        honest.Use(NewKey);
+
+        messengers.Cluster.Run(() => messengers[1].RotateKeyAsync(Keyring.GenerateKey()));
+
+        Assert.That(honest.GetKeys(), Is.EqualTo(new[] { NewKey, new byte[32] }));
     }
 
     private static KeyRotation Rotate(MessengerFixture messengers, int node = 0) => messengers.Cluster.Run(() => messengers[node].RotateKeyAsync(NewKey));

@@ -1,5 +1,8 @@
+using System.Net;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Messaging.Tests;
 
@@ -21,10 +24,55 @@ public sealed class SilentLossTests
             messengers.Advance(60);
         }
 
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]), "during the partition");
+        received.Clear();
         messengers.Cluster.Run(() => messengers.Cluster.Nodes[1].JoinAsync(messengers.Cluster.Nodes[2 - publisher]));
         messengers.Advance(60);
 
         Assert.That(received.Select(message => (message.Publisher.Name, message.IsEstimate)), Is.EqualTo([($"node-{publisher}", true)]));
+    }
+
+    [Test]
+    public void A_newcomer_is_warned_if_a_member_has_published_after_it_left([Values] bool publishes)
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(0, "numbers");
+        messengers.Publish(1, "numbers", 1);
+        messengers.Cluster.Run(() => messengers[1].Cluster.LeaveAsync());
+        messengers.Add(seed: 0);
+        List<Received<int>> received = messengers.Collect<int>(2, "numbers");
+
+        messengers.Publish<int>(1, "numbers", publishes ? [2] : []);
+        messengers.Stop(1);
+        messengers.Advance(20);
+
+        Assert.That(received.Count(message => message.IsEstimate), Is.EqualTo(publishes ? 1 : 0));
+    }
+
+    [Test]
+    [NonParallelizable] // it has a second to join
+    public async Task A_host_that_writes_to_a_map_and_stops_loses_no_entry()
+    {
+        using IHost service = await StartAsync("service");
+        Messenger messenger = service.Services.GetRequiredService<Messenger>();
+        ReplicatedMap<string> map = messenger.Map<string>("map");
+
+        using IHost job = await StartAsync("job", $"{messenger.Cluster.LocalMember.EndPoint}");
+        await job.Services.GetRequiredService<Messenger>().Map<string>("map").SetAsync("key", "value");
+        await job.StopAsync();
+
+        Assert.That(map.Count, Is.EqualTo(1));
+        await service.StopAsync();
+
+        static async Task<IHost> StartAsync(string name, params string[] seeds)
+        {
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new());
+            builder.Services.AddGossip(options => (options.NodeName, options.BindEndPoints, options.Seeds) = (name, [new(IPAddress.Loopback, 0)], seeds))
+                .AddMessaging();
+            IHost host = builder.Build();
+            await host.StartAsync();
+            return host;
+        }
     }
 
     [Test]

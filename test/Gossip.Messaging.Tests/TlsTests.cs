@@ -90,6 +90,25 @@ public sealed class TlsTests
         }
     }
 
+    [Test]
+    public async Task Packets_stay_on_a_busy_link_while_no_other_can_be_opened()
+    {
+        using var handshakes = new ManualResetEventSlim(true);
+        GossipOptions quiet = GossipOptions.Wan() with { PushPullInterval = TimeSpan.Zero, ProbeInterval = TimeSpan.Zero, GossipInterval = TimeSpan.Zero };
+        var transport = new TlsTransport(_authority.Options("bob") with { IsRevoked = _ => !handshakes.Wait(TimeSpan.FromSeconds(10)) });
+        await using Cluster alice = await StartAsync("alice", quiet), bob = await Cluster.StartAsync(quiet with { NodeName = "bob", Transport = transport });
+        await bob.JoinAsync([$"{alice.LocalMember.EndPoint}"], _limit.Token);
+        await using Messenger first = Messenger.Start(alice), second = Messenger.Start(bob);
+        second.Answer<byte[], int>((bytes, _, _) => ValueTask.FromResult(bytes.Length));
+        await first.AskAsync<byte[], int>(bob.LocalMember, [], _limit.Token);
+
+        handshakes.Reset();
+        await first.AskAsync<byte[], int>(bob.LocalMember, new byte[10_000], _limit.Token);
+
+        await Assert.ThatAsync(() => alice.PingAsync(bob.LocalMember, _limit.Token), Throws.Nothing);
+        handshakes.Set();
+    }
+
     /// <summary>
     /// Shows why packets avoid a busy link (docs/architecture.md). A short reliable message goes before all data that waits for
     /// its link, as a ping would, but not before the data that the kernel has taken.

@@ -158,6 +158,7 @@ public sealed class TopicTests
         messengers.Publish(0, "numbers", 8);
         messengers.Advance(1);
 
+        Assert.That(received.RemoveAll(message => message.IsEstimate), Is.Positive, "warnings during the partition");
         Assert.That(received.Select(message => message.Missed > 0 ? -message.Missed : message.Message), Is.EqualTo(new long[] { 1, 2, 3, -4, 8 }));
     }
 
@@ -204,7 +205,7 @@ public sealed class TopicTests
         messengers.Link();
         messengers.Advance(1);
 
-        Assert.That(messengers.Cluster.Run(async () => (await subscription.ReadAsync().FirstAsync()).Missed), Is.EqualTo(3));
+        Assert.That(messengers.Cluster.Run(async () => (await subscription.ReadAsync().FirstAsync(message => !message.IsEstimate)).Missed), Is.EqualTo(3));
     }
 
     [Test]
@@ -227,6 +228,7 @@ public sealed class TopicTests
         messengers.Link();
         messengers.Advance(1);
 
+        Assert.That(received.RemoveAll(message => message.IsEstimate), Is.Positive, "warnings during the partition");
         Assert.That(received.Sum(message => message.Missed), Is.EqualTo(1), "the one that is a minute old");
         Assert.That(received.Where(message => message.Missed == 0).Select(message => message.Message), Is.EqualTo(new[] { 1 }.Concat(Enumerable.Range(3, 17))));
     }

@@ -23,6 +23,9 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     /// <summary>A hash of the key that members change to now, as far as this one knows, and when it was told last.</summary>
     private (byte[] Hash, long Told)? _underWay;
 
+    /// <summary>A hash of the primary key at the start, or after the last step. Another one was chosen by hand.</summary>
+    private byte[] _primary = SHA256.HashData(cluster.Context.Options.Keyring?.GetPrimaryKey() ?? []);
+
     private enum Step : byte
     {
         /// <summary>Adds the key.</summary>
@@ -93,7 +96,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     {
         HashSet<NodeAddress> asked = [];
         Outcome[] outcomes = await AskOthersAsync();
-        if (step is Step.Install or Step.Use && outcomes.All(outcome => outcome.Failures.Length == 0))
+        if (step == Step.Install && outcomes.All(outcome => outcome.Failures.Length == 0))
         {
             // News of a member that has just joined through another one needs a moment.
             await cluster.Context.Time.DelayAsync(5 * cluster.Context.Options.GossipInterval, cancellationToken);
@@ -130,7 +133,15 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     private void Take(Step step, ReadOnlySpan<byte> key)
     {
         Keyring keyring = RequireKeyring();
+        byte[] primary = keyring.GetPrimaryKey();
+        if (keyring.Count > 1 && !key.SequenceEqual(primary) && !SHA256.HashData(primary).SequenceEqual(_primary))
+        {
+            // That is how a member is shut out, and it must not take the change over.
+            throw new InvalidOperationException("The key of this member is being changed by hand. Remove its former keys first.");
+        }
+
         Follow(step, key);
+        _primary = SHA256.HashData(step == Step.Use ? key : primary);
         switch (step)
         {
             case Step.Install:

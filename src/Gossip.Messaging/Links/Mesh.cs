@@ -232,8 +232,8 @@ internal sealed class Mesh(
         }
     }
 
-    /// <summary>Whether each live member is linked, has no messenger, or had a second for its link.</summary>
-    private bool IsSettled() => cluster.Members.All(member =>
+    /// <summary>Whether each live member is linked, has no messenger, or had a second for its link. Only for the loops of the messenger.</summary>
+    public bool IsSettled() => cluster.Members.All(member =>
         member.Name == cluster.LocalMember.Name || (_neighbours.TryGetValue(member.Name, out Neighbour? known)
         && (known.IsSettled || settings.Time.GetElapsedTime(known.Since) > TimeToStart)));
 

@@ -4,7 +4,8 @@ namespace Gossip.Messaging.Topics;
 
 /// <summary>
 /// The latest publishers whose links have ended. One that comes back says what was missed. One that does not may have gone on publishing behind a
-/// partition, so subscribers are warned when that may be over: soon after the next link with any member. Guarded by <see cref="TopicExchange"/>.
+/// partition, so subscribers are warned after a while, and again when that may be over: soon after the next link with any member.
+/// Guarded by <see cref="TopicExchange"/>.
 /// </summary>
 internal sealed class LostPublishers(TimeProvider time)
 {
@@ -16,11 +17,16 @@ internal sealed class LostPublishers(TimeProvider time)
     /// <summary>How long a link may have been dead before that was noticed.</summary>
     private static readonly TimeSpan Unnoticed = TimeSpan.FromSeconds(30);
 
+    /// <summary>After this time, a publisher can no longer send again what was missed (<see cref="MessageLog"/>).</summary>
+    private static readonly TimeSpan FirstWarning = TimeSpan.FromSeconds(30);
+
     private readonly OrderedDictionary<ulong, Entry> _lost = [];
     private long _checked = time.GetTimestamp();
     private bool _wasPaused;
 
     private bool IsCheckLate => time.GetElapsedTime(_checked) > 1.5 * PeerLink.BetweenBeats;
+
+    public bool IsInDoubt(ulong instance) => _lost.TryGetValue(instance, out Entry? entry) && !entry.HasClosed;
 
     /// <summary>Records the end of a link.</summary>
     public void Add(ulong instance, Member member, bool hasClosed)
@@ -60,7 +66,7 @@ internal sealed class LostPublishers(TimeProvider time)
         ];
     }
 
-    /// <summary>Records a publisher that another member has lost while it had no link with this one.</summary>
+    /// <summary>Records a publisher that another member has lost, and whose messages this one may have missed.</summary>
     public void Heard(ulong instance, Member member)
     {
         if (!_lost.ContainsKey(instance))
@@ -69,11 +75,11 @@ internal sealed class LostPublishers(TimeProvider time)
         }
 
         _lost[instance].IsInDoubt = !_lost[instance].HasClosed;
-        StartWaiting();
+        _lost[instance].WaitingSince ??= _lost[instance].IsInDoubt ? time.GetTimestamp() : null;
     }
 
     /// <summary>From now on, the publishers in doubt have only a moment to come back.</summary>
-    public void StartWaiting()
+    private void StartWaiting()
     {
         foreach (Entry entry in _lost.Values.Where(entry => entry.IsInDoubt))
         {
@@ -91,6 +97,12 @@ internal sealed class LostPublishers(TimeProvider time)
             (member, entry.IsInDoubt, entry.WaitingSince) = (entry.Member, false, null);
         }
 
+        foreach (Entry entry in _lost.Values.Where(entry => entry is { IsInDoubt: true, WaitingSince: null, IsWarned: false }
+            && time.GetElapsedTime(entry.Lost) >= FirstWarning))
+        {
+            (member, entry.IsWarned) = (entry.Member, true);
+        }
+
         return member;
     }
 
@@ -100,6 +112,8 @@ internal sealed class LostPublishers(TimeProvider time)
         public bool HasClosed { get; set; }
 
         public bool IsInDoubt { get; set; }
+
+        public bool IsWarned { get; set; }
 
         public long? WaitingSince { get; set; }
     }

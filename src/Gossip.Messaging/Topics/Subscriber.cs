@@ -22,6 +22,15 @@ internal sealed class Subscriber(Peer peer, long end)
     /// <summary>Whether some messages were no longer in the log when it was their turn.</summary>
     public bool HasMissed { get; set; }
 
+    /// <summary>The number of messages that this node had received from all members when this one was linked.</summary>
+    public long ReceivedBefore { get; init; }
+
+    /// <summary>The same number, after the last message of this member.</summary>
+    public long LastReceived { get; set; }
+
+    /// <summary>Whether it is back after a broken link, and has not begun to send what this node has missed.</summary>
+    public bool OwesMessages { get; set; }
+
     /// <summary>Sends messages from the log.</summary>
     /// <param name="log">The log.</param>
     /// <param name="next">The position to go on from.</param>

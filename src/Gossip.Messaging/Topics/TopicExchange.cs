@@ -88,7 +88,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
         /// <summary>The sender no longer knows whether it has published to a topic since the subscription began.</summary>
         Forgotten = 6,
 
-        /// <summary>The sender lost a publisher while it had no link with the receiver: its instance, and "address name" as text.</summary>
+        /// <summary>The sender has lost a publisher that the receiver may not know: its instance, and "address name" as text.</summary>
         Gone = 7,
     }
 
@@ -269,9 +269,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
     }
 
     /// <summary>Gives up on publishers and subscribers that do not come back.</summary>
-    /// <param name="hasLeft">Whether this node has left the cluster, and so gets no more links.</param>
-    /// <param name="cancellationToken">Ends the loop.</param>
-    public async Task RunAsync(Func<bool> hasLeft, CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -280,11 +278,6 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             {
                 ReleaseExpected();
                 _log.Trim();
-                if (hasLeft())
-                {
-                    _lost.StartWaiting();
-                }
-
                 if (_lost.GiveUp() is { } publisher)
                 {
                     foreach (LocalTopic topic in _byName.Values)
@@ -300,13 +293,11 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
     {
         lock (_gate)
         {
-            _peers.Add(peer, new Subscriber(peer, _log.End));
+            _peers.Add(peer, new Subscriber(peer, _log.End) { ReceivedBefore = _received, OwesMessages = _lost.IsInDoubt(peer.Instance) && _subscribedCount > 0 });
             _positions.Linked(peer.Instance);
             foreach ((ulong instance, Member member) in _lost.Linked(peer.Instance))
             {
-                byte[] gone = [.. new byte[1 + sizeof(ulong)], .. Encoding.UTF8.GetBytes($"{member.EndPoint} {member.Name}")];
-                WriteHeader(gone, Operation.Gone, instance);
-                peer.Send(ExchangeKind.Topics, gone);
+                peer.Send(ExchangeKind.Topics, Gone(instance, member));
             }
 
             foreach (LocalTopic topic in _byName.Values)
@@ -330,7 +321,14 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             }
 
             _positions.Lost(peer.Instance);
-            _lost.Add(peer.Instance, peer.Member, peer.HasClosed);
+            _lost.Add(peer.Instance, peer.Member, peer.HasClosed && !subscriber.OwesMessages);
+
+            // A member that has left gets no links with newcomers, but may publish until its last clients are served.
+            foreach (Subscriber other in _peers.Values.Where(other => peer.HasClosed && other.ReceivedBefore < subscriber.LastReceived))
+            {
+                other.Peer.Send(ExchangeKind.Topics, Gone(peer.Instance, peer.Member));
+            }
+
             foreach (LocalTopic topic in subscriber.Topics)
             {
                 topic.Expected++;
@@ -381,6 +379,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
                     Remove(topic, _peers[peer]);
                     break;
                 case Operation.Begin when rest.Length >= sizeof(ulong) && Subscribed(first) is { } topic:
+                    _peers[peer].OwesMessages = false;
                     _positions.Begin(peer.Instance, first, BinaryPrimitives.ReadUInt64LittleEndian(rest));
                     Confirm(topic, peer);
                     break;
@@ -398,6 +397,13 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
                     break;
             }
         }
+    }
+
+    private static byte[] Gone(ulong instance, Member member)
+    {
+        byte[] message = [.. new byte[1 + sizeof(ulong)], .. Encoding.UTF8.GetBytes($"{member.EndPoint} {member.Name}")];
+        WriteHeader(message, Operation.Gone, instance);
+        return message;
     }
 
     private static Member ReadMember(ReadOnlySpan<byte> text) =>
@@ -516,7 +522,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             return;
         }
 
-        _received++;
+        _peers[peer].LastReceived = ++_received;
         TellMissed(peer, topic, missed);
         byte[] payload = GC.AllocateUninitializedArray<byte>(bytes.Length);
         bytes.CopyTo(payload);
