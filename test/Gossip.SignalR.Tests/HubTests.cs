@@ -120,8 +120,9 @@ internal abstract class HubTests
         await clients[1].Connection.InvokeAsync("Join", "chess");
         await clients[2].Connection.InvokeAsync("Join", "chess");
         await First.Hub.Clients.Group("chess").SendAsync("Say", "check");
+        await AssertReceivedAsync(clients, [], ["check"], ["check"]); // messages of two servers have no common order
         await Second.Hub.Clients.GroupExcept("chess", [clients[1].Id]).SendAsync("Say", "mate");
-        await AssertReceivedAsync(clients, [], ["check"], ["check", "mate"]);
+        await AssertReceivedAsync(clients, [], [], ["mate"]);
     }
 
     [Test]

@@ -5,6 +5,7 @@ namespace Gossip.SimulationTests.Evaluation;
 
 /// <summary>The Lifeguard paper's results in short.</summary>
 [FixtureLifeCycle(LifeCycle.SingleInstance)]
+[Category("Long")]
 public sealed class LifeguardExperimentTests
 {
     private Dictionary<string, LifeguardRow> _rows = null!;

@@ -5,6 +5,7 @@ namespace Gossip.SimulationTests.Evaluation;
 
 /// <summary>What this library's own rules bring, in short.</summary>
 [FixtureLifeCycle(LifeCycle.SingleInstance)]
+[Category("Long")]
 public sealed class RulesExperimentTests
 {
     private Dictionary<string, (RuleFigures Memberlist, RuleFigures All)> _figures = null!;
@@ -44,7 +45,6 @@ public sealed class RulesExperimentTests
 
     /// <summary>Two seeds say little of it: with some, luck decides.</summary>
     [Test]
-    [Category("Long")]
     public void After_a_mass_restart_all_agree_sooner()
     {
         var experiment = new RulesExperiment { Nodes = 32, Seeds = 10, PatienceSeeds = 1, Variants = [Variant.Memberlist, Variant.All] };

@@ -12,6 +12,7 @@ namespace Gossip.SimulationTests.Hostile;
 /// Damaged packets and streams thrown at a whole node. The suite throws some; a long run throws as many as
 /// GOSSIP_MUTATED_PACKETS and GOSSIP_MUTATED_STREAMS say (docs/security.md).
 /// </summary>
+[NonParallelizable] // measures the memory of the whole process
 public sealed class MutationTests
 {
     /// <summary>What the node may keep of it all: its table is bounded, and nothing else may grow.</summary>
