@@ -308,6 +308,7 @@ public sealed partial class Messenger : IAsyncDisposable
         using (var deadline = new CancellationTokenSource(TimeToClose, _cluster.Context.Time))
         {
             await FlushMapsAsync();
+            _topics.WarnNewcomers();
             await _host.RunAsync(() => _mesh.CloseAsync(deadline.Token));
         }
 

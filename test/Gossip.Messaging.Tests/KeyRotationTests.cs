@@ -197,6 +197,20 @@ public sealed class KeyRotationTests
         Assert.That(honest.GetKeys(), Is.EqualTo(new[] { NewKey, new byte[32] }));
     }
 
+    [Test]
+    public void A_link_outlasts_a_removal_while_primary_keys_differ_for_a_moment()
+    {
+        using var messengers = new MessengerFixture(2, configure: options => options with { Keyring = new Keyring(new byte[32], NewKey, new byte[16]) });
+        Keyring[] rings = [.. messengers.Messengers.Select(messenger => messenger.Cluster.Context.Options.Keyring!)];
+
+        rings[0].Use(NewKey);
+        rings[0].Remove(new byte[16]);
+
+        Assert.That(messengers.Cluster.RunUntil(() => messengers[0].LinkCount == 0, TimeSpan.FromSeconds(1)), Is.False);
+        rings[1].Use(NewKey);
+        Assert.That(messengers.Cluster.RunUntil(() => messengers[0].LinkCount == 0, TimeSpan.FromSeconds(10)), Is.False);
+    }
+
     private static KeyRotation Rotate(MessengerFixture messengers, int node = 0) => messengers.Cluster.Run(() => messengers[node].RotateKeyAsync(NewKey));
 
     private static MessengerFixture Encrypted(int nodes) => new(nodes, configure: WithKeyring);

@@ -33,7 +33,7 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public void A_newcomer_is_warned_if_a_member_has_published_after_it_left([Values] bool publishes)
+    public void A_newcomer_is_warned_if_a_member_has_published_after_it_left([Values] bool publishes, [Values("stop", "crash", "witness")] string end)
     {
         using var messengers = new MessengerFixture(2);
         messengers.Collect<int>(0, "numbers");
@@ -43,7 +43,16 @@ public sealed class SilentLossTests
         List<Received<int>> received = messengers.Collect<int>(2, "numbers");
 
         messengers.Publish<int>(1, "numbers", publishes ? [2] : []);
-        messengers.Stop(1);
+        messengers.Advance(1);
+        if (end == "crash")
+        {
+            messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        }
+        else
+        {
+            messengers.Stop(end == "stop" ? 1 : 0);
+        }
+
         messengers.Advance(20);
 
         Assert.That(received.Count(message => message.IsEstimate), Is.EqualTo(publishes ? 1 : 0));

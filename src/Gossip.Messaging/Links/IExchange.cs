@@ -48,4 +48,7 @@ internal enum ExchangeKind : byte
 
     /// <summary>Shares of work.</summary>
     Shards = 4,
+
+    /// <summary>The messenger of the sender ends. Without this, it may go on publishing after the link has closed.</summary>
+    End = 5,
 }

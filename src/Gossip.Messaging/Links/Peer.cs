@@ -12,8 +12,11 @@ internal abstract class Peer
     /// <summary>Whether a key was removed, and the other side has not shown another one yet. It does so soon, or the link ends.</summary>
     public virtual bool IsOutdated => false;
 
-    /// <summary>Whether the member has closed the link in order, after everything that it had to send.</summary>
+    /// <summary>Whether the messenger of the member has ended in order, after everything that it had to send.</summary>
     public virtual bool HasClosed => false;
+
+    /// <summary>Whether the member has left the cluster. It may still serve its last clients.</summary>
+    public virtual bool HasLeft => false;
 
     /// <summary>
     /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls. If the other side does not

@@ -44,6 +44,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     private ulong _instance;
     private bool _isBehind;
     private bool _hasEnded;
+    private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
     private long _heard = settings.Time.GetTimestamp();
@@ -54,7 +55,9 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     public override bool IsOutdated => link.IsOutdated;
 
-    public override bool HasClosed => link.HasMemberClosed;
+    public override bool HasClosed => _hasMessengerEnded && link.HasMemberClosed;
+
+    public override bool HasLeft => link.HasMemberLeft;
 
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
     public bool IsGreeted => Volatile.Read(ref _instance) != 0;
@@ -199,7 +202,11 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     }
 
     /// <summary>Sends what is queued, and then closes the link. A member without a messenger has nothing to read first.</summary>
-    public void Close() => link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
+    public void Close()
+    {
+        Send(ExchangeKind.End, default);
+        link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
+    }
 
     public int Fill(Span<byte> buffer)
     {
@@ -381,6 +388,10 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
                 Ready?.Invoke();
             }
+        }
+        else if (kind == ExchangeKind.End)
+        {
+            _hasMessengerEnded = true;
         }
         else if (exchanges.TryGetValue(kind, out IExchange? receiver))
         {

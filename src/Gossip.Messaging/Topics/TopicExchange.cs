@@ -322,13 +322,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
 
             _positions.Lost(peer.Instance);
             _lost.Add(peer.Instance, peer.Member, peer.HasClosed && !subscriber.OwesMessages);
-
-            // A member that has left gets no links with newcomers, but may publish until its last clients are served.
-            foreach (Subscriber other in _peers.Values.Where(other => peer.HasClosed && other.ReceivedBefore < subscriber.LastReceived))
-            {
-                other.Peer.Send(ExchangeKind.Topics, Gone(peer.Instance, peer.Member));
-            }
-
+            WarnNewcomers(subscriber);
             foreach (LocalTopic topic in subscriber.Topics)
             {
                 topic.Expected++;
@@ -350,6 +344,18 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
         lock (_gate)
         {
             _lost.Crashed(name);
+        }
+    }
+
+    /// <summary>Called before this node closes its links, after which it can warn no member.</summary>
+    public void WarnNewcomers()
+    {
+        lock (_gate)
+        {
+            foreach (Subscriber publisher in _peers.Values)
+            {
+                WarnNewcomers(publisher);
+            }
         }
     }
 
@@ -395,6 +401,18 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
                 case Operation.Reach when rest.Length >= sizeof(ulong) && Subscribed(first) is { } topic:
                     TellMissed(peer, topic, _positions.Reach(peer.Instance, first, BinaryPrimitives.ReadUInt64LittleEndian(rest)));
                     break;
+            }
+        }
+    }
+
+    /// <summary>A member that has left gets no links with newcomers, but may publish until its last clients are served.</summary>
+    private void WarnNewcomers(Subscriber publisher)
+    {
+        if (publisher.Peer.HasClosed || publisher.Peer.HasLeft)
+        {
+            foreach (Subscriber other in _peers.Values.Where(other => other != publisher && other.ReceivedBefore < publisher.LastReceived))
+            {
+                other.Peer.Send(ExchangeKind.Topics, Gone(publisher.Peer.Instance, publisher.Peer.Member));
             }
         }
     }

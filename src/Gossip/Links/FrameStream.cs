@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Gossip.Wire;
 
 namespace Gossip.Links;
@@ -71,10 +70,24 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         return frame;
     }
 
+    /// <summary>Writes a frame. One that changes the key is given with the offer as its payload, and left out if this node cannot accept that.</summary>
     public async ValueTask WriteAsync(Frame frame, CancellationToken cancellationToken)
     {
-        LinkCipher.Renewal? renewal = frame.Kind is FrameKind.Renew or FrameKind.Renewed ? cipher?.Sealing.PrepareRenewal() : null;
-        frame = renewal is null ? frame : frame with { Payload = renewal.Proof };
+        LinkCipher.Renewal? renewal = null;
+        if (frame.Kind is FrameKind.KeyOffer or FrameKind.KeyOfferBack)
+        {
+            frame = frame with { Payload = cipher?.Opening.Offer() };
+        }
+        else if (frame.Kind == FrameKind.KeyChange)
+        {
+            if ((renewal = cipher?.Sealing.Accept(frame.Payload.Span)) is null)
+            {
+                return;
+            }
+
+            frame = frame with { Payload = renewal.Proof };
+        }
+
         byte[] buffer = new byte[HeaderLength + frame.Payload.Length + _tagLength];
         frame.Payload.CopyTo(buffer.AsMemory(HeaderLength));
         await stream.WriteAsync(Finish(buffer, frame.Kind, frame.Payload.Length), cancellationToken);
@@ -132,11 +145,9 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         cipher?.Opening.Open(body.Span);
         _start += sizeof(ushort) + length;
         frame = new Frame((FrameKind)body.Span[0], body[1..^_tagLength]);
-        if (frame.Kind is FrameKind.Renew or FrameKind.Renewed && cipher?.Opening.PrepareRenewal() is { } renewal)
+        if (frame.Kind == FrameKind.KeyChange)
         {
-            cipher?.Opening.Renew(CryptographicOperations.FixedTimeEquals(renewal.Proof, frame.Payload.Span)
-                ? renewal
-                : throw new WireException("A key was removed, and the other side of the link has another primary key.") { Fault = WireFault.WrongKey });
+            cipher?.Opening.Follow(frame.Payload);
         }
 
         return true;
@@ -189,9 +200,12 @@ internal enum FrameKind : byte
     /// <summary>Asks whether the link still carries packets. The answer is an empty frame of packets.</summary>
     Question = 10,
 
-    /// <summary>The sender has removed a key. It proves that it has the primary one, and renews its cipher with it. The receiver must do the same.</summary>
-    Renew = 11,
+    /// <summary>The sender has removed a key, and asks the receiver to send with a new one (<see cref="LinkCipher.Offer"/>).</summary>
+    KeyOffer = 11,
 
-    /// <summary>The same, as the answer.</summary>
-    Renewed = 12,
+    /// <summary>The same for the other direction, as the answer.</summary>
+    KeyOfferBack = 12,
+
+    /// <summary>The sender proves that it has the offered key, and uses it from the next frame on.</summary>
+    KeyChange = 13,
 }

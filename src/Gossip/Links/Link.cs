@@ -61,6 +61,9 @@ internal class Link(FrameStream frames, LinkContext context)
     /// <summary>Whether the other side has sent its last frame.</summary>
     public bool HasMemberClosed { get; private set; }
 
+    /// <summary>Whether the other side has said goodbye.</summary>
+    public bool HasMemberLeft => _isEndAnnounced;
+
     /// <summary>Queues a frame. Does nothing if the link has ended or sends its last frames.</summary>
     /// <param name="frame">The frame.</param>
     /// <param name="written">Completed when the frame has been written, or never will be.</param>
@@ -160,7 +163,7 @@ internal class Link(FrameStream frames, LinkContext context)
                     break;
                 }
 
-                Send(new Frame(FrameKind.Renew));
+                Send(new Frame(FrameKind.KeyOffer));
                 using var pause = new CancellationTokenSource(BetweenRenewals, context.Time);
                 await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, pause.Token);
             }
@@ -227,8 +230,13 @@ internal class Link(FrameStream frames, LinkContext context)
                 case FrameKind.Data:
                     (_protocol ?? throw new WireException("A link carries data that this node did not ask for.")).Receive(frame.Payload.Span);
                     break;
-                case FrameKind.Renew:
-                    Send(new Frame(FrameKind.Renewed));
+                case FrameKind.KeyOffer or FrameKind.KeyOfferBack when frame.Payload.Length == LinkCipher.KeyLength:
+                    Send(new Frame(FrameKind.KeyChange, frame.Payload.ToArray()));
+                    if (frame.Kind == FrameKind.KeyOffer)
+                    {
+                        Send(new Frame(FrameKind.KeyOfferBack));
+                    }
+
                     break;
                 case FrameKind.Attached:
                     _acceptsData = true;

@@ -14,6 +14,10 @@ internal sealed class LinkCipher(byte[] key, Keyring? keyring) : IDisposable
     public const int KeyLength = 32;
     public const int TagLength = 16;
 
+    /// <summary>More than both sides cause in the time that a renewal may take.</summary>
+    private const int MostOffers = 32;
+
+    private volatile Renewal[] _offers = [];
     private AesGcm _aes = new(key, TagLength);
     private ulong _frames;
 
@@ -44,27 +48,48 @@ internal sealed class LinkCipher(byte[] key, Keyring? keyring) : IDisposable
         }
     }
 
-    /// <summary>Derives the next key from the present one and the primary key of the cluster, and a proof of knowing both.</summary>
-    public Renewal PrepareRenewal()
+    /// <summary>For the receiving side: prepares for a key that stems from the primary key of the cluster.</summary>
+    /// <returns>What identifies that key; nothing if this node has no keyring.</returns>
+    public byte[] Offer()
     {
-        CancellationToken removed = keyring?.NextRemoval ?? throw new WireException("A link cannot renew its keys: this node has no keyring.");
-        byte[] primary = keyring.GetPrimaryKey();
-        byte[] derived = HKDF.DeriveKey(HashAlgorithmName.SHA256, primary, 2 * KeyLength, salt: key, info: [.. "gossip link renewal"u8]);
-        CryptographicOperations.ZeroMemory(primary);
-        return new Renewal(derived[..KeyLength], derived[KeyLength..], removed);
+        Renewal? renewal = Prepare();
+        _offers = renewal is null ? [] : [renewal, .. _offers.Take(MostOffers - 1)];
+        return renewal?.Id ?? [];
     }
 
-    /// <summary>Uses the next key from the next frame on.</summary>
+    /// <summary>For the sending side: returns the offered key, if this node has the same primary key.</summary>
+    public Renewal? Accept(ReadOnlySpan<byte> id) => Prepare() is { } renewal && CryptographicOperations.FixedTimeEquals(renewal.Id, id) ? renewal : null;
+
+    /// <summary>For the receiving side: the sender has accepted an offer.</summary>
+    public void Follow(ReadOnlyMemory<byte> proof) =>
+        Renew(Array.Find(_offers, offer => CryptographicOperations.FixedTimeEquals(offer.Proof, proof.Span))
+            ?? throw new WireException("A link changes to a key that was not offered.") { Fault = WireFault.WrongKey });
+
+    /// <summary>Uses another key from the next frame on. The nonce goes on counting, so the same key may come again.</summary>
     public void Renew(Renewal renewal)
     {
-        Dispose();
-        (key, _aes, KeyRemoved) = (renewal.Key, new AesGcm(renewal.Key, TagLength), renewal.KeyRemoved);
+        _aes.Dispose();
+        (_aes, KeyRemoved) = (new AesGcm(renewal.Key, TagLength), renewal.KeyRemoved);
     }
 
     public void Dispose()
     {
         _aes.Dispose();
         CryptographicOperations.ZeroMemory(key);
+    }
+
+    private Renewal? Prepare()
+    {
+        if (keyring is null)
+        {
+            return null;
+        }
+
+        CancellationToken removed = keyring.NextRemoval;
+        byte[] primary = keyring.GetPrimaryKey();
+        byte[] derived = HKDF.DeriveKey(HashAlgorithmName.SHA256, primary, 3 * KeyLength, salt: key, info: [.. "gossip link renewal"u8]);
+        CryptographicOperations.ZeroMemory(primary);
+        return new Renewal(derived[..KeyLength], derived[KeyLength..^KeyLength], derived[^KeyLength..], removed);
     }
 
     private Span<byte> NextNonce(Span<byte> nonce)
@@ -74,5 +99,5 @@ internal sealed class LinkCipher(byte[] key, Keyring? keyring) : IDisposable
         return nonce;
     }
 
-    public sealed record Renewal(byte[] Key, byte[] Proof, CancellationToken KeyRemoved);
+    public sealed record Renewal(byte[] Key, byte[] Id, byte[] Proof, CancellationToken KeyRemoved);
 }

@@ -16,6 +16,7 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
 
     private readonly Queue<(long Sent, TaskCompletionSource<bool?> IsTaken)> _unanswered = [];
     private long _answered = link.Began;
+    private bool _hasAnswered;
 
     /// <summary>Ends the link when it has owed a receipt for too long.</summary>
     private ITimer? _patience;
@@ -32,7 +33,8 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
             return false;
         }
 
-        if (Check() is { } answer)
+        // The other side may still decline a link that this one has just accepted.
+        if ((_hasAnswered || !KeepsUp ? Check() : Send(default)) is { } answer)
         {
             using var deadline = new Deadline(node.Options.ProbeTimeout, node.Time, CancellationToken.None, () => answer.TrySetResult(null));
             if (await answer.AwaitAsync(cancellationToken) is null)
@@ -57,7 +59,7 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
         }
 
         _unanswered.Dequeue().IsTaken.TrySetResult(receipt[0] == 1);
-        _answered = node.Time.GetTimestamp();
+        (_answered, _hasAnswered) = (node.Time.GetTimestamp(), true);
         RestartPatience();
     }
 
