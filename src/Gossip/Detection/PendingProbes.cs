@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
 namespace Gossip.Detection;
@@ -10,6 +11,10 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
 {
     private readonly Dictionary<uint, PendingProbe> _bySequenceNumber = [];
 
+    /// <summary>Numbers drawn ahead. Asking the system for each one takes a tenth of the processor time of an idle node.</summary>
+    private readonly uint[] _drawn = new uint[random is null ? 64 : 1];
+    private int _unused;
+
     /// <summary>The number of pings that wait for an answer.</summary>
     public int Count => _bySequenceNumber.Count;
 
@@ -19,17 +24,22 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
     /// </summary>
     public uint NextSequenceNumber()
     {
-        Span<byte> number = stackalloc byte[sizeof(uint)];
-        if (random is null)
+        if (_unused == 0)
         {
-            RandomNumberGenerator.Fill(number);
-        }
-        else
-        {
-            random.NextBytes(number);
+            Span<byte> bytes = MemoryMarshal.AsBytes(_drawn.AsSpan());
+            if (random is null)
+            {
+                RandomNumberGenerator.Fill(bytes);
+            }
+            else
+            {
+                random.NextBytes(bytes);
+            }
+
+            _unused = _drawn.Length;
         }
 
-        return BitConverter.ToUInt32(number);
+        return _drawn[--_unused];
     }
 
     /// <summary>Gives the probe a new sequence number, and expects its answer until <see cref="Remove"/>.</summary>
