@@ -63,7 +63,10 @@ public sealed partial class Messenger : IAsyncDisposable
         _host = new ActorHost(node.Options.Scheduler, node.Time, (part, exception, _) => node.Diagnostics.PartFailed(part, exception));
         _metrics = MessengerMetrics.Create(node);
         ILogger log = new GuardedLogger(node.Options.LoggerFactory.CreateLogger("Gossip"));
-        var settings = new LinkSettings(Instances.Numbers(node.Options.RandomSeed + 2)(), options.MaximumQueuedBytes, node.Time);
+
+        // With a fixed seed, the time keeps the messengers of one node apart.
+        ulong instance = Instances.Numbers(node.Options.RandomSeed + 2 + node.Time.GetTimestamp().GetHashCode())();
+        var settings = new LinkSettings(instance, options.MaximumQueuedBytes, node.Time);
         _topics = new TopicExchange(node.Time, options.MaximumLogBytes);
         _errands = new Errands(node.Diagnostics.PartFailed);
         _requests = new RequestExchange(cluster, options, _errands);

@@ -133,9 +133,12 @@ public sealed partial class Cluster
     /// <summary>The options, the clock and the diagnostics of this node.</summary>
     internal NodeContext Context => _node.Context;
 
+    /// <summary>For use on the strand only.</summary>
+    internal MemberLinks Links => _node.Network.Links;
+
     /// <inheritdoc cref="MemberLinks.KeepAsync"/>
     internal Task KeepLinkAsync(string member, LinkUse use, CancellationToken cancellationToken) =>
-        RunAsync(stopping => _node.Network.Links.KeepAsync(member, use, stopping), cancellationToken);
+        RunAsync(stopping => Links.KeepAsync(member, use, stopping), cancellationToken);
 
     /// <summary>Returns the names of the failed members that this node still tries to reach.</summary>
     internal Task<string[]> FindLostAsync() =>

@@ -1,11 +1,34 @@
 using Gossip.Security;
 using Gossip.Simulation;
+using Gossip.Simulation.Network;
 
 namespace Gossip.Messaging.Tests;
 
 public sealed class KeyRotationTests
 {
     private static readonly byte[] NewKey = [.. Enumerable.Range(0, 32).Select(i => (byte)i)];
+
+    [Test]
+    public void No_link_stems_from_secrets_that_were_on_their_way_when_a_key_was_removed([Range(10, 410, 50)] int milliseconds)
+    {
+        using var messengers = Encrypted(2);
+        VirtualCluster cluster = messengers.Cluster;
+        NodeContext dialler = messengers[0].Cluster.Context;
+        dialler.Options.Keyring!.Add(NewKey);
+        messengers.Advance(10);
+        var latency = TimeSpan.FromMilliseconds(50);
+        cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(latency) };
+        cluster.Network.SetLink(cluster.Nodes[1].Transport, cluster.Nodes[0].Transport, cluster.Network.Conditions with { RefusesConnections = true });
+        messengers.LinkBetween(0, 1)!.Abort();
+        messengers.Advance(milliseconds / 1000.0);
+
+        dialler.Options.Keyring.Remove(NewKey);
+        long removed = dialler.Time.GetTimestamp();
+
+        // The secrets take one round trip, and the greetings another.
+        Assert.That(cluster.RunUntil(() => messengers.LinkBetween(0, 1) is not null, TimeSpan.FromSeconds(10)));
+        Assert.That(dialler.Time.GetElapsedTime(removed, messengers.LinkBetween(0, 1)!.Began), Is.Not.InRange(TimeSpan.Zero, 4 * latency));
+    }
 
     [Test]
     public void All_members_use_only_the_new_key_and_go_on_exchanging_messages()

@@ -1,3 +1,4 @@
+using Gossip.Links;
 using Gossip.Simulation;
 
 namespace Gossip.Messaging.Tests;
@@ -81,6 +82,8 @@ internal sealed class MessengerFixture : IDisposable
             await Messengers[node].PublishAsync(topic, message);
         }
     });
+
+    public Link? LinkBetween(int node, int other) => Cluster.Nodes[node].Cluster.Links.Find(Cluster.Nodes[other].Cluster.LocalMember.Address);
 
     public void Advance(double seconds) => Cluster.Advance(TimeSpan.FromSeconds(seconds));
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Messaging.Topics;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Microsoft.Extensions.DependencyInjection;
@@ -56,6 +57,100 @@ public sealed class SilentLossTests
         messengers.Advance(20);
 
         Assert.That(received.Count(message => message.IsEstimate), Is.EqualTo(publishes ? 1 : 0));
+    }
+
+    [Test]
+    public void A_newcomer_is_warned_although_its_link_with_the_witness_was_opened_again()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(0, "numbers");
+        messengers.Cluster.Run(() => messengers[1].Cluster.LeaveAsync());
+        messengers.Add(seed: 0);
+        List<Received<int>> received = messengers.Collect<int>(2, "numbers");
+        messengers.Publish(1, "numbers", 1);
+        messengers.Advance(1);
+
+        messengers.LinkBetween(2, 0)!.Abort();
+        messengers.Advance(5);
+        messengers.Stop(1);
+        messengers.Advance(20);
+
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+    }
+
+    [Test]
+    public void Early_word_of_a_lost_publisher_does_not_replace_the_later_warning([Values] bool anotherJoins)
+    {
+        using var messengers = new MessengerFixture(3);
+        List<Received<int>> received = messengers.Collect<int>(0, "numbers");
+        messengers.Collect<int>(1, "numbers");
+        messengers.Publish(2, "numbers", 1);
+        messengers.Cluster.Run(() => messengers[2].Cluster.LeaveAsync());
+        messengers.LinkBetween(2, 0)!.Abort();
+        messengers.LinkBetween(2, 1)!.Abort();
+        if (anotherJoins)
+        {
+            messengers.Add(seed: 0);
+        }
+
+        messengers.Advance(20);
+        received.Clear();
+        messengers.Publish(2, "numbers", 2);
+        messengers.Advance(20);
+
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+    }
+
+    [Test]
+    public void A_publisher_that_stops_while_its_first_link_begins_loses_nothing_silently([Range(0, 40, 10)] int milliseconds)
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(1, "numbers");
+        VirtualCluster cluster = messengers.Cluster;
+        cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(10)) };
+        VirtualNode publisher = cluster.AddNode();
+        using (cluster.Network.Divide([cluster.Nodes[1].Transport], [publisher.Transport]))
+        {
+            cluster.Run(() => publisher.JoinAsync(cluster.Nodes[0]));
+            messengers.Messengers.Add(messengers.StartMessenger(publisher));
+            messengers.Publish(2, "numbers", 1);
+            messengers.Advance(7);
+        }
+
+        Assert.That(cluster.RunUntil(() => messengers.LinkBetween(2, 1) is not null, TimeSpan.FromMinutes(1)));
+        messengers.Advance((milliseconds + 1) / 1000.0);
+        messengers.Stop(2);
+        messengers.Advance(60);
+
+        Assert.That(received, Is.Not.Empty);
+    }
+
+    [Test]
+    public void A_lost_publisher_that_makes_room_for_others_is_reported()
+    {
+        using var messengers = new MessengerFixture(2);
+        var lost = new LostPublishers(messengers[0].Cluster.Context.Time);
+        for (ulong instance = 1; instance < 300; instance++)
+        {
+            lost.Heard(instance, messengers[instance == 1 ? 0 : 1].Cluster.LocalMember);
+        }
+
+        Assert.That(lost.GiveUp()?.Name, Is.EqualTo("node-0"));
+    }
+
+    [Test]
+    public void The_second_messenger_of_a_simulated_node_loses_no_message()
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(0, "numbers");
+        messengers.Publish(1, "numbers", 1, 2);
+        messengers.Cluster.Run(async () => await messengers[1].DisposeAsync());
+
+        messengers.Messengers[1] = messengers.StartMessenger(messengers.Cluster.Nodes[1]);
+        messengers.Publish(1, "numbers", 3);
+        messengers.Advance(5);
+
+        Assert.That(received.Select(message => message.Message), Is.EqualTo([1, 2, 3]));
     }
 
     [Test]

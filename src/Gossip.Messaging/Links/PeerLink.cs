@@ -204,7 +204,12 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     /// <summary>Sends what is queued, and then closes the link. A member without a messenger has nothing to read first.</summary>
     public void Close()
     {
-        Send(ExchangeKind.End, default);
+        // Until then, the member has not been sent what it missed, and must not think that it has everything.
+        if (_isReady)
+        {
+            Send(ExchangeKind.End, default);
+        }
+
         link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
     }
 
@@ -380,12 +385,12 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         {
             if (!_isReady)
             {
-                _isReady = true;
                 foreach (IExchange exchange in exchanges.Values)
                 {
                     exchange.Settled(this);
                 }
 
+                _isReady = true;
                 Ready?.Invoke();
             }
         }

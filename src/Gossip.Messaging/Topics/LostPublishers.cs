@@ -24,17 +24,24 @@ internal sealed class LostPublishers(TimeProvider time)
     private long _checked = time.GetTimestamp();
     private bool _wasPaused;
 
+    /// <summary>A publisher in doubt that had to make room. Its warning is due.</summary>
+    private Member? _evicted;
+
     private bool IsCheckLate => time.GetElapsedTime(_checked) > 1.5 * PeerLink.BetweenBeats;
 
     public bool IsInDoubt(ulong instance) => _lost.TryGetValue(instance, out Entry? entry) && !entry.HasClosed;
 
+    /// <summary>Returns <see cref="Subscriber.ReceivedBefore"/> of a member that had a link before.</summary>
+    public long? ReceivedBefore(ulong instance) => _lost.GetValueOrDefault(instance)?.ReceivedBefore;
+
     /// <summary>Records the end of a link.</summary>
-    public void Add(ulong instance, Member member, bool hasClosed)
+    public void Add(ulong instance, Member member, bool hasClosed, long? receivedBefore)
     {
         _lost.Remove(instance);
-        _lost.Add(instance, new Entry(member, time.GetTimestamp()) { HasClosed = hasClosed, IsInDoubt = !hasClosed });
+        _lost.Add(instance, new Entry(member, time.GetTimestamp(), receivedBefore) { HasClosed = hasClosed, IsInDoubt = !hasClosed });
         if (_lost.Count > Maximum)
         {
+            _evicted ??= _lost.GetAt(0).Value is { IsInDoubt: true } oldest ? oldest.Member : null;
             _lost.RemoveAt(0);
         }
     }
@@ -57,7 +64,11 @@ internal sealed class LostPublishers(TimeProvider time)
     public (ulong Instance, Member Member)[] Linked(ulong instance)
     {
         _lost.Remove(instance, out Entry? returned);
-        StartWaiting();
+        foreach (Entry entry in _lost.Values)
+        {
+            StartWaiting(entry);
+        }
+
         return
         [
             .. from lost in _lost
@@ -71,34 +82,29 @@ internal sealed class LostPublishers(TimeProvider time)
     {
         if (!_lost.ContainsKey(instance))
         {
-            Add(instance, member, hasClosed: false);
+            Add(instance, member, hasClosed: false, receivedBefore: null);
+            _lost[instance].IsWarned = true;
         }
 
         _lost[instance].IsInDoubt = !_lost[instance].HasClosed;
-        _lost[instance].WaitingSince ??= _lost[instance].IsInDoubt ? time.GetTimestamp() : null;
+        StartWaiting(_lost[instance]);
     }
 
-    /// <summary>From now on, the publishers in doubt have only a moment to come back.</summary>
-    private void StartWaiting()
-    {
-        foreach (Entry entry in _lost.Values.Where(entry => entry.IsInDoubt))
-        {
-            entry.WaitingSince ??= time.GetTimestamp();
-        }
-    }
+    /// <summary>From now on, a publisher has only a moment to come back. That never replaces the first warning: it may still be publishing.</summary>
+    private void StartWaiting(Entry entry) => entry.WaitingSince ??= entry is { IsInDoubt: true, IsWarned: true } ? time.GetTimestamp() : null;
 
     /// <summary>Gives up on the publishers that have not come back in time, and returns one of them. Called once in each beat.</summary>
     public Member? GiveUp()
     {
         (_wasPaused, _checked) = (IsCheckLate, time.GetTimestamp());
-        Member? member = null;
+        Member? member = _evicted;
+        _evicted = null;
         foreach (Entry entry in _lost.Values.Where(entry => entry.WaitingSince is { } since && time.GetElapsedTime(since) >= Patience))
         {
             (member, entry.IsInDoubt, entry.WaitingSince) = (entry.Member, false, null);
         }
 
-        foreach (Entry entry in _lost.Values.Where(entry => entry is { IsInDoubt: true, WaitingSince: null, IsWarned: false }
-            && time.GetElapsedTime(entry.Lost) >= FirstWarning))
+        foreach (Entry entry in _lost.Values.Where(entry => entry is { IsInDoubt: true, IsWarned: false } && time.GetElapsedTime(entry.Lost) >= FirstWarning))
         {
             (member, entry.IsWarned) = (entry.Member, true);
         }
@@ -106,13 +112,14 @@ internal sealed class LostPublishers(TimeProvider time)
         return member;
     }
 
-    private sealed record Entry(Member Member, long Lost)
+    private sealed record Entry(Member Member, long Lost, long? ReceivedBefore)
     {
         /// <summary>Whether this node had a link with it up to its end.</summary>
         public bool HasClosed { get; set; }
 
         public bool IsInDoubt { get; set; }
 
+        /// <summary>Whether the first warning is past. A publisher that this node has only heard of gets none.</summary>
         public bool IsWarned { get; set; }
 
         public long? WaitingSince { get; set; }

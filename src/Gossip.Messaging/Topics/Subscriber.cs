@@ -22,7 +22,7 @@ internal sealed class Subscriber(Peer peer, long end)
     /// <summary>Whether some messages were no longer in the log when it was their turn.</summary>
     public bool HasMissed { get; set; }
 
-    /// <summary>The number of messages that this node had received from all members when this one was linked.</summary>
+    /// <summary>The number of messages that this node had received from all members when this one was first linked.</summary>
     public long ReceivedBefore { get; init; }
 
     /// <summary>The same number, after the last message of this member.</summary>

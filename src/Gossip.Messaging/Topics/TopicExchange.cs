@@ -293,7 +293,11 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
     {
         lock (_gate)
         {
-            _peers.Add(peer, new Subscriber(peer, _log.End) { ReceivedBefore = _received, OwesMessages = _lost.IsInDoubt(peer.Instance) && _subscribedCount > 0 });
+            _peers.Add(peer, new Subscriber(peer, _log.End)
+            {
+                ReceivedBefore = _lost.ReceivedBefore(peer.Instance) ?? _received,
+                OwesMessages = _lost.IsInDoubt(peer.Instance) && _subscribedCount > 0,
+            });
             _positions.Linked(peer.Instance);
             foreach ((ulong instance, Member member) in _lost.Linked(peer.Instance))
             {
@@ -321,7 +325,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             }
 
             _positions.Lost(peer.Instance);
-            _lost.Add(peer.Instance, peer.Member, peer.HasClosed && !subscriber.OwesMessages);
+            _lost.Add(peer.Instance, peer.Member, peer.HasClosed && !subscriber.OwesMessages, subscriber.ReceivedBefore);
             WarnNewcomers(subscriber);
             foreach (LocalTopic topic in subscriber.Topics)
             {

@@ -23,12 +23,22 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
             return (null, true);
         }
 
+        CancellationToken removed = node.Layers.Keyring?.NextRemoval ?? default;
         byte[] secret = NewSecret();
         (StreamAnswer answer, Stream? stream) = await pinger.Streams.OpenAsync(
             member.Address, pinger.Pending.NextSequenceNumber(), node.Options.StreamTimeout, asksInstance: true, secret, cancellationToken);
         if (stream is not null && answer is { Instance: not Instances.None, Payload.Length: > 0 })
         {
-            return (Frames(stream, [.. secret, .. answer.Payload], StreamRole.Dialler), false);
+            FrameStream frames = Frames(stream, [.. secret, .. answer.Payload], StreamRole.Dialler);
+
+            // The ciphers notice only later removals, and the secrets may have travelled under a key that was removed just now.
+            if (!removed.IsCancellationRequested)
+            {
+                return (frames, false);
+            }
+
+            await frames.DisposeAsync();
+            return (null, false);
         }
 
         await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
