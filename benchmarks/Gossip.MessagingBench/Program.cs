@@ -23,7 +23,7 @@ subscribe.SetAction(async parsed =>
 var lengths = new Option<int[]>("--bytes") { Description = "The lengths of the messages.", DefaultValueFactory = _ => [100, 10_000], AllowMultipleArgumentsPerToken = true };
 var rate = new Option<int>("--rate") { Description = "The messages a second at which the latency is measured.", DefaultValueFactory = _ => 1000 };
 var seconds = new Option<double>("--seconds") { Description = "How long the latency is measured in each round.", DefaultValueFactory = _ => 1 };
-var rounds = new Option<int>("--rounds") { Description = "The number of rounds. The median counts.", DefaultValueFactory = _ => 21 };
+var rounds = new Option<int>("--rounds") { Description = "The number of rounds. The median counts.", DefaultValueFactory = _ => 35 };
 var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, publish, subscribe };
 root.SetAction(async parsed =>
 {
@@ -53,8 +53,8 @@ return await root.Parse(args).InvokeAsync();
 // The systems take turns. On a shared machine, the 99th percentile changes tenfold within a minute, for bare sockets too.
 static async Task CompareAsync(Comparison[] systems, int length, int rate, double seconds, int rounds)
 {
-    // Until .NET has compiled the hot code.
-    await InTurnsAsync(systems, 2, system => system.LatencyAsync(length, 4 * rate, seconds: 4));
+    // .NET compiles a method again after 30 and after 60 calls, also one that runs once in a round or in a second. That delays messages.
+    await InTurnsAsync(systems, 2 * rounds, system => system.LatencyAsync(length, 4 * rate, seconds / 3));
     var latencies = await InTurnsAsync(systems, rounds, system => system.LatencyAsync(length, rate, seconds));
     var rates = await InTurnsAsync(systems, 1, system => system.HighestRateAsync(length, seconds: 1));
     foreach (Comparison system in systems)
