@@ -148,7 +148,9 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         CheckName(topic);
         await StartedAsync(cancellationToken);
-        await _topics.PublishAsync(topic, Serialize(message, TopicExchange.HeaderLength), _cluster.LocalMember, cancellationToken);
+        Memory<byte> bytes = Serialize(message, TopicExchange.HeaderLength, MessageLog.LongestCopied, out RentedBytes? rented);
+        await _topics.PublishAsync(topic, bytes, rented, _cluster.LocalMember, cancellationToken);
+        rented?.Release();
     }
 
     /// <summary>Creates a subscription that can follow any number of topics. Messages of one publisher come in order, whatever their topic.</summary>
@@ -274,12 +276,15 @@ public sealed partial class Messenger : IAsyncDisposable
     }
 
     /// <summary>Serialises a message after room for a header.</summary>
-    private Memory<byte> Serialize<T>(T message, int headerLength)
+    private Memory<byte> Serialize<T>(T message, int headerLength) => Serialize(message, headerLength, longestRented: 0, out _);
+
+    private Memory<byte> Serialize<T>(T message, int headerLength, int longestRented, out RentedBytes? rented)
     {
+        rented = null;
         if (typeof(T) == typeof(byte[]) && message is byte[] { Length: <= MaximumMessageLength } plain)
         {
-            byte[] copy = GC.AllocateUninitializedArray<byte>(headerLength + plain.Length);
-            plain.CopyTo(copy, headerLength);
+            Memory<byte> copy = Allocate(headerLength + plain.Length, out rented);
+            plain.CopyTo(copy[headerLength..]);
             return copy;
         }
 
@@ -300,10 +305,16 @@ public sealed partial class Messenger : IAsyncDisposable
             return MemoryMarshal.AsMemory(output.WrittenMemory);
         }
 
-        byte[] bytes = GC.AllocateUninitializedArray<byte>(output.WrittenCount);
-        output.WrittenSpan.CopyTo(bytes);
+        Memory<byte> bytes = Allocate(output.WrittenCount, out rented);
+        output.WrittenMemory.CopyTo(bytes);
         _output = output.Capacity <= LargestOutput ? output : null;
         return bytes;
+
+        Memory<byte> Allocate(int length, out RentedBytes? buffer)
+        {
+            buffer = length >= RentedBytes.Shortest && length <= longestRented ? new RentedBytes(length) : null;
+            return buffer?.Memory ?? GC.AllocateUninitializedArray<byte>(length);
+        }
     }
 
     private async Task CloseAsync()

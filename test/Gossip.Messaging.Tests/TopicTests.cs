@@ -9,6 +9,29 @@ public sealed record Price(string Product, decimal Amount);
 public sealed class TopicTests
 {
     [Test]
+    public void Messages_keep_their_bytes_while_they_wait_for_a_subscriber([Values(1000, 10_000, 32_751, 32_752)] int length)
+    {
+        using var messengers = new MessengerFixture(4);
+        List<Received<ReadOnlyMemory<byte>>>[] received = [.. Enumerable.Range(0, 4).Select(node => messengers.Collect<ReadOnlyMemory<byte>>(node, "bytes"))];
+        using (messengers.CutOff(2))
+        using (messengers.CutOff(3))
+        {
+            messengers.LinkBetween(0, 3)!.Abort();
+            for (byte number = 0; number < 200; number++)
+            {
+                messengers.Publish<byte[]>(0, "bytes", Enumerable.Repeat(number, length).ToArray());
+                messengers.Advance(0.001);
+            }
+        }
+
+        messengers.Advance(20);
+
+        Assert.That(
+            received.Select(all => all.Select((message, number) => message.Message.Span.Count((byte)number))),
+            Has.All.EqualTo(Enumerable.Repeat(length, 200)));
+    }
+
+    [Test]
     public void Subscribers_on_all_members_get_each_message_once_and_in_order()
     {
         using var messengers = new MessengerFixture(5);

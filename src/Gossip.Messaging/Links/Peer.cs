@@ -33,14 +33,21 @@ internal abstract class Peer
         return default;
     }
 
-    /// <summary>Queues a message that may be left out.</summary>
+    /// <summary>Queues a message that may be left out; <see cref="Flush"/> must follow. A rented buffer is shared until the message is sent.</summary>
     /// <returns>
     /// Whether there was room for it. If not, <see cref="IExchange.Drained"/> follows once there is plenty.
     /// </returns>
-    public virtual bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message)
+    public virtual bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null)
     {
+        rented?.Share();
         Send(kind, message);
         return true;
+    }
+
+    /// <summary>Starts to send what is queued. Never waits for the other side.</summary>
+    /// <param name="onThisThread">Whether that may happen within this call. The caller must hold no lock of an exchange then.</param>
+    public virtual void Flush(bool onThisThread)
+    {
     }
 
     /// <summary>Waits until there is room for messages that may be left out, but not for long.</summary>

@@ -31,7 +31,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly Queue<(ExchangeKind Kind, ReadOnlyMemory<byte> Message)> _queue = new();
+    private readonly Queue<(ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented)> _queue = new();
     private readonly List<TaskCompletionSource> _waiting = [];
 
     /// <summary>What is still to be sent of a long message.</summary>
@@ -106,7 +106,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         }
     }
 
-    public override bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message)
+    public override bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null)
     {
         lock (_gate)
         {
@@ -116,10 +116,12 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
                 return false;
             }
 
-            Enqueue(kind, message);
+            Add(kind, message, rented);
             return true;
         }
     }
+
+    public override void Flush(bool onThisThread) => link.Wake(onThisThread);
 
     public override Task WaitForRoomAsync(CancellationToken cancellationToken)
     {
@@ -222,15 +224,19 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
             length = TakeUnsent(buffer);
 
             // Only the first message of a frame is divided, so the receiver copies no short ones.
-            while (_queue.TryPeek(out (ExchangeKind Kind, ReadOnlyMemory<byte> Message) next)
+            while (_queue.TryPeek(out (ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented) next)
                 && (length == 0 || HeaderLength + next.Message.Length <= buffer.Length - length))
             {
                 _unsent = _queue.Dequeue().Message;
-                _queued -= Overhead;
+                _queued -= Overhead + (next.Rented?.Unused ?? 0);
                 BinaryPrimitives.WriteInt32LittleEndian(buffer[length..], next.Message.Length);
                 buffer[length + sizeof(int)] = (byte)next.Kind;
                 length += HeaderLength;
                 length += TakeUnsent(buffer[length..]);
+                if (_unsent.IsEmpty)
+                {
+                    next.Rented?.Release();
+                }
             }
 
             _hasWritten |= length > 0;
@@ -280,17 +286,20 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
+        Add(kind, message, rented: null);
+        link.Wake();
+    }
+
+    private void Add(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented)
+    {
         if (_hasEnded)
         {
             return;
         }
 
-        _queue.Enqueue((kind, message));
-        _queued += Overhead + message.Length;
-        if (_queue.Count == 1)
-        {
-            link.Wake();
-        }
+        rented?.Share();
+        _queue.Enqueue((kind, message, rented));
+        _queued += Overhead + message.Length + (rented?.Unused ?? 0);
     }
 
     private async Task WaitAsync(TaskCompletionSource room, CancellationToken cancellationToken)

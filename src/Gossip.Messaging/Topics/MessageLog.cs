@@ -19,7 +19,7 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
     /// Messages up to this length are copied into blocks that are used again. As arrays of their own, they would live long enough for the garbage
     /// collector to move them, which stops the process for milliseconds.
     /// </summary>
-    private const int LongestCopied = BlockLength / 8;
+    public const int LongestCopied = BlockLength / 8;
 
     /// <summary>The full blocks, each with the position after its last message.</summary>
     private readonly Queue<(byte[] Bytes, long End)> _full = [];

@@ -29,6 +29,11 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
     /// <summary>The most topics that one member can subscribe to, so that it leaves room for the others.</summary>
     internal const int MostOfOneMember = MostTopics / 2;
 
+    /// <summary>The most writes to links that publishers do themselves in one burst of messages.</summary>
+    private const int MostOwnWrites = 16;
+
+    private static readonly TimeSpan BetweenBursts = TimeSpan.FromMilliseconds(0.5);
+
     /// <summary>How long a new subscription waits for members that do not answer.</summary>
     private static readonly TimeSpan TimeToConfirm = TimeSpan.FromSeconds(1);
 
@@ -62,6 +67,8 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
 
     /// <summary>The number of topics that this node subscribes to.</summary>
     private int _subscribedCount;
+    private long _lastPublished;
+    private long _writesInBurst;
     private long _published;
     private long _received;
     private long _missed;
@@ -110,11 +117,12 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
     /// <summary>Publishes a message.</summary>
     /// <param name="name">The name of the topic.</param>
     /// <param name="message">The message, after <see cref="HeaderLength"/> bytes that this method fills in.</param>
+    /// <param name="rented">The buffer of the message, if it is rented. Only messages that the log copies may be.</param>
     /// <param name="publisher">This node.</param>
     /// <param name="cancellationToken">Cancels publishing, while it waits for room.</param>
-    public async ValueTask PublishAsync(string name, Memory<byte> message, Member publisher, CancellationToken cancellationToken)
+    public async ValueTask PublishAsync(string name, Memory<byte> message, RentedBytes? rented, Member publisher, CancellationToken cancellationToken)
     {
-        if (PublishOrWait(name, message, publisher, mayWait: true, cancellationToken) is { } waits)
+        if (PublishOrWait(name, message, rented, publisher, mayWait: true, cancellationToken) is { } waits)
         {
             // All members that do not keep up are waited for together.
             foreach (Task wait in waits)
@@ -122,13 +130,15 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
                 await wait;
             }
 
-            PublishOrWait(name, message, publisher, mayWait: false, cancellationToken);
+            PublishOrWait(name, message, rented, publisher, mayWait: false, cancellationToken);
         }
     }
 
     /// <returns>What to wait for before the message can be published; <see langword="null"/> if it is published.</returns>
-    private List<Task>? PublishOrWait(string name, Memory<byte> message, Member publisher, bool mayWait, CancellationToken cancellationToken)
+    private List<Task>? PublishOrWait(string name, Memory<byte> message, RentedBytes? rented, Member publisher, bool mayWait, CancellationToken cancellationToken)
     {
+        Subscriber[] subscribers;
+        bool writesItself;
         lock (_gate)
         {
             LocalTopic topic = Find(name);
@@ -143,19 +153,41 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             long position = _log.Add(topic, number, message);
             foreach (Subscriber subscriber in topic.Subscribers)
             {
-                if (subscriber.IsUpToDate && !subscriber.Peer.TrySend(ExchangeKind.Topics, message))
+                if (subscriber.IsUpToDate && !subscriber.Peer.TrySend(ExchangeKind.Topics, message, rented))
                 {
                     (subscriber.IsUpToDate, subscriber.Position) = (false, position);
                 }
             }
 
+            // Subscribers in this process may keep the bytes.
+            Memory<byte> payload = rented is null || topic.Queues.Count == 0 ? message[HeaderLength..] : message[HeaderLength..].ToArray();
             foreach (TopicQueue queue in topic.Queues)
             {
-                queue.Add(0, new QueuedMessage(name, publisher, message[HeaderLength..], Missed: 0));
+                queue.Add(0, new QueuedMessage(name, publisher, payload, Missed: 0));
             }
 
-            return null;
+            subscribers = topic.Subscribers;
+            writesItself = MayWriteItself(subscribers.Length);
         }
+
+        foreach (Subscriber subscriber in subscribers)
+        {
+            subscriber.Peer.Flush(writesItself);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// A publisher writes its first messages after a pause itself, which saves waking a thread for each link. Further ones are left to the links,
+    /// which write many at a time.
+    /// </summary>
+    private bool MayWriteItself(int links)
+    {
+        long now = time.GetTimestamp();
+        _writesInBurst = links + (time.GetElapsedTime(_lastPublished, now) < BetweenBursts ? _writesInBurst : 0);
+        _lastPublished = now;
+        return _writesInBurst <= MostOwnWrites;
     }
 
     private static List<Task>? Waits(LocalTopic topic, CancellationToken cancellationToken)
@@ -507,6 +539,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
 
                 // In pieces, so that publishers do not wait for long.
                 next = subscriber.CatchUp(_log, position, most: 1000);
+                peer.Flush(onThisThread: false);
                 if (next != _log.End)
                 {
                     continue;

@@ -25,7 +25,7 @@ internal class Link(FrameStream frames, LinkContext context)
     private readonly Channel<(Frame Frame, TaskCompletionSource? Written)> _waiting =
         Channel.CreateBounded<(Frame, TaskCompletionSource?)>(MostWaiting);
 
-    private readonly Signal _wake = new();
+    private readonly Wakeup _wake = new();
     private readonly CancellationTokenSource _aborted = new(Timeout.InfiniteTimeSpan, context.Time);
     private readonly CancellationTokenSource _closeWanted = new();
     private readonly CancellationTokenSource _ended = new();
@@ -91,7 +91,8 @@ internal class Link(FrameStream frames, LinkContext context)
     }
 
     /// <summary>Reports that the protocol has bytes to send.</summary>
-    public void Wake() => _wake.Set();
+    /// <param name="onThisThread">Whether an idle link may write them within this call. The caller must hold no lock of a protocol then.</param>
+    public void Wake(bool onThisThread = false) => _wake.Set(onThisThread);
 
     /// <summary>Sends what waits, and ends the link in a way that the other side does not take for a crash.</summary>
     /// <param name="patience">How long that may take. The default is <see cref="LinkContext.ClosingTime"/>.</param>
@@ -260,6 +261,7 @@ internal class Link(FrameStream frames, LinkContext context)
     private async ValueTask WriteAsync()
     {
         CancellationToken aborted = _aborted.Token;
+        using CancellationTokenRegistration registration = aborted.UnsafeRegister(_ => _wake.Set(), null);
         while (true)
         {
             // Read first, so that everything is sent that was queued before the link began to close.
@@ -282,7 +284,8 @@ internal class Link(FrameStream frames, LinkContext context)
                     return;
                 }
 
-                await _wake.WaitAsync(aborted);
+                await _wake;
+                aborted.ThrowIfCancellationRequested();
             }
         }
     }

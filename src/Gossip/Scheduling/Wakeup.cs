@@ -1,0 +1,67 @@
+using System.Runtime.CompilerServices;
+
+namespace Gossip.Scheduling;
+
+/// <summary>Like <see cref="Signal"/>, but the caller can lend its thread to the one loop that awaits this.</summary>
+internal sealed class Wakeup : INotifyCompletion, IThreadPoolWorkItem
+{
+    private static readonly Action IsSet = () => { };
+
+    /// <summary><see cref="IsSet"/>, or the rest of the loop that waits, or neither.</summary>
+    private Action? _state;
+    private Action? _queued;
+    private TaskScheduler _scheduler = TaskScheduler.Default;
+
+    public bool IsCompleted => Volatile.Read(ref _state) == IsSet;
+
+    /// <summary>Wakes the loop, or ends its next wait. Can be called from any thread.</summary>
+    /// <param name="onThisThread">Whether the loop may run within this call, until it waits again.</param>
+    public void Set(bool onThisThread = false)
+    {
+        if (Interlocked.Exchange(ref _state, IsSet) is not { } loop || loop == IsSet)
+        {
+            return;
+        }
+
+        // In any other context, the loop would stay there after its next await.
+        if (onThisThread && _scheduler == TaskScheduler.Default && TaskScheduler.Current == _scheduler && SynchronizationContext.Current is null)
+        {
+            loop();
+        }
+        else
+        {
+            Queue(loop);
+        }
+    }
+
+    public Wakeup GetAwaiter() => this;
+
+    public void GetResult() => Interlocked.Exchange(ref _state, null);
+
+    public void OnCompleted(Action continuation)
+    {
+        _scheduler = TaskScheduler.Current;
+        if (Interlocked.CompareExchange(ref _state, continuation, null) is not null)
+        {
+            Queue(continuation);
+        }
+    }
+
+    void IThreadPoolWorkItem.Execute() => _queued!();
+
+    /// <summary>The loop reports its end and its failure through its own task.</summary>
+    private void Queue(Action loop)
+    {
+        if (_scheduler == TaskScheduler.Default)
+        {
+            _queued = loop;
+#pragma warning disable RS0030 // the loop is on the thread pool already, and a task would allocate for each packet over TLS
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+#pragma warning restore RS0030
+        }
+        else
+        {
+            _ = Task.Factory.StartNew(loop, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler);
+        }
+    }
+}
