@@ -154,6 +154,60 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public void A_subscription_that_begins_while_a_link_stalls_is_told_of_what_it_missed([Values] bool publishes)
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Publish(0, "numbers", 1);
+        List<Received<int>> received;
+        using (messengers.CutOff(1))
+        {
+            received = messengers.Collect<int>(1, "numbers");
+            messengers.Publish<int>(0, "numbers", publishes ? [2] : []);
+        }
+
+        messengers.Advance(10);
+
+        Assert.That(received, Has.Count.EqualTo(publishes ? 1 : 0));
+    }
+
+    [Test]
+    public void A_silent_member_that_stops_while_its_link_begins_causes_no_warning([Range(40, 80, 10)] int milliseconds)
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(10)) };
+        List<Received<int>> received = messengers.Collect<int>(1, "numbers");
+        messengers.Add(seed: 1);
+        messengers.Advance(milliseconds / 1000.0);
+
+        messengers.Stop(2);
+        messengers.Advance(60);
+
+        Assert.That(received, Is.Empty);
+    }
+
+    [Test]
+    public void A_newcomer_is_warned_although_the_witness_has_a_new_link_with_the_publisher()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(0, "numbers");
+        VirtualCluster cluster = messengers.Cluster;
+        VirtualNode newcomer = cluster.AddNode();
+        using IDisposable partition = cluster.Network.Divide([cluster.Nodes[1].Transport], [newcomer.Transport]);
+        cluster.Run(() => newcomer.JoinAsync(cluster.Nodes[0]));
+        messengers.Messengers.Add(messengers.StartMessenger(newcomer));
+        List<Received<int>> received = messengers.Collect<int>(2, "numbers");
+        messengers.Publish(1, "numbers", 1);
+        messengers.Advance(1);
+
+        messengers.LinkBetween(0, 1)!.Abort();
+        messengers.Advance(2);
+        messengers.Stop(1);
+        messengers.Advance(20);
+
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+    }
+
+    [Test]
     [NonParallelizable] // it has a second to join
     public async Task A_host_that_writes_to_a_map_and_stops_loses_no_entry()
     {

@@ -47,6 +47,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
+    private bool _closesWhenReady;
     private long _heard = settings.Time.GetTimestamp();
 
     public override Member Member => member;
@@ -206,6 +207,16 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     /// <summary>Sends what is queued, and then closes the link. A member without a messenger has nothing to read first.</summary>
     public void Close()
     {
+        lock (_gate)
+        {
+            // A member that gets the greeting would report a loss. It is ready within a round trip.
+            _closesWhenReady = !_isReady && (IsGreeted || _hasWritten);
+            if (_closesWhenReady)
+            {
+                return;
+            }
+        }
+
         // Until then, the member has not been sent what it missed, and must not think that it has everything.
         if (_isReady)
         {
@@ -399,8 +410,16 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
                     exchange.Settled(this);
                 }
 
-                _isReady = true;
+                lock (_gate)
+                {
+                    _isReady = true;
+                }
+
                 Ready?.Invoke();
+                if (_closesWhenReady)
+                {
+                    Close();
+                }
             }
         }
         else if (kind == ExchangeKind.End)

@@ -34,11 +34,14 @@ internal sealed class LostPublishers(TimeProvider time)
     /// <summary>Returns <see cref="Subscriber.ReceivedBefore"/> of a member that had a link before.</summary>
     public long? ReceivedBefore(ulong instance) => _lost.GetValueOrDefault(instance)?.ReceivedBefore;
 
+    /// <summary>Returns <see cref="Subscriber.LastReceived"/> of a member that had a link before.</summary>
+    public long LastReceived(ulong instance) => _lost.GetValueOrDefault(instance)?.LastReceived ?? 0;
+
     /// <summary>Records the end of a link.</summary>
-    public void Add(ulong instance, Member member, bool hasClosed, long? receivedBefore)
+    public void Add(ulong instance, Member member, bool hasClosed, long? receivedBefore, long lastReceived = 0)
     {
         _lost.Remove(instance);
-        _lost.Add(instance, new Entry(member, time.GetTimestamp(), receivedBefore) { HasClosed = hasClosed, IsInDoubt = !hasClosed });
+        _lost.Add(instance, new Entry(member, time.GetTimestamp(), receivedBefore, lastReceived) { HasClosed = hasClosed, IsInDoubt = !hasClosed });
         if (_lost.Count > Maximum)
         {
             _evicted ??= _lost.GetAt(0).Value is { IsInDoubt: true } oldest ? oldest.Member : null;
@@ -112,7 +115,7 @@ internal sealed class LostPublishers(TimeProvider time)
         return member;
     }
 
-    private sealed record Entry(Member Member, long Lost, long? ReceivedBefore)
+    private sealed record Entry(Member Member, long Lost, long? ReceivedBefore, long LastReceived)
     {
         /// <summary>Whether this node had a link with it up to its end.</summary>
         public bool HasClosed { get; set; }

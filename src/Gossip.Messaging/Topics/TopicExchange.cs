@@ -97,6 +97,9 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
 
         /// <summary>The sender has lost a publisher that the receiver may not know: its instance, and "address name" as text.</summary>
         Gone = 7,
+
+        /// <summary>Before <see cref="Begin"/> of a new subscription: how many milliseconds ago the sender last published to the topic.</summary>
+        Quiet = 8,
     }
 
     public long PublishedCount => Volatile.Read(ref _published);
@@ -269,7 +272,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
         }
         catch (OperationCanceledException)
         {
-            // What the others publish until they know counts as missed.
+            // What the others publish until they know is reported when they answer.
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
@@ -328,6 +331,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             _peers.Add(peer, new Subscriber(peer, _log.End)
             {
                 ReceivedBefore = _lost.ReceivedBefore(peer.Instance) ?? _received,
+                LastReceived = _lost.LastReceived(peer.Instance),
                 OwesMessages = _lost.IsInDoubt(peer.Instance) && _subscribedCount > 0,
             });
             _positions.Linked(peer.Instance);
@@ -357,7 +361,7 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             }
 
             _positions.Lost(peer.Instance);
-            _lost.Add(peer.Instance, peer.Member, peer.HasClosed && !subscriber.OwesMessages, subscriber.ReceivedBefore);
+            _lost.Add(peer.Instance, peer.Member, peer.HasClosed && !subscriber.OwesMessages, subscriber.ReceivedBefore, subscriber.LastReceived);
             WarnNewcomers(subscriber);
             foreach (LocalTopic topic in subscriber.Topics)
             {
@@ -429,6 +433,11 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
                     OnMessage(peer, first, BinaryPrimitives.ReadUInt64LittleEndian(rest), rest[sizeof(ulong)..]);
                     break;
                 case Operation.Forgotten when Subscribed(first) is { } topic:
+                    TellEstimate(peer.Member, topic);
+                    break;
+                case Operation.Quiet when rest.Length >= sizeof(ulong) && Subscribed(first) is { SubscribedAt: { } since } topic
+                    && BinaryPrimitives.ReadUInt64LittleEndian(rest) <= time.GetElapsedTime(since).TotalMilliseconds:
+                    // The subscription stopped waiting for this member before that message.
                     TellEstimate(peer.Member, topic);
                     break;
                 case Operation.Gone when !_peers.Keys.Any(linked => linked.Instance == first):
@@ -509,6 +518,11 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
         if (next == 0 && age > TimeSpan.Zero && began <= topic.ForgottenUntil)
         {
             peer.Send(ExchangeKind.Topics, Position(Operation.Forgotten, topic, 0));
+        }
+
+        if (next == 0 && age == TimeSpan.Zero && topic.LastPublished != long.MinValue)
+        {
+            peer.Send(ExchangeKind.Topics, Position(Operation.Quiet, topic, (ulong)time.GetElapsedTime(topic.LastPublished).TotalMilliseconds));
         }
 
         next = next > 0 ? next : age == TimeSpan.Zero ? topic.Next : topic.NextAt(began);
