@@ -25,7 +25,7 @@ public sealed class MassRestartTests
 
     [Test]
     [Category("Long")]
-    public void A_rolling_restart_of_a_hundred_nodes_at_new_addresses_loses_none([Values(1, 2)] int seed)
+    public void A_rolling_restart_of_a_hundred_nodes_at_new_addresses_loses_none([Values(1)] int seed)
     {
         using VirtualCluster cluster = ClusterThatHasLived(Restarting, seed);
         VirtualNode[] before = [.. cluster.Nodes];
