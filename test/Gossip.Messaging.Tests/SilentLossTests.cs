@@ -153,8 +153,11 @@ public sealed class SilentLossTests
         Assert.That(received.Select(message => message.Message), Is.EqualTo([1, 2, 3]));
     }
 
-    [Test]
-    public void A_subscription_that_begins_while_a_link_stalls_is_told_of_what_it_missed([Values] bool publishes)
+    [TestCase(false, 0, false)]
+    [TestCase(true, 0, false)]
+    [TestCase(true, 0, true)]
+    [TestCase(true, 10_001, false)]
+    public void A_subscription_that_begins_while_a_link_stalls_is_told_of_what_it_missed(bool publishes, int otherTopics, bool stops)
     {
         using var messengers = new MessengerFixture(2);
         messengers.Publish(0, "numbers", 1);
@@ -163,6 +166,15 @@ public sealed class SilentLossTests
         {
             received = messengers.Collect<int>(1, "numbers");
             messengers.Publish<int>(0, "numbers", publishes ? [2] : []);
+            for (int topic = 0; topic < otherTopics; topic++)
+            {
+                messengers.Publish(0, $"{topic}", 1);
+            }
+        }
+
+        if (stops)
+        {
+            messengers.Stop(0);
         }
 
         messengers.Advance(10);

@@ -215,6 +215,13 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
             {
                 return;
             }
+
+            if (!_isReady)
+            {
+                // The greeting still waits, and must not follow now.
+                _hasEnded = true;
+                _queue.Clear();
+            }
         }
 
         // Until then, the member has not been sent what it missed, and must not think that it has everything.

@@ -178,6 +178,12 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             subscriber.Peer.Flush(writesItself);
         }
 
+        if (writesItself)
+        {
+            // The time of these writes is no pause.
+            Volatile.Write(ref _lastPublished, time.GetTimestamp());
+        }
+
         return null;
     }
 
@@ -373,6 +379,12 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             ReleaseExpected();
             foreach (LocalTopic topic in _byName.Values)
             {
+                if (peer.HasClosed && topic.SubscribedAt is not null && topic.Unconfirmed.Contains(peer))
+                {
+                    // It has ended without answering, and the subscription did not wait for it.
+                    TellEstimate(peer.Member, topic);
+                }
+
                 Confirm(topic, peer);
             }
         }
@@ -520,9 +532,10 @@ internal sealed class TopicExchange(TimeProvider time, long logBytes) : IExchang
             peer.Send(ExchangeKind.Topics, Position(Operation.Forgotten, topic, 0));
         }
 
-        if (next == 0 && age == TimeSpan.Zero && topic.LastPublished != long.MinValue)
+        long lastPublished = Math.Max(topic.LastPublished, topic.ForgottenUntil);
+        if (next == 0 && age == TimeSpan.Zero && lastPublished != long.MinValue)
         {
-            peer.Send(ExchangeKind.Topics, Position(Operation.Quiet, topic, (ulong)time.GetElapsedTime(topic.LastPublished).TotalMilliseconds));
+            peer.Send(ExchangeKind.Topics, Position(Operation.Quiet, topic, (ulong)time.GetElapsedTime(lastPublished).TotalMilliseconds));
         }
 
         next = next > 0 ? next : age == TimeSpan.Zero ? topic.Next : topic.NextAt(began);

@@ -262,6 +262,7 @@ internal class Link(FrameStream frames, LinkContext context)
     {
         CancellationToken aborted = _aborted.Token;
         using CancellationTokenRegistration registration = aborted.UnsafeRegister(_ => _wake.Set(), null);
+        int lentWrites = 0;
         while (true)
         {
             // Read first, so that everything is sent that was queued before the link began to close.
@@ -284,8 +285,13 @@ internal class Link(FrameStream frames, LinkContext context)
                     return;
                 }
 
-                await _wake;
+                lentWrites = await _wake ? 2 : lentWrites;
                 aborted.ThrowIfCancellationRequested();
+            }
+            else if (lentWrites > 0 && --lentWrites == 0)
+            {
+                // A caller that has lent its thread must not go on writing the data of others.
+                await Task.Yield();
             }
         }
     }

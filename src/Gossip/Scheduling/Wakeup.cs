@@ -10,6 +10,7 @@ internal sealed class Wakeup : INotifyCompletion, IThreadPoolWorkItem
     /// <summary><see cref="IsSet"/>, or the rest of the loop that waits, or neither.</summary>
     private Action? _state;
     private Action? _queued;
+    private bool _isLent;
     private TaskScheduler _scheduler = TaskScheduler.Default;
 
     public bool IsCompleted => Volatile.Read(ref _state) == IsSet;
@@ -26,6 +27,7 @@ internal sealed class Wakeup : INotifyCompletion, IThreadPoolWorkItem
         // In any other context, the loop would stay there after its next await.
         if (onThisThread && _scheduler == TaskScheduler.Default && TaskScheduler.Current == _scheduler && SynchronizationContext.Current is null)
         {
+            _isLent = true;
             loop();
         }
         else
@@ -36,7 +38,12 @@ internal sealed class Wakeup : INotifyCompletion, IThreadPoolWorkItem
 
     public Wakeup GetAwaiter() => this;
 
-    public void GetResult() => Interlocked.Exchange(ref _state, null);
+    /// <returns>Whether the loop now runs on a lent thread, which it should give back soon.</returns>
+    public bool GetResult()
+    {
+        Interlocked.Exchange(ref _state, null);
+        return Interlocked.Exchange(ref _isLent, false);
+    }
 
     public void OnCompleted(Action continuation)
     {

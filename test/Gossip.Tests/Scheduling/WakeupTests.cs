@@ -21,7 +21,7 @@ public sealed class WakeupTests
 
         async Task<Thread> WaitAsync()
         {
-            await wakeup;
+            Assert.That(await wakeup, Is.EqualTo(lends && !hasContext));
             return Thread.CurrentThread;
         }
     }
