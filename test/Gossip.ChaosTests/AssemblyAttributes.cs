@@ -1,5 +1,5 @@
 // The tests wait far more than they compute.
 [assembly: Parallelizable(ParallelScope.All)]
-[assembly: LevelOfParallelism(8)]
+[assembly: LevelOfParallelism(6)]
 [assembly: FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [assembly: Category("Long")]
