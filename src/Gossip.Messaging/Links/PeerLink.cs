@@ -209,7 +209,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     {
         lock (_gate)
         {
-            // A member that gets the greeting would report a loss. It is ready within a round trip.
+            // A member that has the greeting would take an early end for a loss. The link is ready within a round trip.
             _closesWhenReady = !_isReady && (IsGreeted || _hasWritten);
             if (_closesWhenReady)
             {
@@ -224,7 +224,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
             }
         }
 
-        // Until then, the member has not been sent what it missed, and must not think that it has everything.
+        // Before the link is ready, the member has not been sent what it missed, and must not think that it has everything.
         if (_isReady)
         {
             Send(ExchangeKind.End, default);
