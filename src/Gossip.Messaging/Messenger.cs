@@ -148,7 +148,7 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         CheckName(topic);
         await StartedAsync(cancellationToken);
-        Memory<byte> bytes = Serialize(message, TopicExchange.HeaderLength, MessageLog.LongestCopied, out RentedBytes? rented);
+        Memory<byte> bytes = Serialize(message, TopicMessage.HeaderLength, MessageLog.LongestCopied, out RentedBytes? rented);
         await _topics.PublishAsync(topic, bytes, rented, _cluster.LocalMember, cancellationToken);
         rented?.Release();
     }
@@ -224,17 +224,19 @@ public sealed partial class Messenger : IAsyncDisposable
     internal static void CheckName(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        if (name.Length > TopicExchange.MaximumNameLength || Encoding.UTF8.GetByteCount(name) > TopicExchange.MaximumNameLength)
+        if (name.Length > TopicMessage.MaximumNameLength || Encoding.UTF8.GetByteCount(name) > TopicMessage.MaximumNameLength)
         {
-            throw new ArgumentException($"The name has {Encoding.UTF8.GetByteCount(name):N0} bytes; at most {TopicExchange.MaximumNameLength} are allowed.", nameof(name));
+            throw new ArgumentException($"The name has {Encoding.UTF8.GetByteCount(name):N0} bytes; at most {TopicMessage.MaximumNameLength} are allowed.", nameof(name));
         }
     }
 
-    internal async ValueTask SubscribeAsync(string topic, TopicQueue queue, CancellationToken cancellationToken)
+    internal void Subscribe(string topic, TopicQueue queue)
     {
         ObjectDisposedException.ThrowIf(_closing is not null, this);
-        await _topics.SubscribeAsync(topic, queue, _mesh.Started, cancellationToken);
+        _topics.Subscribe(topic, queue);
     }
+
+    internal ValueTask ConfirmAsync(string topic, CancellationToken cancellationToken) => _topics.ConfirmAsync(topic, _mesh.Started, cancellationToken);
 
     internal void Unsubscribe(string topic, TopicQueue queue) => _topics.Unsubscribe(topic, queue);
 
@@ -322,7 +324,7 @@ public sealed partial class Messenger : IAsyncDisposable
         using (var deadline = new CancellationTokenSource(TimeToClose, _cluster.Context.Time))
         {
             await FlushMapsAsync();
-            _topics.WarnNewcomers();
+            _topics.Close();
             await _host.RunAsync(() => _mesh.CloseAsync(deadline.Token));
         }
 

@@ -20,13 +20,15 @@ public sealed class Subscription<T> : IAsyncDisposable
     }
 
     /// <summary>Follows another topic.</summary>
-    /// <param name="topic">The name of the topic, 1 to 512 bytes as UTF-8. One that is already followed is ignored.</param>
+    /// <param name="topic">The name of the topic, 1 to 512 bytes as UTF-8. One that is already followed is not added again.</param>
     /// <param name="cancellationToken">Stops waiting; the topic is followed all the same.</param>
     /// <returns>
     /// A task that completes when all linked members know. What they publish from then on arrives, or is reported as missed. A member that does
     /// not answer within a second is not waited for.
     /// </returns>
     /// <exception cref="ArgumentException">The name is empty or too long.</exception>
+    /// <exception cref="InvalidOperationException">This node follows 500,000 other topics already.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The subscription or the messenger is disposed.</exception>
     public ValueTask AddAsync(string topic, CancellationToken cancellationToken = default)
     {
@@ -34,13 +36,14 @@ public sealed class Subscription<T> : IAsyncDisposable
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (!_topics.Add(topic))
+            if (!_topics.Contains(topic))
             {
-                return default;
+                _messenger.Subscribe(topic, _queue);
+                _topics.Add(topic);
             }
         }
 
-        return _messenger.SubscribeAsync(topic, _queue, cancellationToken);
+        return _messenger.ConfirmAsync(topic, cancellationToken);
     }
 
     /// <summary>Stops following a topic. Messages that have already arrived can still be read.</summary>
@@ -50,13 +53,11 @@ public sealed class Subscription<T> : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(topic);
         lock (_gate)
         {
-            if (!_topics.Remove(topic))
+            if (_topics.Remove(topic))
             {
-                return;
+                _messenger.Unsubscribe(topic, _queue);
             }
         }
-
-        _messenger.Unsubscribe(topic, _queue);
     }
 
     /// <summary>Reads the messages. One reader at a time.</summary>

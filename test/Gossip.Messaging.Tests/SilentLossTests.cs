@@ -126,6 +126,86 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public void A_publisher_that_is_killed_as_it_returns_loses_nothing_silently([Range(1, 51, 10)] int milliseconds)
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(1, "numbers");
+        using (messengers.CutOff(1))
+        {
+            messengers.Advance(15);
+            messengers.Publish(0, "numbers", 1);
+            messengers.Advance(5);
+        }
+
+        LinkSlowly(messengers, milliseconds);
+        messengers.Cluster.Nodes[0].Crash(CrashKind.ProcessLost);
+        messengers.Advance(60);
+
+        Assert.That(received, Is.Not.Empty);
+    }
+
+    [Test]
+    public void A_subscription_loses_nothing_silently_if_its_first_link_stalls([Range(1, 51, 10)] int milliseconds)
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received;
+        using (messengers.CutOff(1))
+        {
+            messengers.Advance(15);
+            received = messengers.Collect<int>(1, "numbers");
+            messengers.Publish(0, "numbers", 1);
+        }
+
+        LinkSlowly(messengers, milliseconds);
+        using (messengers.CutOff(1))
+        {
+            messengers.Advance(1);
+        }
+
+        messengers.Advance(60);
+
+        Assert.That(received, Is.Not.Empty);
+    }
+
+    [Test]
+    public void A_topic_that_is_added_twice_is_followed_when_either_call_completes()
+    {
+        using var messengers = new MessengerFixture(2);
+        Subscription<int> subscription = messengers[1].Subscribe<int>();
+
+        messengers.Cluster.Run(async () => await Task.WhenAny(subscription.AddAsync("numbers").AsTask(), subscription.AddAsync("numbers").AsTask()));
+
+        Assert.That(messengers[0].HasOtherSubscribers("numbers"));
+    }
+
+    [Test]
+    public void The_answer_to_an_ended_subscription_does_not_complete_the_next()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(10)) };
+        Subscription<int> first = messengers[1].Subscribe<int>();
+        messengers.Cluster.Run(async () => await Task.WhenAll(first.AddAsync("numbers").AsTask(), first.DisposeAsync().AsTask()));
+        messengers.Advance(0.015);
+
+        List<Received<int>> received = messengers.Collect<int>(1, "numbers");
+        messengers.Publish(0, "numbers", 1);
+        messengers.Advance(1);
+
+        Assert.That(received.Select(message => message.Missed), Is.EqualTo([0]));
+    }
+
+    [Test]
+    public void A_message_that_still_waits_when_the_messenger_closes_is_refused()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Add(seed: 0);
+
+        Assert.That(
+            () => messengers.Cluster.Run(() => Task.WhenAll(messengers[2].PublishAsync("numbers", 1).AsTask(), messengers[2].DisposeAsync().AsTask())),
+            Throws.TypeOf<ObjectDisposedException>());
+    }
+
+    [Test]
     public void A_lost_publisher_that_makes_room_for_others_is_reported()
     {
         using var messengers = new MessengerFixture(2);
@@ -135,7 +215,7 @@ public sealed class SilentLossTests
             lost.Heard(instance, messengers[instance == 1 ? 0 : 1].Cluster.LocalMember);
         }
 
-        Assert.That(lost.GiveUp()?.Name, Is.EqualTo("node-0"));
+        Assert.That(lost.TakeDue()?.Name, Is.EqualTo("node-0"));
     }
 
     [Test]
@@ -346,5 +426,16 @@ public sealed class SilentLossTests
         });
 
         Assert.That(map.Count, Is.EqualTo(count));
+    }
+
+    /// <summary>Runs into the first milliseconds of a new link between two nodes, whose messages take 10 ms.</summary>
+    private static void LinkSlowly(MessengerFixture messengers, int milliseconds)
+    {
+        VirtualCluster cluster = messengers.Cluster;
+        cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(10)) };
+        Assert.That(messengers.LinkBetween(0, 1), Is.Null);
+        _ = cluster.Simulator.Start(() => cluster.Nodes[0].JoinAsync(cluster.Nodes[1]));
+        Assert.That(cluster.RunUntil(() => messengers.LinkBetween(0, 1) is not null, TimeSpan.FromSeconds(10)));
+        messengers.Advance(milliseconds / 1000.0);
     }
 }

@@ -1,8 +1,6 @@
-using Gossip.Messaging.Links;
-
 namespace Gossip.Messaging.Topics;
 
-/// <summary>What this node knows of a topic: who subscribes to it, and the numbers of its own messages. Guarded by <see cref="TopicExchange"/>.</summary>
+/// <summary>What this node knows of a topic: its subscribers, and the numbers of its own messages. Guarded by <see cref="TopicExchange"/>.</summary>
 internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
 {
     /// <summary>The most times that are remembered together with the number that came next. Older ones are further apart.</summary>
@@ -30,8 +28,8 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     /// </summary>
     public long? SubscribedAt { get; set; }
 
-    /// <summary>The members that have not confirmed yet that they know of this process's subscription.</summary>
-    public HashSet<Peer> Unconfirmed { get; } = [];
+    /// <summary>The members that have not confirmed this process's subscription yet, each with its <see cref="Publisher.Asked"/> of that time.</summary>
+    public Dictionary<Publisher, long> Unconfirmed { get; } = [];
 
     /// <summary>Completed when <see cref="Unconfirmed"/> is empty.</summary>
     public List<TaskCompletionSource> Waiting { get; } = [];
@@ -46,6 +44,15 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     public int Expected { get; set; }
 
     public bool IsUsed => Expected > 0 || Subscribers.Length > 0 || Queues.Count > 0;
+
+    /// <summary>Passes a message, or a notice of missed ones, to the subscriptions in this process.</summary>
+    public void Deliver(ulong publisher, in QueuedMessage message)
+    {
+        foreach (TopicQueue queue in Queues)
+        {
+            queue.Add(publisher, message);
+        }
+    }
 
     /// <summary>Counts a message that this node publishes.</summary>
     /// <returns>Its number.</returns>
@@ -75,12 +82,11 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     }
 
     /// <summary>Returns the number that came next at a time, or a slightly lower one.</summary>
-    public ulong NextAt(long time)
+    /// <returns>The number, and the latest time at which a message before it can have been published.</returns>
+    public (ulong Next, long Earlier) NextAt(long time)
     {
-        int mark = _marks.FindLastIndex(mark => mark.First <= time);
-        return mark >= 0 && time < _marks[mark].Last ? _marks[mark].Next
-            : mark + 1 < _marks.Count ? _marks[mark + 1].Next
-            : Next;
+        int before = _marks.FindLastIndex(mark => mark.Last <= time);
+        return (before + 1 < _marks.Count ? _marks[before + 1].Next : Next, before >= 0 ? _marks[before].Last : ForgottenUntil);
     }
 
     /// <summary>A time in which messages were published.</summary>

@@ -11,120 +11,134 @@ internal sealed class LostPublishers(TimeProvider time)
 {
     private const int Maximum = 256;
 
+    /// <summary>After this time, a publisher can no longer send again what was missed (<see cref="MessageLog"/>).</summary>
+    private static readonly TimeSpan FirstWarning = TimeSpan.FromSeconds(30);
+
     /// <summary>How long the others have to come back, after the first one has.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a link may have been dead before that was noticed.</summary>
     private static readonly TimeSpan Unnoticed = TimeSpan.FromSeconds(30);
 
-    /// <summary>After this time, a publisher can no longer send again what was missed (<see cref="MessageLog"/>).</summary>
-    private static readonly TimeSpan FirstWarning = TimeSpan.FromSeconds(30);
-
-    private readonly OrderedDictionary<ulong, Entry> _lost = [];
+    private readonly List<Entry> _lost = [];
     private long _checked = time.GetTimestamp();
     private bool _wasPaused;
 
-    /// <summary>A publisher in doubt that had to make room. Its warning is due.</summary>
-    private Member? _evicted;
+    /// <summary>A publisher whose warning is due.</summary>
+    private Member? _due;
+
+    private enum Stage
+    {
+        /// <summary>The first warning is to come.</summary>
+        Missing,
+
+        /// <summary>The first warning is past, and this node has had no new link since.</summary>
+        Warned,
+
+        /// <summary>The last warning is to come.</summary>
+        Awaited,
+
+        /// <summary>The last warning is past.</summary>
+        GivenUp,
+
+        /// <summary>This node had a link with it up to its end, and needs no warning.</summary>
+        Ended,
+    }
+
+    public IEnumerable<Publisher> All => _lost.Select(entry => entry.Publisher);
 
     private bool IsCheckLate => time.GetElapsedTime(_checked) > 1.5 * PeerLink.BetweenBeats;
 
-    public bool IsInDoubt(ulong instance) => _lost.TryGetValue(instance, out Entry? entry) && !entry.HasClosed;
-
-    /// <summary>Returns <see cref="Subscriber.ReceivedBefore"/> of a member that had a link before.</summary>
-    public long? ReceivedBefore(ulong instance) => _lost.GetValueOrDefault(instance)?.ReceivedBefore;
-
-    /// <summary>Returns <see cref="Subscriber.LastReceived"/> of a member that had a link before.</summary>
-    public long LastReceived(ulong instance) => _lost.GetValueOrDefault(instance)?.LastReceived ?? 0;
-
     /// <summary>Records the end of a link.</summary>
-    public void Add(ulong instance, Member member, bool hasClosed, long? receivedBefore, long lastReceived = 0)
+    public void Add(Publisher publisher, bool hasClosed)
     {
-        _lost.Remove(instance);
-        _lost.Add(instance, new Entry(member, time.GetTimestamp(), receivedBefore, lastReceived) { HasClosed = hasClosed, IsInDoubt = !hasClosed });
-        if (_lost.Count > Maximum)
+        Add(publisher, hasClosed ? Stage.Ended : Stage.Missing);
+        if (publisher.HasCaughtUp || publisher.BehindSince is not { } since)
         {
-            _evicted ??= _lost.GetAt(0).Value is { IsInDoubt: true } oldest ? oldest.Member : null;
-            _lost.RemoveAt(0);
+            publisher.BehindSince = time.GetTimestamp();
+        }
+        else if (!hasClosed && time.GetElapsedTime(since) >= FirstWarning)
+        {
+            // Links that bring nothing must not put off the warning for ever.
+            (_due, publisher.BehindSince) = (publisher.Member, time.GetTimestamp());
         }
     }
 
     /// <summary>
-    /// Records that the process of a member has ended. If that ended its link, only its last moment is lost, which is not worth clearing every cache.
-    /// A node that was paused cannot tell when the link ended.
+    /// Records that the process of a member has ended. If that ended its link, only what it had not sent yet is lost, which is not worth clearing
+    /// every cache. A node that was paused cannot tell when the link ended.
     /// </summary>
     public void Crashed(string name)
     {
-        if (!_wasPaused && !IsCheckLate
-            && _lost.Values.LastOrDefault(entry => entry.Member.Name == name) is { } last && time.GetElapsedTime(last.Lost) < PeerLink.BetweenBeats)
+        if (!_wasPaused && !IsCheckLate && _lost.FindLast(entry => entry.Publisher.Member.Name == name) is { Publisher.HasCaughtUp: true } last
+            && time.GetElapsedTime(last.Lost) < PeerLink.BetweenBeats)
         {
-            (last.HasClosed, last.IsInDoubt, last.WaitingSince) = (true, false, null);
+            last.Stage = Stage.Ended;
         }
     }
 
     /// <summary>Records a new link.</summary>
-    /// <returns>The publishers that were lost while this member was away. It may never have heard of them.</returns>
-    public (ulong Instance, Member Member)[] Linked(ulong instance)
+    /// <returns>The publisher at its other end, and those that were lost while it was away. It may never have heard of them.</returns>
+    public (Publisher Publisher, Publisher[] LostMeanwhile) Linked(ulong instance, Member member)
     {
-        _lost.Remove(instance, out Entry? returned);
-        foreach (Entry entry in _lost.Values)
+        _lost.FindAll(entry => entry.Stage == Stage.Warned).ForEach(Await);
+        if (Find(instance, member) is not { } returned)
         {
-            StartWaiting(entry);
+            return (new Publisher(instance, member), []);
         }
 
-        return
-        [
-            .. from lost in _lost
-               where returned is not null && time.GetElapsedTime(lost.Value.Lost, returned.Lost) < Unnoticed
-               select (lost.Key, lost.Value.Member),
-        ];
+        _lost.Remove(returned);
+        return (returned.Publisher, [.. from entry in _lost where time.GetElapsedTime(entry.Lost, returned.Lost) < Unnoticed select entry.Publisher]);
     }
 
     /// <summary>Records a publisher that another member has lost, and whose messages this one may have missed.</summary>
     public void Heard(ulong instance, Member member)
     {
-        if (!_lost.ContainsKey(instance))
+        // This never replaces the first warning: the publisher may still be publishing.
+        if ((Find(instance, member) ?? Add(new Publisher(instance, member), Stage.Warned)) is { Stage: Stage.Warned or Stage.GivenUp } entry)
         {
-            Add(instance, member, hasClosed: false, receivedBefore: null);
-            _lost[instance].IsWarned = true;
+            Await(entry);
         }
-
-        _lost[instance].IsInDoubt = !_lost[instance].HasClosed;
-        StartWaiting(_lost[instance]);
     }
 
-    /// <summary>From now on, a publisher has only a moment to come back. That never replaces the first warning: it may still be publishing.</summary>
-    private void StartWaiting(Entry entry) => entry.WaitingSince ??= entry is { IsInDoubt: true, IsWarned: true } ? time.GetTimestamp() : null;
-
-    /// <summary>Gives up on the publishers that have not come back in time, and returns one of them. Called once in each beat.</summary>
-    public Member? GiveUp()
+    /// <summary>Returns one of the publishers whose warning is due. Called once in each beat.</summary>
+    public Member? TakeDue()
     {
         (_wasPaused, _checked) = (IsCheckLate, time.GetTimestamp());
-        Member? member = _evicted;
-        _evicted = null;
-        foreach (Entry entry in _lost.Values.Where(entry => entry.WaitingSince is { } since && time.GetElapsedTime(since) >= Patience))
+        foreach (Entry entry in _lost)
         {
-            (member, entry.IsInDoubt, entry.WaitingSince) = (entry.Member, false, null);
+            (entry.Stage, _due) = entry.Stage switch
+            {
+                Stage.Missing when time.GetElapsedTime(entry.Lost) >= FirstWarning => (Stage.Warned, entry.Publisher.Member),
+                Stage.Awaited when time.GetElapsedTime(entry.AwaitedSince) >= Patience => (Stage.GivenUp, entry.Publisher.Member),
+                _ => (entry.Stage, _due),
+            };
         }
 
-        foreach (Entry entry in _lost.Values.Where(entry => entry is { IsInDoubt: true, IsWarned: false } && time.GetElapsedTime(entry.Lost) >= FirstWarning))
-        {
-            (member, entry.IsWarned) = (entry.Member, true);
-        }
-
-        return member;
+        (Member? due, _due) = (_due, null);
+        return due;
     }
 
-    private sealed record Entry(Member Member, long Lost, long? ReceivedBefore, long LastReceived)
+    private Entry Add(Publisher publisher, Stage stage)
     {
-        /// <summary>Whether this node had a link with it up to its end.</summary>
-        public bool HasClosed { get; set; }
+        if (_lost.Count == Maximum)
+        {
+            _due ??= _lost[0].Stage is Stage.GivenUp or Stage.Ended ? null : _lost[0].Publisher.Member;
+            _lost.RemoveAt(0);
+        }
 
-        public bool IsInDoubt { get; set; }
+        _lost.Add(new Entry(publisher, time.GetTimestamp()) { Stage = stage });
+        return _lost[^1];
+    }
 
-        /// <summary>Whether the first warning is past. A publisher that this node has only heard of gets none.</summary>
-        public bool IsWarned { get; set; }
+    private Entry? Find(ulong instance, Member member) => _lost.Find(entry => entry.Publisher.Is(instance, member));
 
-        public long? WaitingSince { get; set; }
+    private void Await(Entry entry) => (entry.Stage, entry.AwaitedSince) = (Stage.Awaited, time.GetTimestamp());
+
+    private sealed record Entry(Publisher Publisher, long Lost)
+    {
+        public Stage Stage { get; set; }
+
+        public long AwaitedSince { get; set; }
     }
 }

@@ -5,6 +5,9 @@ namespace Gossip.Messaging.Topics;
 /// <summary>Another member, and what it gets of this node's messages. Guarded by <see cref="TopicExchange"/>.</summary>
 internal sealed class Subscriber(Peer peer, long end)
 {
+    /// <summary>Whether some messages were no longer in the log when it was their turn.</summary>
+    private bool _hasMissed;
+
     public Peer Peer => peer;
 
     /// <summary>The topics that it subscribes to.</summary>
@@ -19,17 +22,8 @@ internal sealed class Subscriber(Peer peer, long end)
     /// <summary>The position in the log up to which it has got everything, except for <see cref="Older"/>.</summary>
     public long Position { get; set; } = end;
 
-    /// <summary>Whether some messages were no longer in the log when it was their turn.</summary>
-    public bool HasMissed { get; set; }
-
-    /// <summary>The number of messages that this node had received from all members when this one was first linked.</summary>
-    public long ReceivedBefore { get; init; }
-
-    /// <summary>The same number, after the last message of this member.</summary>
-    public long LastReceived { get; set; }
-
-    /// <summary>Whether it is back after a broken link, and has not begun to send what this node has missed.</summary>
-    public bool OwesMessages { get; set; }
+    /// <summary>Whether the subscriptions have arrived that it had when it was linked.</summary>
+    public bool IsSettled { get; set; }
 
     /// <summary>Sends messages from the log.</summary>
     /// <param name="log">The log.</param>
@@ -39,7 +33,7 @@ internal sealed class Subscriber(Peer peer, long end)
     public long? CatchUp(MessageLog log, long next, int most)
     {
         log.Trim();
-        HasMissed |= Position < log.Start;
+        _hasMissed |= Position < log.Start;
         long position = Math.Max(next, log.Start);
         for (; position < log.End && most > 0; position++, most--)
         {
@@ -60,5 +54,18 @@ internal sealed class Subscriber(Peer peer, long end)
         }
 
         return position;
+    }
+
+    /// <summary>Reports the messages that the log no longer had, once the others are sent.</summary>
+    public void EndCatchingUp()
+    {
+        foreach (LocalTopic topic in _hasMissed ? Topics : Older.Where(older => older.Value < older.Key.Next).Select(older => older.Key))
+        {
+            peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Reach, topic.Id, topic.Next));
+        }
+
+        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.CaughtUp));
+        Older.Clear();
+        (_hasMissed, IsUpToDate) = (false, true);
     }
 }

@@ -29,7 +29,7 @@ internal sealed class HubTopics(Type hub)
     private static string Name(Type hub, string kind, string id)
     {
         string name = $"signalr/{hub}/{kind}/{id}";
-        return Encoding.UTF8.GetByteCount(name) <= TopicExchange.MaximumNameLength
+        return Encoding.UTF8.GetByteCount(name) <= TopicMessage.MaximumNameLength
             ? name
             : $"signalr/{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}";
     }

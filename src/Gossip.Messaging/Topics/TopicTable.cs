@@ -1,0 +1,91 @@
+using System.IO.Hashing;
+using System.Text;
+
+namespace Gossip.Messaging.Topics;
+
+/// <summary>The topics of a node. Those without subscribers are forgotten after a while. Guarded by <see cref="TopicExchange"/>.</summary>
+internal sealed class TopicTable(TimeProvider time)
+{
+    /// <summary>The most topics that one member can subscribe to, so that it leaves room for the others.</summary>
+    public const int MostOfOneMember = MostTopics / 2;
+
+    /// <summary>The most topics that are remembered although nothing subscribes to them. They show how much a member missed that was cut off.</summary>
+    private const int MostUnused = 10_000;
+
+    /// <summary>The most topics of a node.</summary>
+    private const int MostTopics = 1_000_000;
+
+    /// <summary>How long the topics of a lost subscriber are kept. A topic that was forgotten reports too many missed messages.</summary>
+    private static readonly TimeSpan TimeToReturn = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, LocalTopic> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<ulong, LocalTopic> _byId = [];
+    private readonly Queue<LocalTopic> _unused = new();
+    private readonly Queue<(LocalTopic Topic, long Since)> _expected = new();
+
+    /// <summary>The first number of new topics: above those of all forgotten ones.</summary>
+    private ulong _firstNumber = 1;
+
+    /// <summary>When this node last published to a topic that it has forgotten.</summary>
+    private long _forgottenUntil = long.MinValue;
+
+    public LocalTopic? Find(string name) => _byName.GetValueOrDefault(name);
+
+    public LocalTopic? Find(ulong id) => _byId.GetValueOrDefault(id);
+
+    public LocalTopic GetOrAdd(string name)
+    {
+        if (_byName.TryGetValue(name, out LocalTopic? topic))
+        {
+            return topic;
+        }
+
+        if (_byName.Count == MostTopics)
+        {
+            throw new InvalidOperationException($"There are {MostTopics:N0} topics already.");
+        }
+
+        topic = new LocalTopic(name, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name)), _firstNumber) { ForgottenUntil = _forgottenUntil };
+        _byId.Add(topic.Id, topic);
+        _byName.Add(name, topic);
+        ForgetIfUnused(topic);
+        return topic;
+    }
+
+    /// <summary>Forgets the topic some time after nothing subscribes to it any more.</summary>
+    public void ForgetIfUnused(LocalTopic topic)
+    {
+        if (topic.IsUsed)
+        {
+            return;
+        }
+
+        _unused.Enqueue(topic);
+        if (_unused.Count > MostUnused && _unused.Dequeue() is { IsUsed: false } oldest && _byId.GetValueOrDefault(oldest.Id) == oldest)
+        {
+            // A topic is here once for each time that it fell out of use. A new one of the same name stays.
+            _byName.Remove(oldest.Name);
+            _byId.Remove(oldest.Id);
+            _firstNumber = Math.Max(_firstNumber, oldest.Next);
+            _forgottenUntil = Math.Max(_forgottenUntil, oldest.LastPublished);
+        }
+    }
+
+    /// <summary>Keeps a topic for a subscriber whose link has ended.</summary>
+    public void Expect(LocalTopic topic)
+    {
+        topic.Expected++;
+        _expected.Enqueue((topic, time.GetTimestamp()));
+    }
+
+    /// <summary>Stops keeping topics for subscribers that have not come back.</summary>
+    public void ReleaseExpected()
+    {
+        while (_expected.Count > MostOfOneMember / 2 || (_expected.Count > 0 && time.GetElapsedTime(_expected.Peek().Since) > TimeToReturn))
+        {
+            LocalTopic topic = _expected.Dequeue().Topic;
+            topic.Expected--;
+            ForgetIfUnused(topic);
+        }
+    }
+}
