@@ -107,6 +107,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <returns>The changes, until the messenger is disposed.</returns>
     /// <remarks>
     /// The unread changes of a slow reader are merged for each key. It may miss intermediate values, but never the last one.
+    /// A value that cannot be deserialized comes as a removal.
     /// </remarks>
     public async IAsyncEnumerable<MapChange<T>> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -118,14 +119,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
                 while (subscription.TryTake(out string key, out MapEntry? entry))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    if (entry is null)
-                    {
-                        yield return new MapChange<T>(key, IsRemoved: true, default);
-                    }
-                    else if (TryRead(entry, out T? value))
-                    {
-                        yield return new MapChange<T>(key, IsRemoved: false, value);
-                    }
+                    yield return entry is not null && TryRead(entry, out T? value)
+                        ? new MapChange<T>(key, IsRemoved: false, value)
+                        : new MapChange<T>(key, IsRemoved: true, default);
                 }
             }
             while (await subscription.WaitAsync(cancellationToken));

@@ -26,6 +26,9 @@ internal sealed class MapFile(string path, string map)
     /// <summary>The hash of the entries in the file.</summary>
     private ulong _saved;
 
+    /// <summary>When the latest entry in the file has arrived, if the file does not say yet that other members had it too.</summary>
+    private long? _unconfirmed;
+
     /// <returns>The content, or <see langword="null"/> if there is no file yet.</returns>
     /// <exception cref="InvalidDataException">The content is damaged, or of another map. The file was set aside.</exception>
     public MapImage? Read()
@@ -38,7 +41,7 @@ internal sealed class MapFile(string path, string map)
         try
         {
             MapImage image = Parse(File.ReadAllBytes(_path));
-            _saved = image.Hash;
+            Remember(image);
             return image;
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
@@ -49,10 +52,10 @@ internal sealed class MapFile(string path, string map)
         }
     }
 
-    /// <summary>Writes the content, unless the file has the same entries.</summary>
+    /// <summary>Writes the content, if the entries have changed, or another member has confirmed them since.</summary>
     public void Write(MapReplica replica)
     {
-        if (replica.Hash == _saved)
+        if (replica.Hash == _saved && (_unconfirmed is null || replica.InStep < _unconfirmed))
         {
             return;
         }
@@ -66,8 +69,11 @@ internal sealed class MapFile(string path, string map)
         }
 
         File.Move(written, _path, overwrite: true);
-        _saved = image.Hash;
+        Remember(image);
     }
+
+    private void Remember(MapImage image) =>
+        (_saved, _unconfirmed) = (image.Hash, image.Entries.Where(entry => entry.Known > image.InStep).Max(entry => (long?)entry.Known));
 
     private void Write(FileStream file, MapImage image)
     {

@@ -25,6 +25,9 @@ internal sealed class MapHistory(TimeSpan memory, long now)
     /// <summary>Removals from a file are remembered from the start on, because other members may have older files.</summary>
     private long _keepsAllUntil;
 
+    /// <summary><see cref="InStep"/> of the file that this member has started with.</summary>
+    private long _inStepBeforeStart;
+
     /// <summary>Whether this member has dropped entries, and so lacks some that were not removed.</summary>
     private bool _hasGaps;
 
@@ -40,7 +43,7 @@ internal sealed class MapHistory(TimeSpan memory, long now)
     /// <summary>Continues with what a file has kept.</summary>
     public void Load(MapImage image, long now)
     {
-        InStep = image.InStep;
+        InStep = _inStepBeforeStart = image.InStep;
         Forgotten = image.Forgotten;
         _keepsAllUntil = now + memory.Ticks;
     }
@@ -58,8 +61,12 @@ internal sealed class MapHistory(TimeSpan memory, long now)
     public void Dropped() => _hasGaps = true;
 
     /// <summary>A link begins. The two were in step until their last one ended.</summary>
-    public void Meet(MapLink link) =>
-        link.Told = link.Heard = _partings.Remove(link.Peer.Member.Name, out long parting) ? parting : InStep;
+    public void Meet(MapLink link)
+    {
+        // Being in step with others that have come back with their files says nothing about a member that has run all along.
+        bool returnsToIt = link.Summary.Since <= _inStepBeforeStart && _inStepBeforeStart < _since;
+        link.Told = link.Heard = _partings.Remove(link.Peer.Member.Name, out long parting) ? parting : returnsToIt ? _inStepBeforeStart : InStep;
+    }
 
     /// <summary>A link has ended.</summary>
     public void Part(MapLink link)
@@ -97,10 +104,10 @@ internal sealed class MapHistory(TimeSpan memory, long now)
 
     /// <summary>
     /// Returns whether an entry that the linked member lacks was removed there: it had the entry once, has run all along, and has forgotten removals that
-    /// this member may not have heard of.
+    /// this member may not have heard of. A removal is later than its entry, so a recent entry is always safe.
     /// </summary>
     public static bool WasRemovedThere(MapLink link, MapEntry entry) =>
-        !entry.IsRemoval && entry.Known <= link.Told && link.Summary.Since <= link.Told && link.Summary.Forgotten > link.Heard;
+        !entry.IsRemoval && entry.Known <= link.Told && link.Summary.Since <= link.Told && link.Summary.Forgotten > Math.Max(link.Heard, entry.Stamp.Time);
 
     /// <summary>Returns whether a removal is older than what this member remembers.</summary>
     public bool HasForgotten(MapEntry entry) => entry.IsRemoval && entry.Stamp.Time <= Forgotten;

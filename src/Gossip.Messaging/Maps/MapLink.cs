@@ -55,11 +55,14 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>Up to when this member is known to have had everything that the other one had, in ticks.</summary>
     public long Heard { get; set; }
 
-    /// <summary>When the last mark was set, in ticks.</summary>
-    public long MarkedAt { get; private set; }
+    /// <summary>The last tick before the latest comparison. What has come from other members since is not part of it.</summary>
+    public long Compared { get; set; }
 
     /// <summary>Whether everything has been sent.</summary>
     public bool IsIdle => _keys.Count == 0 && _buckets.Count == 0 && _rest.IsEmpty;
+
+    /// <summary>Whether the member has handled everything.</summary>
+    public bool IsDone => IsIdle && _handled == _sent;
 
     /// <summary>The number of keys that wait to be sent.</summary>
     public int WaitingCount => _keys.Count;
@@ -92,9 +95,8 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     }
 
     /// <summary>Sends as much as may be on its way.</summary>
-    /// <param name="now">The time, in ticks.</param>
-    /// <returns>Whether a comparison has ended: the member has everything that this one has.</returns>
-    public bool Pump(long now)
+    /// <returns>Whether a comparison has ended: the member has everything up to <see cref="Compared"/>.</returns>
+    public bool Pump()
     {
         while (_sent - _handled < Window && (!_rest.IsEmpty || Fill()))
         {
@@ -107,7 +109,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
             Peer.Send(ExchangeKind.Maps, piece.Written);
         }
 
-        return EndRounds(now);
+        return EndRounds();
     }
 
     /// <summary>Takes note that the member has handled this many bytes.</summary>
@@ -153,13 +155,13 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
         return hasMore ? [] : _received.Written.Span;
     }
 
-    private bool EndRounds(long now)
+    private bool EndRounds()
     {
         while (_rounds > 0)
         {
             if (_mark < 0 && IsIdle)
             {
-                (_mark, MarkedAt) = (_sent, now);
+                _mark = _sent;
             }
 
             if (_mark < 0 || _handled < _mark)

@@ -56,14 +56,14 @@ internal sealed class MapReplica
     /// <summary>Whether this map was written so soon after its creation that other members may not be told of changes yet.</summary>
     public bool HasEarlyWrites => _hasWritten && _clock.Own - _created < Youth;
 
-    /// <summary>Whether changes wait until a member has handled earlier ones.</summary>
+    /// <summary>Whether a linked member has not handled all changes yet.</summary>
     public bool IsSending
     {
         get
         {
             lock (_gate)
             {
-                return _hasWritten && _links.Any(link => !link.IsIdle);
+                return _hasWritten && _links.Any(link => !link.IsDone);
             }
         }
     }
@@ -268,6 +268,18 @@ internal sealed class MapReplica
         }
     }
 
+    /// <inheritdoc cref="MapHistory.InStep"/>
+    public long InStep
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _history.InStep;
+            }
+        }
+    }
+
     /// <summary>Takes over what a file has kept. Only before the first link.</summary>
     public void Load(MapImage image)
     {
@@ -309,13 +321,12 @@ internal sealed class MapReplica
     /// <summary>Sends what may be sent now. Ends every operation.</summary>
     private void Pump()
     {
-        long now = _clock.Now;
-        _history.Forget(_contents.Shared, _links, now);
+        _history.Forget(_contents.Shared, _links, _clock.Now);
         foreach (MapLink link in _links)
         {
-            if (link.Pump(now))
+            if (link.Pump())
             {
-                _history.RecordTold(link, link.MarkedAt);
+                _history.RecordTold(link, link.Compared);
                 Send(link.Peer, MapMessage.Complete);
             }
         }
@@ -358,8 +369,9 @@ internal sealed class MapReplica
     private void Compare(Peer peer, MapMessage message, ref MapReader reader)
     {
         bool isNew = Find(peer) is null;
-        MapLink link = Find(peer) ?? Join(peer);
-        link.Summary = MapSummary.Read(ref reader);
+        var summary = MapSummary.Read(ref reader);
+        MapLink link = Find(peer) ?? Join(peer, summary);
+        link.Summary = summary;
         _clock.Heard(peer.Instance, link.Summary.Clock);
         bool isSame = link.Summary.Hash == _contents.Shared.Hash;
         if (isSame)
@@ -387,15 +399,16 @@ internal sealed class MapReplica
                 Send(peer, MapMessage.Buckets);
                 break;
             case MapMessage.Buckets:
+                link.Compared = _clock.Now - 1;
                 _comparison.SendDifferences(link, ref reader);
                 break;
         }
     }
 
     /// <summary>From now on the member is told every change.</summary>
-    private MapLink Join(Peer peer)
+    private MapLink Join(Peer peer, MapSummary summary)
     {
-        var link = new MapLink(peer, Name, _contents, _self);
+        var link = new MapLink(peer, Name, _contents, _self) { Summary = summary };
         _history.Meet(link);
         OfferOwned(link);
         if (HasEarlyWrites)

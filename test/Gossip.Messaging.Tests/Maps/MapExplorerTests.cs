@@ -66,6 +66,37 @@ public sealed class MapExplorerTests
         Assert.That(network.Members.Select(member => member.Map.Count), Is.All.Zero);
     }
 
+    [Test]
+    public void Newcomers_remove_no_entry_of_a_map_that_has_forgotten_removals([Range(1, 20)] int seed)
+    {
+        var network = new FakeNetwork(seed) { LongestDelay = 400 * TimeSpan.TicksPerMillisecond };
+        var options = new ReplicatedMapOptions { RemovalMemory = TimeSpan.FromMinutes(10) };
+        FakeMember writer = network.Add("writer", options), other = network.Add("other", options);
+        for (int round = 1; round <= 6; round++)
+        {
+            // The other side forgets a removal that is later than these entries, or earlier.
+            network.Side = member => member == writer ? 1 : 0;
+            network.Run(TimeSpan.FromSeconds(2));
+            writer.Set($"early-{round}", "value");
+            other.Set("removed", "value");
+            other.Remove("removed");
+            network.Run(TimeSpan.FromMinutes(13));
+            writer.Set($"late-{round}", "value");
+
+            network.Side = _ => 0;
+            FakeMember newcomer = network.Add($"new-{round}", options);
+            for (int i = network.Random.Next(60); i > 0; i--)
+            {
+                network.Run(TimeSpan.FromSeconds(0.1));
+                network.Break(link => link.Has(writer) && link.Has(other));
+            }
+
+            network.Run(TimeSpan.FromSeconds(30));
+            Assert.That(newcomer.Map, Has.Count.EqualTo(2 * round), $"seed {seed}");
+            newcomer.Stop();
+        }
+    }
+
     private void Explore(int seed)
     {
         TestContext.Out.WriteLine($"Seed {seed}");

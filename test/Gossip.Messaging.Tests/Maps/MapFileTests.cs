@@ -53,6 +53,29 @@ public sealed class MapFileTests
         Assert.That(members.Select(member => member.Map.Keys.Single()), Is.All.EqualTo("kept"));
     }
 
+    [Test]
+    public void Old_files_bring_nothing_back_although_their_members_meet_first([Values(1, 2)] int away)
+    {
+        FakeMember[] members = [Add("one"), Add("two"), Add("three")];
+        _network.Run(TimeSpan.FromSeconds(1));
+        members[0].Set("old", "value");
+        members[0].Exchange.Save(); // before any other member has confirmed the entry
+        _network.Run(TimeSpan.FromSeconds(10));
+        Array.ForEach(members, member => member.Exchange.Save());
+        Array.ForEach(members[..away], member => member.Stop());
+        _network.Run(TimeSpan.FromMinutes(1));
+        members[2].Remove("old");
+        _network.Run(TimeSpan.FromHours(25));
+
+        _network.Side = member => members.Take(away).Contains(member) ? 1 : 0;
+        Array.ForEach(members[..away], member => member.Start());
+        _network.Run(TimeSpan.FromSeconds(2));
+        _network.Side = _ => 0;
+        _network.Run(TimeSpan.FromSeconds(20));
+
+        Assert.That(members.Select(member => member.Map), Is.All.Empty);
+    }
+
     [TestCase(0)]
     [TestCase(5)]
     [TestCase(-1)]

@@ -298,6 +298,20 @@ public sealed class ReplicatedMapTests
     }
 
     [Test]
+    public async Task A_watch_reports_a_value_that_cannot_be_read_as_a_removal()
+    {
+        FakeMember member = _network.Add("one");
+        member.Set("a", "1");
+        await using IAsyncEnumerator<MapChange<string>> watch = member.Map.WatchAsync().GetAsyncEnumerator();
+        await watch.MoveNextAsync();
+
+        member.Set("a", "unreadable");
+        member.Stop();
+
+        Assert.That(await watch.MoveNextAsync() && watch.Current.IsRemoved);
+    }
+
+    [Test]
     public async Task A_watch_returns_the_entries_then_each_change_and_merges_unread_ones()
     {
         FakeMember member = _network.Add("one");
