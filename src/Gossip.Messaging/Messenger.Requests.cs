@@ -76,13 +76,16 @@ public sealed partial class Messenger
     internal async IAsyncEnumerable<Answer<TAnswer>> AskAllAsync<TRequest, TAnswer>(
         string name, TRequest request, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        Memory<byte> bytes = Serialize(request, RequestExchange.RequestHeaderLength);
         await StartedAsync(cancellationToken);
         await _mesh.SettleAsync(cancellationToken);
         Member[] unlinked = await _mesh.FindUnlinkedAsync();
         Member[] members = [_cluster.LocalMember, .. _requests.Members];
         Channel<Answer<TAnswer>> answers = Channel.CreateUnbounded<Answer<TAnswer>>();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task all = Task.WhenAll(members.Select(async member => answers.Writer.TryWrite(await TryAskAsync<TRequest, TAnswer>(name, member, request, end.Token))));
+
+        // Each member gets a copy, with a header of its own.
+        Task all = Task.WhenAll(members.Select(async member => answers.Writer.TryWrite(await TryAskAsync<TAnswer>(name, member, bytes.ToArray(), end.Token))));
         try
         {
             foreach (Member member in unlinked.ExceptBy(members.Select(member => member.Name), member => member.Name))
@@ -107,11 +110,12 @@ public sealed partial class Messenger
         }
     }
 
-    private async Task<Answer<TAnswer>> TryAskAsync<TRequest, TAnswer>(string name, Member member, TRequest request, CancellationToken cancellationToken)
+    private async Task<Answer<TAnswer>> TryAskAsync<TAnswer>(string name, Member member, byte[] request, CancellationToken cancellationToken)
     {
         try
         {
-            return new Answer<TAnswer>(member, await AskAsync<TRequest, TAnswer>(name, member, request, cancellationToken), null);
+            ReadOnlyMemory<byte> answer = await _requests.AskAsync(member, RequestExchange.TypeOf(name), request, cancellationToken);
+            return new Answer<TAnswer>(member, _serializer.Deserialize<TAnswer>(answer), null);
         }
         catch (RequestFailedException failure)
         {

@@ -81,7 +81,7 @@ public sealed partial class Messenger : IAsyncDisposable
             [ExchangeKind.Maps] = _maps,
             [ExchangeKind.Shards] = _shards,
         };
-        _mesh = new Mesh(cluster, _host, _errands, settings, exchanges) { ClusterEnded = End, Crashed = _topics.Crashed };
+        _mesh = new Mesh(cluster, _host, _errands, settings, exchanges) { ClusterEnded = End, Crashed = _topics.Crashed, Left = _shards.Left };
         MessengerMetrics.AddTo(_metrics, _mesh, _topics);
         Reports = new ReportExchange(cluster, _requests, () => _mesh.LinkCount);
         Reports.Listen();
@@ -323,6 +323,7 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         using (var deadline = new CancellationTokenSource(TimeToClose, _cluster.Context.Time))
         {
+            _maps.Close();
             await FlushMapsAsync();
             _topics.Close();
             await _host.RunAsync(() => _mesh.CloseAsync(deadline.Token));
@@ -337,7 +338,7 @@ public sealed partial class Messenger : IAsyncDisposable
         _cluster.SetHasMessenger(false);
     }
 
-    /// <summary>Waits until the writes to maps are queued on the links, for most of <see cref="TimeToClose"/> at the longest.</summary>
+    /// <summary>Waits until the linked members have handled the writes to maps, for most of <see cref="TimeToClose"/> at the longest.</summary>
     private async Task FlushMapsAsync()
     {
         using var deadline = new CancellationTokenSource(0.75 * TimeToClose, _cluster.Context.Time);
@@ -345,7 +346,7 @@ public sealed partial class Messenger : IAsyncDisposable
         {
             // Links are ordered. A member that refuses this request has answered for its maps before.
             await LinkForEarlyWritesAsync(deadline.Token);
-            await Task.WhenAll(_requests.Members.Select(member => TryAskAsync<string, string>("gossip: flush", member, "", deadline.Token)));
+            await Task.WhenAll(_requests.Members.Select(member => TryAskAsync<string>("gossip: flush", member, new byte[RequestExchange.RequestHeaderLength], deadline.Token)));
         }
 
         while (_maps.Replicas.Any(map => map.IsSending))

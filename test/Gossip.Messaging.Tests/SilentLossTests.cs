@@ -387,6 +387,30 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public void A_request_to_all_that_is_too_long_is_refused()
+    {
+        using var messengers = new MessengerFixture(2);
+
+        Assert.That(() => messengers.Cluster.Run(async () => await messengers[0].AskAllAsync<byte[], string>(new byte[21 << 20]).CountAsync()), Throws.ArgumentException);
+    }
+
+    [Test]
+    public void A_request_to_all_that_waits_for_a_newcomer_ends_after_the_messenger()
+    {
+        using var messengers = new MessengerFixture(2);
+        VirtualNode plain = messengers.Cluster.AddNode();
+        messengers.Cluster.Run(() => plain.JoinAsync(messengers.Cluster.Nodes[0]));
+        Task asking = messengers.Cluster.Simulator.Start(async () => await messengers[0].AskAllAsync<string, string>("").CountAsync());
+        messengers.Advance(0.05);
+
+        messengers.Cluster.Run(async () => await messengers[0].DisposeAsync());
+        messengers.Add(seed: 0);
+        messengers.Advance(3);
+
+        Assert.That(asking.IsCompleted);
+    }
+
+    [Test]
     public void A_request_to_all_names_a_member_that_has_no_link()
     {
         using var messengers = new MessengerFixture(2);

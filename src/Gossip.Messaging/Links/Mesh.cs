@@ -32,10 +32,12 @@ internal sealed class Mesh(
     /// <summary>Called with the name of a member whose process has ended.</summary>
     public required Action<string> Crashed { get; init; }
 
+    /// <summary>Called when a linked member has left the cluster, and may go on working.</summary>
+    public required Action<Peer> Left { get; init; }
+
     /// <summary>Sends what is queued, and closes all links.</summary>
     /// <param name="cancellationToken">Stops waiting for members that do not keep up. They learn later that they missed messages.</param>
-    /// <returns>Whether all members took what was queued.</returns>
-    public async Task<bool> CloseAsync(CancellationToken cancellationToken)
+    public async Task CloseAsync(CancellationToken cancellationToken)
     {
         _isClosing = true;
         foreach (Neighbour neighbour in _neighbours.Values.ToArray())
@@ -58,17 +60,17 @@ internal sealed class Mesh(
             }
             catch (OperationCanceledException)
             {
-                return false;
+                return;
             }
         }
-
-        return true;
     }
 
     /// <summary>Waits until this node is linked with members that have joined within the last second, if they have a messenger.</summary>
     public Task SettleAsync(CancellationToken cancellationToken) => host.RunAsync(async () =>
     {
-        while (!IsSettled())
+        // Not for longer: members may keep joining, and a messenger that has ended does not follow them.
+        long began = settings.Time.GetTimestamp();
+        while (!IsSettled() && settings.Time.GetElapsedTime(began) <= 2 * TimeToStart)
         {
             await settings.Time.DelayAsync(TimeSpan.FromMilliseconds(10), cancellationToken);
         }
@@ -115,6 +117,11 @@ internal sealed class Mesh(
                     case MemberLeft when _neighbours.TryGetValue(change.Member.Name, out Neighbour? left):
                         // It closes its links itself, once its clients are served.
                         left.HasLeft = true;
+                        if (left.Link is { } link)
+                        {
+                            Left(link);
+                        }
+
                         Forget(change.Member.Name, left);
                         break;
                 }

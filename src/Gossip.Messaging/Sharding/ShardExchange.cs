@@ -50,7 +50,7 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
                     throw new InvalidOperationException($"A messenger can have {MaximumGroups} groups of shards.");
                 }
 
-                group = new ShardGroup(name, count, self().Name, _peers.Keys, time, pause);
+                group = new ShardGroup(name, count, self, _peers.Keys, time, pause);
                 _groups.Add(name, group);
                 others = [.. _peers.Values.Select(groups => groups.GetValueOrDefault(name)).OfType<ShardMember>()];
                 foreach (ShardMember member in others.Where(member => member.Count == count))
@@ -102,6 +102,19 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
         }
     }
 
+    /// <inheritdoc cref="ShardGroup.Left"/>
+    public void Left(Peer peer)
+    {
+        lock (_gate)
+        {
+            foreach ((string name, ShardMember member) in _peers.GetValueOrDefault(peer) ?? [])
+            {
+                member.HasLeft = true;
+                _groups.GetValueOrDefault(name)?.Left();
+            }
+        }
+    }
+
     /// <inheritdoc />
     public void Receive(Peer peer, ReadOnlySpan<byte> message)
     {
@@ -126,6 +139,7 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
             if (!_groups.TryGetValue(said.Group, out group) || group.Count != said.Count)
             {
                 member!.Held = said.Held;
+                member.Draining = said.Draining;
                 member.TakesPart = said.TakesPart;
             }
             else

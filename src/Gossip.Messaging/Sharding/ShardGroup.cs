@@ -10,13 +10,13 @@ namespace Gossip.Messaging.Sharding;
 /// </summary>
 /// <param name="name">The name of the group.</param>
 /// <param name="count">The number of shards.</param>
-/// <param name="self">The name of this node.</param>
+/// <param name="self">Returns this node as a member.</param>
 /// <param name="peers">The members that are linked now.</param>
 /// <param name="time">The clock.</param>
 /// <param name="pause">How long a shard that no member holds is left alone.</param>
-internal sealed class ShardGroup(string name, int count, string self, IReadOnlyCollection<Peer> peers, TimeProvider time, TimeSpan pause)
+internal sealed class ShardGroup(string name, int count, Func<Member> self, IReadOnlyCollection<Peer> peers, TimeProvider time, TimeSpan pause)
 {
-    private readonly ShardMember _self = new(self, count, peer: null);
+    private readonly ShardMember _self = new(self().Name, count, peer: null);
     private readonly List<ShardMember> _others = [];
     private readonly Rendezvous _rendezvous = new(name, count);
 
@@ -44,7 +44,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public int[] Begun => [.. Enumerable.Range(0, count).Where(shard => _begun[shard])];
 
     /// <summary>What this node says about its part.</summary>
-    public byte[] Describe(params int[] handed) => new ShardMessage(name, count, _self.TakesPart, _self.Held, handed).Write();
+    public byte[] Describe(params int[] handed) => new ShardMessage(name, count, _self.TakesPart, _self.Held, _self.Draining, handed).Write();
 
     /// <summary>Returns the member that holds a shard, as far as this node knows.</summary>
     public ShardMember? HolderOf(int shard) =>
@@ -68,19 +68,22 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>Removes a member that may still work on its shards for a while.</summary>
     public void Remove(ShardMember member)
     {
-        Reserve(shard => member.Held[shard] || _rendezvous[shard] == member);
+        Reserve(shard => member.Held[shard] || member.Draining[shard] || _rendezvous[shard] == member);
         _others.Remove(member);
         _rendezvous.Remove(member);
         Settle(hasNews: false);
         Changed.Set();
     }
 
+    /// <summary>Tells the others which shards a member still holds that has left the cluster.</summary>
+    public void Left() => Settle(hasNews: false);
+
     /// <summary>Takes in what another member says.</summary>
     public void Hear(ShardMember member, in ShardMessage message)
     {
-        BitArray held = message.Held;
-        Reserve(shard => member.Held[shard] && !held[shard]);
-        member.Held = held;
+        (BitArray held, BitArray draining) = (message.Held, message.Draining);
+        Reserve(shard => (member.Held[shard] && !held[shard]) || (member.Draining[shard] && !draining[shard]));
+        (member.Held, member.Draining) = (held, draining);
         if (member.TakesPart != message.TakesPart)
         {
             member.TakesPart = message.TakesPart;
@@ -181,11 +184,16 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>Takes the shards that should be this node's and that no member has held for the pause.</summary>
     private void TakeFree(DeadlineTimer timer)
     {
+        if (self().State == MemberState.Left)
+        {
+            return; // it does not learn what newcomers hold
+        }
+
         long now = time.GetTimestamp(), next = long.MaxValue;
         bool hasTaken = false;
         for (int shard = 0; shard < count; shard++)
         {
-            if (_rendezvous[shard] != _self || _self.Held[shard] || IsHeldByAnother(shard))
+            if (_rendezvous[shard] != _self || _self.Held[shard] || IsHeldByAnother(shard) || IsDraining(shard))
             {
                 continue;
             }
@@ -213,6 +221,8 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
 
     private bool IsHeldByAnother(int shard) => _others.Exists(member => member.Held[shard]);
 
+    private bool IsDraining(int shard) => _others.Exists(member => member.Draining[shard]);
+
     /// <summary>Leaves shards alone for the pause, because a member may still work on them, or is about to begin.</summary>
     private void Reserve(Func<int, bool> condition)
     {
@@ -231,6 +241,9 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         [
             .. Enumerable.Range(0, count).Where(shard => _self.Held[shard] && !_begun[shard] && shard != _stopping && _rendezvous[shard] != _self),
         ];
+        BitArray draining = _others.Where(member => member.HasLeft).Aggregate(new BitArray(count), (all, member) => all.Or(member.Held));
+        hasNews |= _self.Draining.Xor(draining).HasAnySet();
+        _self.Draining = draining;
         if (handed.Length == 0 && !hasNews)
         {
             return;

@@ -8,22 +8,26 @@ namespace Gossip.Messaging.Sharding;
 /// <summary>
 /// What a member says about its part in one group: the length of the group's name (1 byte), the name, the number of shards (2 bytes), whether it takes
 /// part (1 byte), the shards that it holds (1 bit each), and the shards that it hands to the receiver (2 bytes each). Numbers are little-endian.
+/// If the byte for taking part has <see cref="HasDraining"/>, then <see cref="ShardMember.Draining"/> follows the shards that it holds, in the same form.
 /// </summary>
-internal readonly record struct ShardMessage(string Group, int Count, bool TakesPart, BitArray Held, int[] Handed)
+internal readonly record struct ShardMessage(string Group, int Count, bool TakesPart, BitArray Held, BitArray Draining, int[] Handed)
 {
+    private const int HasDraining = 2;
+
     /// <summary>Reads a message.</summary>
     /// <exception cref="WireException">The message is malformed.</exception>
     public static ShardMessage Read(ReadOnlySpan<byte> message)
     {
         ReadOnlySpan<byte> group = Take(ref message, Take(ref message, 1)[0]);
         int count = BinaryPrimitives.ReadUInt16LittleEndian(Take(ref message, 2));
-        bool takesPart = Take(ref message, 1)[0] != 0;
+        byte flags = Take(ref message, 1)[0];
         if (group.IsEmpty || count is 0 or > Shards.MaximumCount)
         {
             throw new WireException("A group of shards has no name, or a wrong number of shards.");
         }
 
-        var held = new BitArray(Take(ref message, (count + 7) / 8).ToArray()) { Length = count };
+        BitArray held = TakeBits(ref message, count);
+        BitArray draining = (flags & HasDraining) != 0 ? TakeBits(ref message, count) : new BitArray(count);
         if (message.Length % 2 != 0 || message.Length / 2 > count)
         {
             throw new WireException("The list of shards has a wrong length.");
@@ -39,21 +43,28 @@ internal readonly record struct ShardMessage(string Group, int Count, bool Takes
             }
         }
 
-        return new ShardMessage(Encoding.UTF8.GetString(group), count, takesPart, held, handed);
+        return new ShardMessage(Encoding.UTF8.GetString(group), count, (flags & 1) != 0, held, draining, handed);
     }
 
     public byte[] Write()
     {
         int nameLength = Encoding.UTF8.GetByteCount(Group);
         int heldLength = (Count + 7) / 8;
-        byte[] message = new byte[1 + nameLength + 2 + 1 + heldLength + (2 * Handed.Length)];
+        int drainingLength = Draining.HasAnySet() ? heldLength : 0;
+        byte[] message = new byte[1 + nameLength + 2 + 1 + heldLength + drainingLength + (2 * Handed.Length)];
         message[0] = (byte)nameLength;
         Encoding.UTF8.GetBytes(Group, message.AsSpan(1));
         Span<byte> rest = message.AsSpan(1 + nameLength);
         BinaryPrimitives.WriteUInt16LittleEndian(rest, (ushort)Count);
         rest[2] = TakesPart ? (byte)1 : (byte)0;
         Held.CopyTo(message, 1 + nameLength + 3);
-        rest = rest[(3 + heldLength)..];
+        if (drainingLength > 0)
+        {
+            rest[2] |= HasDraining;
+            Draining.CopyTo(message, 1 + nameLength + 3 + heldLength);
+        }
+
+        rest = rest[(3 + heldLength + drainingLength)..];
         for (int i = 0; i < Handed.Length; i++)
         {
             BinaryPrimitives.WriteUInt16LittleEndian(rest[(2 * i)..], (ushort)Handed[i]);
@@ -61,6 +72,8 @@ internal readonly record struct ShardMessage(string Group, int Count, bool Takes
 
         return message;
     }
+
+    private static BitArray TakeBits(ref ReadOnlySpan<byte> message, int count) => new(Take(ref message, (count + 7) / 8).ToArray()) { Length = count };
 
     private static ReadOnlySpan<byte> Take(ref ReadOnlySpan<byte> message, int length)
     {

@@ -1,4 +1,6 @@
 using Gossip.Simulation.Network;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 
 namespace Gossip.Messaging.Tests.Maps;
 
@@ -44,6 +46,24 @@ public sealed class LinkedMapTests
         messengers.Advance(10);
         Assert.That(maps[0], Is.Not.Empty);
         Assert.That(maps.Select(map => map.OrderBy(entry => entry.Key, StringComparer.Ordinal)), Has.All.EqualTo(maps[0].OrderBy(entry => entry.Key, StringComparer.Ordinal)));
+    }
+
+    [Test]
+    public void A_messenger_that_closes_refuses_writes_and_logs_those_that_were_not_taken()
+    {
+        using var log = new FakeLoggerProvider();
+        using var messengers = new MessengerFixture(2, configure: options => options with { LoggerFactory = new LoggerFactory([log]) });
+        ReplicatedMap<int>[] maps = [.. messengers.Messengers.Select(messenger => messenger.Map<int>("numbers"))];
+        messengers.Advance(10);
+        using IDisposable cut = messengers.CutOff(0);
+        messengers.Cluster.Run(async () => await maps[0].SetAsync("before", 1));
+
+        _ = messengers.Cluster.Simulator.Start(async () => await messengers[0].DisposeAsync());
+        messengers.Advance(0.5);
+
+        Assert.That(async () => await maps[0].SetAsync("meanwhile", 2), Throws.TypeOf<ObjectDisposedException>());
+        messengers.Advance(2);
+        Assert.That(log.Collector.GetSnapshot().Select(record => record.Message), Has.One.Contains("last writes"));
     }
 
     [Test]

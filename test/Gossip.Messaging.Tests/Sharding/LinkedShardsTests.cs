@@ -21,6 +21,32 @@ public sealed class LinkedShardsTests
         Assert.That(held[0].Concat(held[2]).Order(), Is.EqualTo(Enumerable.Range(0, 64)));
     }
 
+    [Test]
+    public void A_newcomer_and_a_member_that_has_left_never_work_on_the_same_shard([Values] bool anotherCrashes)
+    {
+        using var messengers = new MessengerFixture(3);
+        HashSet<int>[] held = [.. Enumerable.Range(0, 3).Select(node => Work(messengers, node))];
+        messengers.Advance(10);
+
+        messengers.Cluster.Run(() => messengers[0].Cluster.LeaveAsync());
+        messengers.Add(seed: 1);
+        HashSet<int> newcomer = Work(messengers, 3);
+        messengers.Advance(10);
+        if (anotherCrashes)
+        {
+            messengers.Cluster.Nodes[2].Crash(CrashKind.ProcessLost);
+            held[2] = [];
+        }
+
+        messengers.Advance(10);
+        Assert.That(newcomer, Is.Not.Empty);
+        Assert.That(newcomer.Intersect(held[0]), Is.Empty);
+
+        messengers.Stop(0);
+        messengers.Advance(10);
+        Assert.That(held[1].Concat(held[2]).Concat(newcomer).Order(), Is.EqualTo(Enumerable.Range(0, 64)));
+    }
+
     private static HashSet<int> Work(MessengerFixture messengers, int node)
     {
         HashSet<int> held = [];
