@@ -46,7 +46,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     public bool TryFind(ReadOnlySpan<byte> utf8Name, [NotNullWhen(true)] out MemberRecord? record)
     {
         record = null;
-        Span<char> name = stackalloc char[WireLimits.MaximumNameLength];
+        Span<char> name = stackalloc char[Math.Min(utf8Name.Length, WireLimits.MaximumNameLength)];
         return Utf8.ToUtf16(utf8Name, name, out _, out int length, replaceInvalidSequences: false) == OperationStatus.Done
             && _byName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..length], out record);
     }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text.Unicode;
 using MessagePack;
 
@@ -28,6 +29,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
     /// <param name="message">The message.</param>
     /// <param name="length">The length of the message, in bytes.</param>
     /// <returns>Whether the bytes are a well-formed message.</returns>
+    [MethodImpl(MethodImplOptions.NoInlining)] // within a caller, the compiler runs out of budget before it has inlined the comparisons of keys
     public static bool TryRead<T>(ReadOnlySpan<byte> body, out T message, out int length)
         where T : struct, IFields, allows ref struct
     {
@@ -46,6 +48,13 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
 
     public bool TryReadMapHeader(out uint count)
     {
+        if (Code is >= MessagePackCode.MinFixMap and <= MessagePackCode.MaxFixMap)
+        {
+            count = Code & 0x0fu;
+            _rest = _rest[1..];
+            return true;
+        }
+
         bool read = TryReadHeader(MessagePackType.Map, out long children);
         count = (uint)(children / 2);
         return read;
@@ -115,7 +124,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
             return TryReadRaw(out ReadOnlySpan<byte> bytes) && TryConvert(bytes, out versions);
         }
 
-        Span<byte> integers = stackalloc byte[6];
+        Span<byte> integers = [0, 0, 0, 0, 0, 0];
         bool read = TryReadHeader(MessagePackType.Array, out long count) && count <= integers.Length;
         for (int i = 0; read && i < count; i++)
         {
@@ -147,16 +156,21 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
     {
         value = 0;
         byte code = Code;
-        if (Type != MessagePackType.Integer)
+        if (code <= MessagePackCode.MaxFixInt)
+        {
+            _rest = _rest[1..];
+            return (value = code) <= maximum;
+        }
+
+        // The last two bits of these eight codes give the width: 1, 2, 4 or 8 bytes.
+        int width = 1 << (code & 3);
+        if (code is < MessagePackCode.UInt8 or > MessagePackCode.Int64 || width >= _rest.Length)
         {
             return TryReadNil();
         }
 
-        if (!TryReadPayload(out ReadOnlySpan<byte> bytes))
-        {
-            return false;
-        }
-
+        ReadOnlySpan<byte> bytes = _rest.Slice(1, width);
+        _rest = _rest[(1 + width)..];
         foreach (byte next in bytes)
         {
             value = (value << 8) | next;

@@ -8,6 +8,7 @@ namespace Gossip.Wire;
 /// <summary>
 /// Writes the fields of a message with <see cref="MessagePackWriter"/>, in the old format that every peer reads: raw strings, no binary type.
 /// </summary>
+/// <remarks>Fields are not inlined: in a whole message, the compiler runs out of budget for the small methods of the writer.</remarks>
 internal static class FieldWriter
 {
     /// <summary>Writes the type byte, except for a record within a message, and the number of fields that follow.</summary>
@@ -24,18 +25,21 @@ internal static class FieldWriter
         return writer;
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, uint value)
     {
         writer.WriteString(key);
         writer.Write(value);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, bool value)
     {
         writer.WriteString(key);
         writer.Write(value);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, string value)
     {
         writer.WriteString(key);
@@ -43,6 +47,7 @@ internal static class FieldWriter
     }
 
     /// <summary>Writes bytes. A <see langword="default"/> span is written as nil, an empty one is not.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, scoped ReadOnlySpan<byte> value)
     {
         writer.WriteString(key);
@@ -52,11 +57,11 @@ internal static class FieldWriter
             return;
         }
 
-        writer.WriteStringHeader(value.Length);
-        value.CopyTo(writer.GetSpan(value.Length));
-        writer.Advance(value.Length);
+        // The writer copies the bytes, but does not declare its parameter as scoped.
+        writer.WriteString(MemoryMarshal.CreateReadOnlySpan(ref MemoryMarshal.GetReference(value), value.Length));
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, in MemberVersions? versions)
     {
         scoped ReadOnlySpan<byte> bytes = versions is { } v
