@@ -125,7 +125,7 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <typeparam name="T">The type of its messages.</typeparam>
     /// <param name="name">The name of the topic, 1 to 512 bytes as UTF-8.</param>
     /// <returns>The topic. It costs nothing until it is used.</returns>
-    /// <exception cref="ArgumentException">The name is empty or too long.</exception>
+    /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public Topic<T> Topic<T>(string name)
     {
         CheckName(name);
@@ -141,7 +141,7 @@ public sealed partial class Messenger : IAsyncDisposable
     /// A task that completes when the message is queued for every subscriber. Each gets it once, and the messages of one publisher in the order of
     /// these calls, unless a connection breaks or it is too slow. Then it is told how many it missed.
     /// </returns>
-    /// <exception cref="ArgumentException">The name is empty or too long, or the message is too long.</exception>
+    /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or the message is too long.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public async ValueTask PublishAsync<T>(string topic, T message, CancellationToken cancellationToken = default)
@@ -173,7 +173,7 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
     /// <param name="options">The options; used by the first call only.</param>
     /// <returns>The map. Other members have its entries as soon as they have a map of this name.</returns>
-    /// <exception cref="ArgumentException">The name is empty or too long, or an option is out of range.</exception>
+    /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or an option is out of range.</exception>
     /// <exception cref="InvalidOperationException">This process has a map of this name with values of another type.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public ReplicatedMap<T> Map<T>(string name, ReplicatedMapOptions? options = null) => _maps.Map<T>(name, options);
@@ -224,7 +224,9 @@ public sealed partial class Messenger : IAsyncDisposable
     internal static void CheckName(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        if (name.Length > TopicMessage.MaximumNameLength || Encoding.UTF8.GetByteCount(name) > TopicMessage.MaximumNameLength)
+
+        // Half of a surrogate pair causes an ArgumentException here. Other members would read another name.
+        if (name.Length > TopicMessage.MaximumNameLength || MapReader.StrictUtf8.GetByteCount(name) > TopicMessage.MaximumNameLength)
         {
             throw new ArgumentException($"The name has {Encoding.UTF8.GetByteCount(name):N0} bytes; at most {TopicMessage.MaximumNameLength} are allowed.", nameof(name));
         }

@@ -12,8 +12,9 @@ public sealed record MessengerOptions
     public IMessageSerializer Serializer { get; set; } = RuntimeFeature.IsDynamicCodeSupported ? new MessagePackMessages() : new NoSerializer();
 
     /// <summary>
-    /// The maximum number of bytes that wait to be sent to one member; at least 1 MiB, by default 32 MiB. A publisher waits up to a second for
-    /// room. Then it goes on without that member, which gets them later, as far as they are kept (<see cref="MaximumLogBytes"/>).
+    /// The maximum number of bytes that wait to be sent to one member; at least 1 MiB, by default 32 MiB. Publishers wait for a member that takes
+    /// a quarter of this in a second. They go on without a slower one, which gets the messages later, as far as
+    /// they are kept (<see cref="MaximumLogBytes"/>).
     /// </summary>
     public long MaximumQueuedBytes { get; set; } = 32 << 20;
 

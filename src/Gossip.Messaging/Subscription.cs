@@ -26,7 +26,7 @@ public sealed class Subscription<T> : IAsyncDisposable
     /// A task that completes when all linked members know. What they publish from then on arrives, or is reported as missed. A member that does
     /// not answer within a second is not waited for.
     /// </returns>
-    /// <exception cref="ArgumentException">The name is empty or too long.</exception>
+    /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     /// <exception cref="InvalidOperationException">This node follows 500,000 other topics already.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The subscription or the messenger is disposed.</exception>

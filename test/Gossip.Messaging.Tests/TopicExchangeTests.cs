@@ -9,7 +9,7 @@ namespace Gossip.Messaging.Tests;
 public sealed class TopicExchangeTests
 {
     [Test]
-    public void One_member_can_subscribe_to_half_of_all_topics()
+    public void A_member_with_too_many_topics_costs_only_itself()
     {
         var topics = new TopicExchange(TimeProvider.System, logBytes: 0);
         var greedy = new SilentPeer(1);
@@ -65,14 +65,14 @@ public sealed class TopicExchangeTests
     {
         var topics = new TopicExchange(TimeProvider.System, logBytes: 0);
         topics.Subscribe("a", new TopicQueue(maximumCount: 10, maximumBytes: 10));
-        ulong id = new TopicTable(TimeProvider.System).GetOrAdd("a").Id;
         SilentPeer liar = new(1, "liar"), honest = new(1, "honest");
         topics.Linked(liar);
-        topics.Receive(liar, TopicMessage.Create(TopicOperation.Begin, id, 1000));
+        topics.Receive(liar, TopicMessage.Create(TopicOperation.Begin, [1, 1, 1000, 0]));
 
         topics.Linked(honest);
-        topics.Receive(honest, TopicMessage.Create(TopicOperation.Begin, id, 1));
-        topics.Receive(honest, TopicMessage.Create(TopicOperation.Message, id, 1));
+        Assert.That(new TopicMessage(honest.Last.Span)[1], Is.Zero, "the number that it is asked for");
+        topics.Receive(honest, TopicMessage.Create(TopicOperation.Begin, [1, 1, 1, 0]));
+        topics.Receive(honest, TopicMessage.Create(TopicOperation.Message, [1, 1]));
 
         Assert.That(topics.ReceivedCount, Is.EqualTo(1));
     }
@@ -89,7 +89,7 @@ public sealed class TopicExchangeTests
         {
             var peer = new SilentPeer(1);
             receiver.Linked(peer);
-            receiver.Receive(peer, new TopicMessage(TopicMessage.Create(catchesUp ? TopicOperation.CaughtUp : TopicOperation.Begin)));
+            receiver.Receive(peer, new TopicMessage(TopicMessage.Create(catchesUp ? TopicOperation.CaughtUp : TopicOperation.Reach, [1, 1])));
             time.Advance(TimeSpan.FromSeconds(20));
             receiver.Lost(peer);
             receiver.WarnIfDue();
@@ -98,11 +98,48 @@ public sealed class TopicExchangeTests
         Assert.That(queue.TryTake(out _), Is.EqualTo(!catchesUp));
     }
 
-    private static byte[] Subscribe(int topic) => TopicMessage.Subscribe($"topic {topic}", TimeSpan.Zero, next: 0);
+    [Test]
+    public void A_node_that_loses_300_links_asks_for_no_message_again()
+    {
+        var topics = new TopicExchange(new FakeTimeProvider(), logBytes: 0);
+        topics.Subscribe("a", new TopicQueue(maximumCount: 10, maximumBytes: 10));
+        List<SilentPeer> peers = [.. Enumerable.Range(1, 300).Select(instance => new SilentPeer((ulong)instance))];
+        foreach (SilentPeer peer in peers)
+        {
+            topics.Linked(peer);
+            topics.Receive(peer, TopicMessage.Create(TopicOperation.Begin, [1, 1, 1, 0]));
+            topics.Receive(peer, TopicMessage.Create(TopicOperation.Message, [1, 1]));
+        }
+
+        peers.ForEach(topics.Lost);
+        peers.ForEach(topics.Linked);
+
+        Assert.That(peers.Select(peer => new TopicMessage(peer.Last.Span)[1]), Is.All.EqualTo(2));
+    }
+
+    [Test]
+    public void A_busy_topic_finds_the_number_of_a_time_closely([Values(1, 10, 100)] int secondsAgo)
+    {
+        var time = new FakeTimeProvider();
+        var topic = new LocalTopic("a", id: 1, firstNumber: 1);
+        for (int i = 0; i < 6000; i++)
+        {
+            time.Advance(TimeSpan.FromSeconds(0.1));
+            topic.Publish(time);
+        }
+
+        ulong since = topic.Next - topic.NextAt(time.GetTimestamp() - (secondsAgo * time.TimestampFrequency)).Next;
+
+        Assert.That(since, Is.InRange(10 * secondsAgo, 15 * secondsAgo));
+    }
+
+    private static byte[] Subscribe(int topic) => TopicMessage.Create(TopicOperation.Subscribe, [1, 0, 0], $"topic {topic}");
 
     private sealed class SilentPeer(ulong instance, string? name = null) : Peer
     {
         public int SentCount { get; private set; }
+
+        public ReadOnlyMemory<byte> Last { get; private set; }
 
         public Action? WriteOnCaller { get; init; }
 
@@ -110,7 +147,7 @@ public sealed class TopicExchangeTests
 
         public override ulong Instance => instance;
 
-        public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message) => SentCount++;
+        public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message) => (SentCount, Last) = (SentCount + 1, message);
 
         public override void Flush(bool onThisThread) => (onThisThread ? WriteOnCaller : null)?.Invoke();
     }

@@ -100,6 +100,27 @@ public sealed class TopicTests
     }
 
     [Test]
+    public void A_name_with_half_a_surrogate_pair_is_refused()
+    {
+        using var messengers = new MessengerFixture(1);
+
+        Assert.That(() => messengers[0].Topic<int>("party\ud83d"), Throws.InstanceOf<ArgumentException>());
+    }
+
+    [Test]
+    public void Names_with_the_same_hash_are_different_topics()
+    {
+        using var messengers = new MessengerFixture(2);
+        List<Received<int>> received = messengers.Collect<int>(1, "cZlbPHbr");
+
+        messengers.Publish(0, "room/garden-00053189", 1);
+        messengers.Publish(0, "cZlbPHbr", 2);
+        messengers.Advance(1);
+
+        Assert.That(received.Select(message => message.Message), Is.EqualTo([2]));
+    }
+
+    [Test]
     public void Topics_of_one_publisher_keep_their_common_order()
     {
         using var messengers = new MessengerFixture(2);

@@ -25,7 +25,7 @@ internal interface IExchange
     /// <exception cref="WireException">The message is malformed. The link ends.</exception>
     void Receive(Peer peer, ReadOnlySpan<byte> message);
 
-    /// <summary>A peer for which <see cref="Peer.TrySend"/> had no room has plenty again.</summary>
+    /// <summary>A peer for which <see cref="Peer.TrySend"/> had no room has more now.</summary>
     void Drained(Peer peer)
     {
     }

@@ -35,7 +35,7 @@ internal abstract class Peer
 
     /// <summary>Queues a message that may be left out; <see cref="Flush"/> must follow. A rented buffer is shared until the message is sent.</summary>
     /// <returns>
-    /// Whether there was room for it. If not, <see cref="IExchange.Drained"/> follows once there is plenty.
+    /// Whether there was room for it. If not, <see cref="IExchange.Drained"/> follows once there is more.
     /// </returns>
     public virtual bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null)
     {
@@ -51,5 +51,8 @@ internal abstract class Peer
     }
 
     /// <summary>Waits until there is room for messages that may be left out, but not for long.</summary>
-    public virtual Task WaitForRoomAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <param name="hasWaited">Whether the caller has waited for this message before.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The wait, after which the caller asks again; <see langword="null"/> if it can go on.</returns>
+    public virtual Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken) => null;
 }

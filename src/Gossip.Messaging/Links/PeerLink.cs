@@ -15,11 +15,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     /// <summary>The maximum length of a message with what an exchange adds, in bytes.</summary>
     public const int LongestMessage = (20 << 20) + (4 << 10);
 
-    private const byte Version = 1;
-    private const int HeaderLength = sizeof(int) + 1;
-
-    /// <summary>The memory for a message that waits, besides its bytes.</summary>
-    private const int Overhead = 96;
+    private const byte Version = 2;
 
     /// <summary>How often <see cref="Beat"/> is called.</summary>
     public static readonly TimeSpan BetweenBeats = TimeSpan.FromSeconds(5);
@@ -27,23 +23,12 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     /// <summary>How long a link may be silent. Its members send something every <see cref="BetweenBeats"/>.</summary>
     private static readonly TimeSpan LongestSilence = 4 * BetweenBeats;
 
-    /// <summary>How long a publisher waits for a member that does not keep up, before it leaves out messages for it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
-    private readonly Queue<(ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented)> _queue = new();
-    private readonly List<TaskCompletionSource> _waiting = [];
-
-    /// <summary>What is still to be sent of a long message.</summary>
-    private ReadOnlyMemory<byte> _unsent;
+    private readonly SendQueue _queue = new(settings.MaximumQueuedBytes, settings.Time);
 
     /// <summary>What has arrived of a long message, its whole length and its exchange.</summary>
     private (byte[] Bytes, int Count, int Length, ExchangeKind Kind)? _arriving;
-    private long _queued;
-    private long _fullSince;
     private ulong _instance;
-    private bool _isBehind;
-    private bool _hasEnded;
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
@@ -63,19 +48,17 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
     public bool IsGreeted => Volatile.Read(ref _instance) != 0;
 
-    private bool IsFull => _queued > settings.MaximumQueuedBytes;
-
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
         lock (_gate)
         {
             Enqueue(kind, message);
-            if (_hasEnded || _queued <= 2 * settings.MaximumQueuedBytes + LongestMessage)
+            if (_queue.Bytes <= 2 * settings.MaximumQueuedBytes + LongestMessage)
             {
                 return;
             }
 
-            _hasEnded = true;
+            _queue.End();
         }
 
         // On another thread: this one may hold the lock of an exchange, which learns of the end.
@@ -86,21 +69,16 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     {
         while (true)
         {
-            TaskCompletionSource room = Completions.New();
+            TaskCompletionSource room;
             lock (_gate)
             {
-                if (_hasEnded)
-                {
-                    return;
-                }
-
-                if (!IsFull)
+                if (!_queue.IsFull)
                 {
                     Enqueue(kind, message);
                     return;
                 }
 
-                AddWait(room);
+                room = _queue.AddWait();
             }
 
             await room.AwaitAsync(cancellationToken);
@@ -111,38 +89,18 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     {
         lock (_gate)
         {
-            if (_isBehind || IsFull)
-            {
-                _isBehind = true;
-                return false;
-            }
-
-            Add(kind, message, rented);
-            return true;
+            return _queue.TryAdd(kind, message, rented);
         }
     }
 
     public override void Flush(bool onThisThread) => link.Wake(onThisThread);
 
-    public override Task WaitForRoomAsync(CancellationToken cancellationToken)
+    public override Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            if (!IsFull || _isBehind || _hasEnded)
-            {
-                return Task.CompletedTask;
-            }
-
-            if (_waiting.Count > 0 && settings.Time.GetElapsedTime(_fullSince) >= Patience)
-            {
-                // Those that waited before may have given up earlier.
-                _isBehind = true;
-                return Task.CompletedTask;
-            }
-
-            TaskCompletionSource room = Completions.New();
-            AddWait(room);
-            return WaitAsync(room, cancellationToken);
+            TimeSpan longest = _queue.TimeToWait(hasWaited);
+            return longest > TimeSpan.Zero ? WaitAsync(_queue.AddWait(), longest, cancellationToken) : null;
         }
     }
 
@@ -162,9 +120,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         await link.WaitForEndAsync(CancellationToken.None);
         lock (_gate)
         {
-            _hasEnded = true;
-            _queue.Clear();
-            EndWaits();
+            _queue.End();
         }
 
         if (IsGreeted)
@@ -195,7 +151,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
         lock (_gate)
         {
-            if (!_hasWritten && _queue.Count == 0)
+            if (!_hasWritten && _queue.Bytes == 0)
             {
                 Enqueue(ExchangeKind.Hello, default);
             }
@@ -216,18 +172,14 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
                 return;
             }
 
-            if (!_isReady)
+            if (_isReady)
             {
-                // The greeting still waits, and must not follow now.
-                _hasEnded = true;
-                _queue.Clear();
+                Enqueue(ExchangeKind.End, default);
             }
-        }
-
-        // Before the link is ready, the member has not been sent what it missed, and must not think that it has everything.
-        if (_isReady)
-        {
-            Send(ExchangeKind.End, default);
+            else
+            {
+                _queue.End(); // the greeting still waits, and must not follow now
+            }
         }
 
         link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
@@ -236,39 +188,14 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     public int Fill(Span<byte> buffer)
     {
         int length;
-        bool hasCaughtUp;
+        bool hasDrained;
         lock (_gate)
         {
-            length = TakeUnsent(buffer);
-
-            // Only the first message of a frame is divided, so the receiver copies no short ones.
-            while (_queue.TryPeek(out (ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented) next)
-                && (length == 0 || HeaderLength + next.Message.Length <= buffer.Length - length))
-            {
-                _unsent = _queue.Dequeue().Message;
-                _queued -= Overhead + (next.Rented?.Unused ?? 0);
-                BinaryPrimitives.WriteInt32LittleEndian(buffer[length..], next.Message.Length);
-                buffer[length + sizeof(int)] = (byte)next.Kind;
-                length += HeaderLength;
-                length += TakeUnsent(buffer[length..]);
-                if (_unsent.IsEmpty)
-                {
-                    next.Rented?.Release();
-                }
-            }
-
+            (length, hasDrained) = _queue.Take(buffer);
             _hasWritten |= length > 0;
-            if (!IsFull)
-            {
-                EndWaits();
-            }
-
-            // Not only when nothing waits: long answers to requests may keep the queue busy all the time.
-            hasCaughtUp = _isBehind && _queued <= settings.MaximumQueuedBytes / 2;
-            _isBehind &= !hasCaughtUp;
         }
 
-        if (hasCaughtUp)
+        if (hasDrained)
         {
             foreach (IExchange exchange in exchanges.Values)
             {
@@ -284,13 +211,13 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         Volatile.Write(ref _heard, settings.Time.GetTimestamp());
         for (bytes = Collect(bytes); !bytes.IsEmpty;)
         {
-            if (bytes.Length < HeaderLength || BinaryPrimitives.ReadInt32LittleEndian(bytes) is not (>= 0 and <= LongestMessage and var length))
+            if (bytes.Length < SendQueue.HeaderLength || BinaryPrimitives.ReadInt32LittleEndian(bytes) is not (>= 0 and <= LongestMessage and var length))
             {
                 throw new WireException($"A message between members has at most {LongestMessage:N0} bytes; this one claims another length.");
             }
 
             var kind = (ExchangeKind)bytes[sizeof(int)];
-            bytes = bytes[HeaderLength..];
+            bytes = bytes[SendQueue.HeaderLength..];
             if (length > bytes.Length)
             {
                 _arriving = (bytes.ToArray(), bytes.Length, length, kind);
@@ -304,25 +231,13 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
-        Add(kind, message, rented: null);
+        _queue.Add(kind, message);
         link.Wake();
     }
 
-    private void Add(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented)
+    private async Task WaitAsync(TaskCompletionSource room, TimeSpan longest, CancellationToken cancellationToken)
     {
-        if (_hasEnded)
-        {
-            return;
-        }
-
-        rented?.Share();
-        _queue.Enqueue((kind, message, rented));
-        _queued += Overhead + message.Length + (rented?.Unused ?? 0);
-    }
-
-    private async Task WaitAsync(TaskCompletionSource room, CancellationToken cancellationToken)
-    {
-        using var patience = new Deadline(Patience, settings.Time, cancellationToken);
+        using var patience = new Deadline(longest, settings.Time, cancellationToken);
         try
         {
             await room.AwaitAsync(patience.Token);
@@ -331,38 +246,6 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         {
             cancellationToken.ThrowIfCancellationRequested();
         }
-
-        lock (_gate)
-        {
-            // From now on, publishers go on without this member, until it has plenty of room.
-            _isBehind |= IsFull;
-        }
-    }
-
-    private void AddWait(TaskCompletionSource room)
-    {
-        _fullSince = _waiting.Count == 0 ? settings.Time.GetTimestamp() : _fullSince;
-        _waiting.Add(room);
-    }
-
-    /// <summary>Lets the publishers that wait for room go on.</summary>
-    private void EndWaits()
-    {
-        foreach (TaskCompletionSource waiting in _waiting)
-        {
-            waiting.TrySetResult();
-        }
-
-        _waiting.Clear();
-    }
-
-    private int TakeUnsent(Span<byte> buffer)
-    {
-        int count = Math.Min(_unsent.Length, buffer.Length);
-        _unsent.Span[..count].CopyTo(buffer);
-        _unsent = count == _unsent.Length ? default : _unsent[count..];
-        _queued -= count;
-        return count;
     }
 
     /// <summary>Adds bytes to the long message that is arriving, if there is one.</summary>
@@ -398,6 +281,11 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
             if (kind != ExchangeKind.Hello || message.Length < 1 + sizeof(ulong) || BinaryPrimitives.ReadUInt64LittleEndian(message[1..]) is not (> 0 and var instance))
             {
                 throw new WireException("The first message of a member is not a greeting.");
+            }
+
+            if (message[0] != Version)
+            {
+                throw new WireException($"The messenger of {member.Name} has version {message[0]} of the protocol, and this one has {Version}.");
             }
 
             _instance = instance;

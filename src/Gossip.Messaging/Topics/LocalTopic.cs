@@ -12,10 +12,17 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
 
     public string Name => name;
 
+    /// <summary>Stands for the name in this node's messages. It is no hash, because users of an application may choose names that collide.</summary>
     public ulong Id => id;
 
     /// <summary>The number of the next message that this node publishes.</summary>
     public ulong Next { get; private set; } = firstNumber;
+
+    /// <summary>Where in the log the latest message was that has left it, and the number after that message.</summary>
+    public (long Position, ulong Next) Dropped { get; set; } = (-1, firstNumber);
+
+    /// <summary>The ID of this process's latest subscription.</summary>
+    public ulong Subscription { get; set; }
 
     /// <summary>The other members that subscribe. Replaced, and never changed, so it can be read without the lock.</summary>
     public Subscriber[] Subscribers { get; set; } = [];
@@ -28,8 +35,8 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     /// </summary>
     public long? SubscribedAt { get; set; }
 
-    /// <summary>The members that have not confirmed this process's subscription yet, each with its <see cref="Publisher.Asked"/> of that time.</summary>
-    public Dictionary<Publisher, long> Unconfirmed { get; } = [];
+    /// <summary>The members that have not confirmed this process's subscription yet.</summary>
+    public HashSet<Publisher> Unconfirmed { get; } = [];
 
     /// <summary>Completed when <see cref="Unconfirmed"/> is empty.</summary>
     public List<TaskCompletionSource> Waiting { get; } = [];
@@ -63,12 +70,7 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
         {
             if (_marks.Count == MostMarks)
             {
-                // Every second one of the older half joins the one before it, so the marks reach back further and further.
-                for (int i = (MostMarks / 2) - 1; i > 0; i -= 2)
-                {
-                    _marks[i - 1] = _marks[i - 1] with { Last = _marks[i].Last };
-                    _marks.RemoveAt(i);
-                }
+                JoinTwoMarks(now);
             }
 
             _marks.Add(new Mark(now, now, Next));
@@ -87,6 +89,14 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     {
         int before = _marks.FindLastIndex(mark => mark.Last <= time);
         return (before + 1 < _marks.Count ? _marks[before + 1].Next : Next, before >= 0 ? _marks[before].Last : ForgottenUntil);
+    }
+
+    /// <summary>Joins the two that cover the least time for their age.</summary>
+    private void JoinTwoMarks(long now)
+    {
+        int later = Enumerable.Range(1, _marks.Count - 1).MinBy(i => (double)(_marks[i].Last - _marks[i - 1].First) / (now - _marks[i - 1].First));
+        _marks[later - 1] = _marks[later - 1] with { Last = _marks[later].Last };
+        _marks.RemoveAt(later);
     }
 
     /// <summary>A time in which messages were published.</summary>

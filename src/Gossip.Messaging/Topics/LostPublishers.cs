@@ -9,6 +9,7 @@ namespace Gossip.Messaging.Topics;
 /// </summary>
 internal sealed class LostPublishers(TimeProvider time)
 {
+    /// <summary>More are kept only while they could send messages again that this node already has.</summary>
     private const int Maximum = 256;
 
     /// <summary>After this time, a publisher can no longer send again what was missed (<see cref="MessageLog"/>).</summary>
@@ -121,10 +122,11 @@ internal sealed class LostPublishers(TimeProvider time)
 
     private Entry Add(Publisher publisher, Stage stage)
     {
-        if (_lost.Count == Maximum)
+        while (_lost.Count >= Maximum
+            && _lost.Find(entry => entry.Publisher.LastReceived == 0 || time.GetElapsedTime(entry.Lost) > FirstWarning) is { } oldest)
         {
-            _due ??= _lost[0].Stage is Stage.GivenUp or Stage.Ended ? null : _lost[0].Publisher.Member;
-            _lost.RemoveAt(0);
+            _due ??= oldest.Stage is Stage.GivenUp or Stage.Ended ? null : oldest.Publisher.Member;
+            _lost.Remove(oldest);
         }
 
         _lost.Add(new Entry(publisher, time.GetTimestamp()) { Stage = stage });

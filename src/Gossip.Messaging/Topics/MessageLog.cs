@@ -77,6 +77,7 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
             }
 
             _bytes -= Overhead + oldest.Message.Length;
+            oldest.Topic.Dropped = (Start, oldest.Number + 1);
             oldest = default;
             Start++;
             _count--;

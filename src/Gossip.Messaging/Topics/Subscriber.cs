@@ -5,67 +5,86 @@ namespace Gossip.Messaging.Topics;
 /// <summary>Another member, and what it gets of this node's messages. Guarded by <see cref="TopicExchange"/>.</summary>
 internal sealed class Subscriber(Peer peer, long end)
 {
-    /// <summary>Whether some messages were no longer in the log when it was their turn.</summary>
-    private bool _hasMissed;
+    /// <summary>The number of messages of the log that are looked at in one piece.</summary>
+    private const int Piece = 1000;
+
+    /// <summary>The number of the first message of each topic that it has subscribed to while it was behind.</summary>
+    private Dictionary<LocalTopic, ulong> _first = [];
+
+    /// <summary>The position in the log from which it has to catch up; <see langword="null"/> if it gets messages as they are published.</summary>
+    private long? _behind = end;
 
     public Peer Peer => peer;
 
     /// <summary>The topics that it subscribes to.</summary>
     public HashSet<LocalTopic> Topics { get; } = [];
 
-    /// <summary>The topics of which it still has to get older messages, and the number of the first one.</summary>
-    public Dictionary<LocalTopic, ulong> Older { get; } = [];
-
-    /// <summary>Whether it gets messages as they are published. Otherwise it gets them from the log, in the same order.</summary>
-    public bool IsUpToDate { get; set; }
-
-    /// <summary>The position in the log up to which it has got everything, except for <see cref="Older"/>.</summary>
-    public long Position { get; set; } = end;
-
-    /// <summary>Whether the subscriptions have arrived that it had when it was linked.</summary>
+    /// <summary>Whether the subscriptions have arrived that it had when it was linked. Only those can ask for earlier messages.</summary>
     public bool IsSettled { get; set; }
 
-    /// <summary>Sends messages from the log.</summary>
-    /// <param name="log">The log.</param>
-    /// <param name="next">The position to go on from.</param>
-    /// <param name="most">The maximum number of messages to look at.</param>
-    /// <returns>The position to go on from; <see langword="null"/> if the member does not keep up.</returns>
-    public long? CatchUp(MessageLog log, long next, int most)
+    /// <returns>Whether the topic is new.</returns>
+    public bool Add(LocalTopic topic, ulong first)
     {
-        log.Trim();
-        _hasMissed |= Position < log.Start;
-        long position = Math.Max(next, log.Start);
-        for (; position < log.End && most > 0; position++, most--)
+        if (_behind is not null)
         {
-            (LocalTopic topic, ulong number, _, _) = log[position];
-            if (Topics.Contains(topic) && (Older.TryGetValue(topic, out ulong first) ? number >= first : position >= Position))
-            {
-                if (!peer.TrySend(ExchangeKind.Topics, log.Read(position)))
-                {
-                    Position = Math.Max(Position, position);
-                    return null;
-                }
-
-                if (first > 0)
-                {
-                    Older[topic] = number + 1;
-                }
-            }
+            _first[topic] = first;
+            _behind = first < topic.Next && !IsSettled ? -1 : _behind;
         }
 
-        return position;
+        return Topics.Add(topic);
     }
 
-    /// <summary>Reports the messages that the log no longer had, once the others are sent.</summary>
-    public void EndCatchingUp()
+    public bool Remove(LocalTopic topic)
     {
-        foreach (LocalTopic topic in _hasMissed ? Topics : Older.Where(older => older.Value < older.Key.Next).Select(older => older.Key))
+        _first.Remove(topic);
+        return Topics.Remove(topic);
+    }
+
+    /// <summary>Queues a new message. A member that is behind gets it from the log later, in the same order.</summary>
+    public void Send(ReadOnlyMemory<byte> message, RentedBytes? rented, long position) =>
+        _behind ??= peer.TrySend(ExchangeKind.Topics, message, rented) ? null : position;
+
+    /// <summary>Sends a piece of what the member has missed, and reports what the log no longer has.</summary>
+    /// <returns>Whether another piece can follow now.</returns>
+    public bool CatchUp(MessageLog log)
+    {
+        if (!IsSettled || _behind is not { } position)
         {
-            peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Reach, topic.Id, topic.Next));
+            return false;
         }
 
-        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.CaughtUp));
-        Older.Clear();
-        (_hasMissed, IsUpToDate) = (false, true);
+        log.Trim();
+        if (position < log.Start)
+        {
+            ReportDroppedSince(position);
+            position = log.Start;
+        }
+
+        long pieceEnd = Math.Min(log.End, position + Piece);
+        while (position < pieceEnd && (!Wants(log[position]) || peer.TrySend(ExchangeKind.Topics, log.Read(position))))
+        {
+            position++;
+        }
+
+        if (position < log.End)
+        {
+            _behind = position;
+            peer.Flush(onThisThread: false);
+            return position == pieceEnd;
+        }
+
+        (_behind, _first) = (null, []);
+        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.CaughtUp, []));
+        return false;
+    }
+
+    private bool Wants(in LoggedMessage message) => Topics.Contains(message.Topic) && message.Number >= _first.GetValueOrDefault(message.Topic);
+
+    private void ReportDroppedSince(long position)
+    {
+        foreach (LocalTopic topic in Topics.Where(topic => topic.Dropped.Position >= position && topic.Dropped.Next > _first.GetValueOrDefault(topic)))
+        {
+            peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Reach, [topic.Id, topic.Dropped.Next]));
+        }
     }
 }

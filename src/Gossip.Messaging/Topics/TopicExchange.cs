@@ -58,15 +58,13 @@ internal sealed class TopicExchange : IExchange
     /// <param name="cancellationToken">Cancels publishing, while it waits for room.</param>
     public async ValueTask PublishAsync(string name, Memory<byte> message, RentedBytes? rented, Member publisher, CancellationToken cancellationToken)
     {
-        if (PublishOrWait(name, message, rented, publisher, mayWait: true, cancellationToken) is { } waits)
+        for (bool hasWaited = false; PublishOrWait(name, message, rented, publisher, hasWaited, cancellationToken) is { } waits; hasWaited = true)
         {
             // All members that do not keep up are waited for together.
             foreach (Task wait in waits)
             {
                 await wait;
             }
-
-            PublishOrWait(name, message, rented, publisher, mayWait: false, cancellationToken);
         }
     }
 
@@ -165,11 +163,11 @@ internal sealed class TopicExchange : IExchange
     public void Drained(Peer peer)
     {
         // In pieces, so that publishers do not wait for long.
-        for (long? next = 0; next is { } position;)
+        for (bool hasMore = true; hasMore;)
         {
             lock (_gate)
             {
-                next = _sender.CatchUp(peer, position);
+                hasMore = _sender.CatchUp(peer);
             }
         }
     }
@@ -200,10 +198,10 @@ internal sealed class TopicExchange : IExchange
             switch (message.Operation)
             {
                 case TopicOperation.Subscribe:
-                    _sender.OnSubscribe(peer, message.Name, message.Age, message.Number);
+                    _sender.OnSubscribe(peer, subscription: message[0], next: message[1], age: message[2], message.NameAfter(3));
                     break;
                 case TopicOperation.Unsubscribe:
-                    _sender.OnUnsubscribe(peer, message.Subject);
+                    _sender.OnUnsubscribe(peer, message.NameAfter(0));
                     break;
                 default:
                     _receiver.Receive(peer, message);
@@ -213,7 +211,7 @@ internal sealed class TopicExchange : IExchange
     }
 
     /// <returns>What to wait for before the message can be published; <see langword="null"/> if it is published.</returns>
-    private List<Task>? PublishOrWait(string name, Memory<byte> message, RentedBytes? rented, Member publisher, bool mayWait, CancellationToken cancellationToken)
+    private List<Task>? PublishOrWait(string name, Memory<byte> message, RentedBytes? rented, Member publisher, bool hasWaited, CancellationToken cancellationToken)
     {
         Subscriber[] subscribers;
         bool writesItself;
@@ -221,7 +219,7 @@ internal sealed class TopicExchange : IExchange
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
             LocalTopic topic = _topics.GetOrAdd(name);
-            if (mayWait && TopicSender.Waits(topic, cancellationToken) is { } waits)
+            if (TopicSender.Waits(topic, hasWaited, cancellationToken) is { } waits)
             {
                 return waits;
             }

@@ -5,98 +5,85 @@ using Gossip.Wire;
 
 namespace Gossip.Messaging.Topics;
 
-/// <summary>What members tell each other about topics: an operation, a subject, and for most operations a number and bytes.</summary>
-/// <remarks>Each property throws a <see cref="WireException"/> if the message does not have that part.</remarks>
+/// <summary>What members tell each other about topics: an operation, some numbers of 8 bytes each (little-endian), and then text or other bytes.</summary>
+/// <remarks>Reading a part that the message does not have throws a <see cref="WireException"/>.</remarks>
 internal readonly ref struct TopicMessage(ReadOnlySpan<byte> bytes)
 {
-    /// <summary>The length of the operation, the subject and the number.</summary>
-    public const int HeaderLength = ShortLength + sizeof(ulong);
+    /// <summary>The length of what comes before the bytes of a <see cref="TopicOperation.Message"/>.</summary>
+    public const int HeaderLength = 1 + (2 * sizeof(ulong));
 
     /// <summary>The maximum length of a topic's name, in bytes of UTF-8.</summary>
     public const int MaximumNameLength = 512;
 
-    private const int ShortLength = 1 + sizeof(ulong);
-
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    public TopicOperation Operation => (TopicOperation)AtLeast(ShortLength)[0];
+    public TopicOperation Operation => (TopicOperation)With(numbers: 0)[0];
 
-    /// <summary>The ID of the topic, unless the operation says otherwise.</summary>
-    public ulong Subject => BinaryPrimitives.ReadUInt64LittleEndian(AtLeast(ShortLength)[1..]);
-
-    public ulong Number => BinaryPrimitives.ReadUInt64LittleEndian(AtLeast(HeaderLength)[ShortLength..]);
-
-    public ReadOnlySpan<byte> Payload => AtLeast(HeaderLength)[HeaderLength..];
-
-    /// <summary>The age of a subscription. The limit, a year, keeps timestamps in range.</summary>
-    public TimeSpan Age => TimeSpan.FromMilliseconds(Math.Min(Subject, 365 * TimeSpan.MillisecondsPerDay));
-
-    /// <summary>The topic of a subscription.</summary>
-    public string Name => Payload.Length is > 0 and <= MaximumNameLength
-        ? Encoding.UTF8.GetString(Payload)
-        : throw new WireException($"The name of a topic has 1 to {MaximumNameLength} bytes, and not {Payload.Length}.");
-
-    /// <summary>The publisher that is gone.</summary>
+    /// <summary>The publisher of <see cref="TopicOperation.Gone"/>.</summary>
     public Member Member =>
-        _bytes.Length <= ShortLength + (2 * WireLimits.MaximumNameLength)
-        && Encoding.UTF8.GetString(AtLeast(ShortLength)[ShortLength..]).Split(' ', 2) is [var address, var name]
+        After(1) is { Length: <= 2 * WireLimits.MaximumNameLength } text && Encoding.UTF8.GetString(text).Split(' ', 2) is [var address, var name]
         && IPEndPoint.TryParse(address, out IPEndPoint? endPoint)
             ? new Member(name, endPoint, [], default, 0, MemberState.Failed)
             : throw new WireException("A message about a lost publisher must have its address and its name.");
 
-    public static byte[] Subscribe(string name, TimeSpan age, ulong next) =>
-        [.. Create(TopicOperation.Subscribe, (ulong)age.TotalMilliseconds, next), .. Encoding.UTF8.GetBytes(name)];
+    /// <summary>One of the numbers.</summary>
+    public ulong this[int index] => BinaryPrimitives.ReadUInt64LittleEndian(With(index + 1)[LengthOf(index)..]);
 
-    public static byte[] Gone(Publisher publisher) =>
-    [
-        .. Create(TopicOperation.Gone, publisher.Instance).AsSpan(0, ShortLength),
-        .. Encoding.UTF8.GetBytes($"{publisher.Member.EndPoint} {publisher.Member.Name}"),
-    ];
+    public ReadOnlySpan<byte> After(int numbers) => With(numbers)[LengthOf(numbers)..];
 
-    public static byte[] Create(TopicOperation operation, ulong subject = 0, ulong number = 0)
+    public string NameAfter(int numbers) => After(numbers) is { Length: > 0 and <= MaximumNameLength } name
+        ? Encoding.UTF8.GetString(name)
+        : throw new WireException($"The name of a topic has 1 to {MaximumNameLength} bytes, and not {After(numbers).Length}.");
+
+    public static byte[] Gone(Publisher publisher) => Create(TopicOperation.Gone, [publisher.Instance], $"{publisher.Member.EndPoint} {publisher.Member.Name}");
+
+    public static byte[] Create(TopicOperation operation, ReadOnlySpan<ulong> numbers, string text = "")
     {
-        byte[] message = new byte[HeaderLength];
-        WriteHeader(message, operation, subject, number);
+        byte[] message = new byte[LengthOf(numbers.Length) + Encoding.UTF8.GetByteCount(text)];
+        WriteHeader(message, operation, numbers);
+        Encoding.UTF8.GetBytes(text, message.AsSpan(LengthOf(numbers.Length)));
         return message;
     }
 
-    public static void WriteHeader(Span<byte> message, TopicOperation operation, ulong subject, ulong number)
+    public static void WriteHeader(Span<byte> message, TopicOperation operation, ReadOnlySpan<ulong> numbers)
     {
         message[0] = (byte)operation;
-        BinaryPrimitives.WriteUInt64LittleEndian(message[1..], subject);
-        BinaryPrimitives.WriteUInt64LittleEndian(message[ShortLength..], number);
+        for (int i = 0; i < numbers.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(message[LengthOf(i)..], numbers[i]);
+        }
     }
 
-    private ReadOnlySpan<byte> AtLeast(int length) =>
-        _bytes.Length >= length ? _bytes : throw new WireException($"A message about a topic has {_bytes.Length} bytes, and needs {length}.");
+    private static int LengthOf(int numbers) => 1 + (numbers * sizeof(ulong));
+
+    private ReadOnlySpan<byte> With(int numbers) =>
+        _bytes.Length >= LengthOf(numbers) ? _bytes : throw new WireException($"A message about a topic has {_bytes.Length} bytes, and needs {LengthOf(numbers)}.");
 }
 
-/// <summary>The first byte of a <see cref="TopicMessage"/>. Unknown ones are ignored.</summary>
+/// <summary>The first byte of a <see cref="TopicMessage"/>. Unknown ones are ignored. Ages are in milliseconds.</summary>
 internal enum TopicOperation : byte
 {
-    /// <summary>
-    /// The sender subscribes to a topic: how many milliseconds ago that began, the number of the message that it expects next, or 0, and the name.
-    /// </summary>
+    /// <summary>The sender subscribes: the ID of the subscription, the number of the message that it expects next or 0, its age, and the topic's name.</summary>
     Subscribe = 1,
 
-    /// <summary>The sender subscribes no more.</summary>
+    /// <summary>The sender subscribes no more: the topic's name.</summary>
     Unsubscribe = 2,
 
-    /// <summary>The answer to each subscription: the number of its first message.</summary>
+    /// <summary>
+    /// The answer to a subscription: its ID, the sender's ID of the topic, the number of the first message, and the least age of the messages that
+    /// are left out before it.
+    /// </summary>
     Begin = 3,
 
-    /// <summary>A message: its number and its bytes.</summary>
+    /// <summary>A message: the sender's ID of the topic, its number and its bytes.</summary>
     Message = 4,
 
-    /// <summary>Messages are lost: the number of the next one that can come.</summary>
+    /// <summary>Messages are lost: the sender's ID of the topic, and the number of the next one that can come.</summary>
     Reach = 5,
+
+    /// <summary>The sender has sent or reported everything that it has published so far.</summary>
+    CaughtUp = 6,
 
     /// <summary>The sender has lost a publisher that the receiver may not know: its instance, and "address name" as text.</summary>
     Gone = 7,
-
-    /// <summary>Comes before <see cref="Begin"/>: the least age of the messages before the first one, in milliseconds.</summary>
-    Earlier = 8,
-
-    /// <summary>The sender has sent or reported everything that it has published so far.</summary>
-    CaughtUp = 9,
 }

@@ -4,7 +4,7 @@ namespace Gossip.Messaging.Topics;
 
 /// <summary>This node as a subscriber: passes on the messages of other members, and says which are missing. Guarded by <see cref="TopicExchange"/>.</summary>
 /// <remarks>
-/// A message can be missing in three places. Before the first one of a subscription: <see cref="TopicOperation.Earlier"/> shows that. Between two:
+/// A message can be missing in three places. Before the first one of a subscription: <see cref="TopicOperation.Begin"/> shows that. Between two:
 /// their numbers show it. After the last one of a link: <see cref="LostPublishers"/> decides.
 /// </remarks>
 internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
@@ -14,9 +14,11 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
     /// </summary>
     private static readonly TimeSpan OnItsWay = TimeSpan.FromSeconds(0.1);
 
+    /// <summary>The topics that this node subscribes to, by <see cref="LocalTopic.Subscription"/>.</summary>
     private readonly Dictionary<ulong, LocalTopic> _subscribed = [];
     private readonly Dictionary<Peer, Publisher> _linked = [];
     private readonly LostPublishers _lost = new(time);
+    private ulong _lastSubscription;
     private long _received;
     private long _missed;
 
@@ -33,8 +35,10 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
         }
 
         topic.Queues.Add(queue);
-        if (_subscribed.TryAdd(topic.Id, topic))
+        if (topic.Queues.Count == 1)
         {
+            topic.Subscription = ++_lastSubscription;
+            _subscribed.Add(topic.Subscription, topic);
             foreach ((Peer peer, Publisher publisher) in _linked)
             {
                 Ask(peer, publisher, topic);
@@ -49,14 +53,14 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
             return;
         }
 
-        _subscribed.Remove(topic.Id);
+        _subscribed.Remove(topic.Subscription);
         topic.SubscribedAt = null;
         topic.Unconfirmed.Clear();
         EndWaits(topic);
         foreach (Publisher publisher in _linked.Values.Concat(_lost.All))
         {
-            publisher.Next.Remove(topic.Id);
-            publisher.Peer?.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Unsubscribe, topic.Id));
+            publisher.Forget(topic);
+            publisher.Peer?.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Unsubscribe, [], name));
         }
 
         topics.ForgetIfUnused(topic);
@@ -70,7 +74,7 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
         }
 
         (Publisher publisher, Publisher[] lostMeanwhile) = _lost.Linked(peer.Instance, peer.Member);
-        (publisher.Peer, publisher.Member, publisher.Answered, publisher.HasCaughtUp) = (peer, peer.Member, publisher.Asked, false);
+        (publisher.Peer, publisher.Member, publisher.HasCaughtUp) = (peer, peer.Member, false);
         publisher.ReceivedBefore ??= _received;
         _linked.Add(peer, publisher);
         foreach (Publisher lost in lostMeanwhile)
@@ -92,9 +96,9 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
         }
 
         WarnNewcomers(peer, publisher);
-        (publisher.Peer, publisher.Next) = (null, peer.HasClosed ? [] : publisher.Next);
+        publisher.Unlink(peer.HasClosed);
         _lost.Add(publisher, peer.HasClosed);
-        foreach (LocalTopic topic in _subscribed.Values.Where(topic => topic.Unconfirmed.ContainsKey(publisher)))
+        foreach (LocalTopic topic in _subscribed.Values.Where(topic => topic.Unconfirmed.Contains(publisher)))
         {
             if (peer.HasClosed && topic.SubscribedAt is not null)
             {
@@ -137,27 +141,22 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
             return; // it has a newer link
         }
 
-        _subscribed.TryGetValue(message.Subject, out LocalTopic? topic);
         switch (message.Operation)
         {
-            case TopicOperation.Earlier when topic?.SubscribedAt is { } since && message.Number <= time.GetElapsedTime(since).TotalMilliseconds:
-                // The time that this took to arrive makes the messages seem younger, so none is overlooked.
-                TellEstimate(peer.Member, topic);
+            case TopicOperation.Begin when _subscribed.TryGetValue(message[0], out LocalTopic? topic):
+                OnBegin(publisher, topic, id: message[1], next: message[2], ageOfLeftOut: message[3]);
                 break;
-            case TopicOperation.Begin:
-                OnBegin(publisher, topic, message.Number);
+            case TopicOperation.Message when publisher.Find(message[0]) is { } topic:
+                OnMessage(publisher, topic, number: message[1], message.After(2));
                 break;
-            case TopicOperation.Message when topic is not null:
-                OnMessage(publisher, topic, message.Number, message.Payload);
-                break;
-            case TopicOperation.Reach when topic is not null:
-                TellMissed(publisher, topic, publisher.MoveTo(topic.Id, message.Number));
+            case TopicOperation.Reach when publisher.Find(message[0]) is { } topic:
+                TellMissed(publisher, topic, publisher.MoveTo(topic, next: message[1]));
                 break;
             case TopicOperation.CaughtUp:
                 publisher.HasCaughtUp = true;
                 break;
-            case TopicOperation.Gone when FindLinked(message.Subject, message.Member) is null:
-                _lost.Heard(message.Subject, message.Member);
+            case TopicOperation.Gone when FindLinked(message[0], message.Member) is null:
+                _lost.Heard(message[0], message.Member);
                 break;
         }
     }
@@ -165,23 +164,26 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
     private void Ask(Peer peer, Publisher publisher, LocalTopic topic)
     {
         TimeSpan age = topic.SubscribedAt is { } began ? time.GetElapsedTime(began) + OnItsWay : TimeSpan.Zero;
-        topic.Unconfirmed[publisher] = ++publisher.Asked;
-        peer.Send(ExchangeKind.Topics, TopicMessage.Subscribe(topic.Name, age, publisher.Next.GetValueOrDefault(topic.Id)));
+        topic.Unconfirmed.Add(publisher);
+        peer.Send(
+            ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Subscribe, [topic.Subscription, publisher.Next(topic), (ulong)age.TotalMilliseconds], topic.Name));
     }
 
-    private static void OnBegin(Publisher publisher, LocalTopic? topic, ulong next)
+    private void OnBegin(Publisher publisher, LocalTopic topic, ulong id, ulong next, ulong ageOfLeftOut)
     {
-        // Another answer is for a subscription that has ended meanwhile.
-        if (++publisher.Answered == topic?.Unconfirmed.GetValueOrDefault(publisher))
+        // The time that this answer took makes the messages seem younger, so none is overlooked.
+        if (topic.SubscribedAt is { } since && ageOfLeftOut <= time.GetElapsedTime(since).TotalMilliseconds)
         {
-            publisher.Next.TryAdd(topic.Id, next);
-            Confirm(topic, publisher);
+            TellEstimate(publisher.Member, topic);
         }
+
+        publisher.Begin(topic, id, next);
+        Confirm(topic, publisher);
     }
 
     private void OnMessage(Publisher publisher, LocalTopic topic, ulong number, ReadOnlySpan<byte> bytes)
     {
-        long passed = publisher.MoveTo(topic.Id, number + 1);
+        long passed = publisher.MoveTo(topic, number + 1);
         if (passed == 0)
         {
             return;

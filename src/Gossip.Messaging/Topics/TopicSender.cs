@@ -6,16 +6,18 @@ namespace Gossip.Messaging.Topics;
 /// <summary>This node as a publisher: numbers its messages, and sends them to the members that subscribe. Guarded by <see cref="TopicExchange"/>.</summary>
 internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvider time)
 {
+    /// <summary>In milliseconds. Older subscriptions count as this old, which keeps timestamps in range.</summary>
+    private const ulong GreatestAge = 365 * TimeSpan.MillisecondsPerDay;
+
     private readonly Dictionary<Peer, Subscriber> _subscribers = [];
 
     /// <summary>Returns what to wait for until the subscribers have room; <see langword="null"/> if all have some.</summary>
-    public static List<Task>? Waits(LocalTopic topic, CancellationToken cancellationToken)
+    public static List<Task>? Waits(LocalTopic topic, bool hasWaited, CancellationToken cancellationToken)
     {
         List<Task>? waits = null;
         foreach (Subscriber subscriber in topic.Subscribers)
         {
-            Task room = subscriber.Peer.WaitForRoomAsync(cancellationToken);
-            if (!room.IsCompletedSuccessfully)
+            if (subscriber.Peer.WaitForRoom(hasWaited, cancellationToken) is { } room)
             {
                 (waits ??= []).Add(room);
             }
@@ -28,14 +30,11 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
     public void Publish(LocalTopic topic, Memory<byte> message, RentedBytes? rented)
     {
         ulong number = topic.Publish(time);
-        TopicMessage.WriteHeader(message.Span, TopicOperation.Message, topic.Id, number);
+        TopicMessage.WriteHeader(message.Span, TopicOperation.Message, [topic.Id, number]);
         long position = log.Add(topic, number, message);
         foreach (Subscriber subscriber in topic.Subscribers)
         {
-            if (subscriber.IsUpToDate && !subscriber.Peer.TrySend(ExchangeKind.Topics, message, rented))
-            {
-                (subscriber.IsUpToDate, subscriber.Position) = (false, position);
-            }
+            subscriber.Send(message, rented, position);
         }
     }
 
@@ -65,7 +64,7 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
     }
 
     /// <inheritdoc cref="TopicOperation.Subscribe"/>
-    public void OnSubscribe(Peer peer, string name, TimeSpan age, ulong next)
+    public void OnSubscribe(Peer peer, ulong subscription, ulong next, ulong age, string name)
     {
         Subscriber subscriber = _subscribers[peer];
         if (subscriber.Topics.Count == TopicTable.MostOfOneMember)
@@ -74,59 +73,32 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
         }
 
         LocalTopic topic = topics.GetOrAdd(name);
-        if (subscriber.Topics.Add(topic))
+        long leftOut = long.MinValue;
+        if (next == 0)
+        {
+            (next, leftOut) = topic.NextAt(time.GetTimestamp() - (long)(Math.Min(age, GreatestAge) / 1000.0 * time.TimestampFrequency));
+        }
+
+        if (subscriber.Add(topic, next))
         {
             topic.Subscribers = [.. topic.Subscribers, subscriber];
         }
 
-        if (next == 0)
-        {
-            // The subscription may have been on its way for long. Only the subscriber can tell whether this first message is early enough.
-            (next, long earlier) = topic.NextAt(time.GetTimestamp() - (long)(age.TotalSeconds * time.TimestampFrequency));
-            if (earlier != long.MinValue)
-            {
-                peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Earlier, topic.Id, (ulong)time.GetElapsedTime(earlier).TotalMilliseconds));
-            }
-        }
-
-        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Begin, topic.Id, next));
-        if (next < topic.Next)
-        {
-            subscriber.Older[topic] = next;
-        }
+        // The subscription may have been on its way for long. Only the subscriber can tell whether the first message is early enough.
+        ulong ageOfLeftOut = leftOut == long.MinValue ? ulong.MaxValue : (ulong)time.GetElapsedTime(leftOut).TotalMilliseconds;
+        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Begin, [subscription, topic.Id, next, ageOfLeftOut]));
     }
 
-    public void OnUnsubscribe(Peer peer, ulong id)
+    public void OnUnsubscribe(Peer peer, string name)
     {
-        Subscriber subscriber = _subscribers[peer];
-        if (topics.Find(id) is { } topic && subscriber.Topics.Remove(topic))
+        if (topics.Find(name) is { } topic && _subscribers[peer].Remove(topic))
         {
-            subscriber.Older.Remove(topic);
-            Remove(topic, subscriber);
+            Remove(topic, _subscribers[peer]);
         }
     }
 
-    /// <summary>Sends a member a piece of what it has missed, in the order of publication.</summary>
-    /// <param name="peer">The member.</param>
-    /// <param name="position">0 for the first piece, and then what the last call has returned.</param>
-    /// <returns>Where the next piece begins; <see langword="null"/> if the member is up to date, or has no room.</returns>
-    public long? CatchUp(Peer peer, long position)
-    {
-        if (_subscribers.GetValueOrDefault(peer) is not { IsSettled: true, IsUpToDate: false } subscriber)
-        {
-            return null;
-        }
-
-        long? next = subscriber.CatchUp(log, position == 0 && subscriber.Older.Count == 0 ? subscriber.Position : position, most: 1000);
-        peer.Flush(onThisThread: false);
-        if (next != log.End)
-        {
-            return next;
-        }
-
-        subscriber.EndCatchingUp();
-        return null;
-    }
+    /// <inheritdoc cref="Subscriber.CatchUp"/>
+    public bool CatchUp(Peer peer) => _subscribers.GetValueOrDefault(peer)?.CatchUp(log) ?? false;
 
     private void Remove(LocalTopic topic, Subscriber subscriber)
     {

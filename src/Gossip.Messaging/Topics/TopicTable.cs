@@ -1,25 +1,18 @@
-using System.IO.Hashing;
-using System.Text;
-
 namespace Gossip.Messaging.Topics;
 
 /// <summary>The topics of a node. Those without subscribers are forgotten after a while. Guarded by <see cref="TopicExchange"/>.</summary>
 internal sealed class TopicTable(TimeProvider time)
 {
-    /// <summary>The most topics that one member can subscribe to, so that it leaves room for the others.</summary>
-    public const int MostOfOneMember = MostTopics / 2;
+    /// <summary>The most topics that one member can subscribe to.</summary>
+    public const int MostOfOneMember = 500_000;
 
     /// <summary>The most topics that are remembered although nothing subscribes to them. They show how much a member missed that was cut off.</summary>
     private const int MostUnused = 10_000;
-
-    /// <summary>The most topics of a node.</summary>
-    private const int MostTopics = 1_000_000;
 
     /// <summary>How long the topics of a lost subscriber are kept. A topic that was forgotten reports too many missed messages.</summary>
     private static readonly TimeSpan TimeToReturn = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<string, LocalTopic> _byName = new(StringComparer.Ordinal);
-    private readonly Dictionary<ulong, LocalTopic> _byId = [];
     private readonly Queue<LocalTopic> _unused = new();
     private readonly Queue<(LocalTopic Topic, long Since)> _expected = new();
 
@@ -28,10 +21,9 @@ internal sealed class TopicTable(TimeProvider time)
 
     /// <summary>When this node last published to a topic that it has forgotten.</summary>
     private long _forgottenUntil = long.MinValue;
+    private ulong _lastId;
 
     public LocalTopic? Find(string name) => _byName.GetValueOrDefault(name);
-
-    public LocalTopic? Find(ulong id) => _byId.GetValueOrDefault(id);
 
     public LocalTopic GetOrAdd(string name)
     {
@@ -40,13 +32,7 @@ internal sealed class TopicTable(TimeProvider time)
             return topic;
         }
 
-        if (_byName.Count == MostTopics)
-        {
-            throw new InvalidOperationException($"There are {MostTopics:N0} topics already.");
-        }
-
-        topic = new LocalTopic(name, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name)), _firstNumber) { ForgottenUntil = _forgottenUntil };
-        _byId.Add(topic.Id, topic);
+        topic = new LocalTopic(name, ++_lastId, _firstNumber) { ForgottenUntil = _forgottenUntil };
         _byName.Add(name, topic);
         ForgetIfUnused(topic);
         return topic;
@@ -61,11 +47,10 @@ internal sealed class TopicTable(TimeProvider time)
         }
 
         _unused.Enqueue(topic);
-        if (_unused.Count > MostUnused && _unused.Dequeue() is { IsUsed: false } oldest && _byId.GetValueOrDefault(oldest.Id) == oldest)
+        if (_unused.Count > MostUnused && _unused.Dequeue() is { IsUsed: false } oldest && Find(oldest.Name) == oldest)
         {
             // A topic is here once for each time that it fell out of use. A new one of the same name stays.
             _byName.Remove(oldest.Name);
-            _byId.Remove(oldest.Id);
             _firstNumber = Math.Max(_firstNumber, oldest.Next);
             _forgottenUntil = Math.Max(_forgottenUntil, oldest.LastPublished);
         }

@@ -28,9 +28,8 @@ internal sealed class HubTopics(Type hub)
     /// <summary>Names of groups and users can be longer than those of topics. Then the topic has a hash of the name.</summary>
     private static string Name(Type hub, string kind, string id)
     {
-        string name = $"signalr/{hub}/{kind}/{id}";
-        return Encoding.UTF8.GetByteCount(name) <= TopicMessage.MaximumNameLength
-            ? name
-            : $"signalr/{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}";
+        // The way through UTF-8 replaces what is not valid Unicode.
+        byte[] name = Encoding.UTF8.GetBytes($"signalr/{hub}/{kind}/{id}");
+        return name.Length <= TopicMessage.MaximumNameLength ? Encoding.UTF8.GetString(name) : $"signalr/{Convert.ToHexString(SHA256.HashData(name))}";
     }
 }
