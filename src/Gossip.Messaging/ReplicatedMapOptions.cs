@@ -13,14 +13,11 @@ public sealed class ReplicatedMapOptions
     public long MaximumBytes { get; set; } = 256 << 20;
 
     /// <summary>
-    /// How long removals are remembered at least, 10 minutes to 365 days. Default: 1 day. They are remembered longer while a linked member has not
-    /// received them, but at most the latest 100,000.
+    /// How long removals are remembered, 10 minutes to 365 days. Default: 30 days. About the latest 100,000 are kept, and those that a linked member
+    /// has not received.
     /// </summary>
-    /// <remarks>
-    /// A member that comes back after a longer separation may still have entries whose removal the others have forgotten. It had them when it was last
-    /// in step with the others, and they no longer have them, so it removes them too, and logs how many. What it wrote during the separation stays.
-    /// </remarks>
-    public TimeSpan RemovalMemory { get; set; } = TimeSpan.FromDays(1);
+    /// <remarks>A member that comes back after a removal was forgotten can bring the entry back, if it or another member has restarted meanwhile.</remarks>
+    public TimeSpan RemovalMemory { get; set; } = TimeSpan.FromDays(30);
 
     /// <summary>
     /// The path of a file that keeps the shared entries, so that they survive a restart of all members. Default: none. Its directory must exist. Use one

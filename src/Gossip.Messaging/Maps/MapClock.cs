@@ -18,23 +18,39 @@ internal sealed class MapClock(TimeProvider timeProvider)
 
     private readonly Lock _gate = new();
 
-    /// <summary>How far the clocks of the linked members are ahead, in ticks.</summary>
-    private readonly Dictionary<ulong, long> _leads = [];
-    private long _correction;
+    /// <summary>What the clocks of the linked members have said when this object was created. A step of this machine's clock does not change that.</summary>
+    private readonly Dictionary<ulong, long> _others = [];
+    private readonly long _created = timeProvider.GetTimestamp();
+
+    /// <summary>The two of them between which the median of all lies.</summary>
+    private (long Lower, long Upper) _middle = (long.MinValue, long.MaxValue);
 
     /// <summary>What this machine's clock says, in ticks. This is what other members are told.</summary>
     public long Own => timeProvider.GetUtcNow().UtcTicks;
 
     /// <summary>The time for stamps, in ticks.</summary>
-    public long Now => Math.Clamp(Own + Volatile.Read(ref _correction), 0, Latest);
+    public long Now
+    {
+        get
+        {
+            lock (_gate)
+            {
+                (long own, long age) = (Own, Age);
+                long median = age + Math.Clamp(own - age, _middle.Lower, _middle.Upper);
+                return Math.Clamp(Math.Abs(median - own) > Tolerance ? median : own, 0, Latest);
+            }
+        }
+    }
+
+    private long Age => timeProvider.GetElapsedTime(_created).Ticks;
 
     /// <summary>Takes note of another member's clock.</summary>
     public void Heard(ulong instance, long time)
     {
         lock (_gate)
         {
-            _leads[instance] = time - Own;
-            Correct();
+            _others[instance] = time - Age;
+            FindMiddle();
         }
     }
 
@@ -42,16 +58,15 @@ internal sealed class MapClock(TimeProvider timeProvider)
     {
         lock (_gate)
         {
-            _leads.Remove(instance);
-            Correct();
+            _others.Remove(instance);
+            FindMiddle();
         }
     }
 
-    private void Correct()
+    private void FindMiddle()
     {
-        long[] leads = [0, .. _leads.Values];
-        Array.Sort(leads);
-        long median = leads[leads.Length / 2];
-        Volatile.Write(ref _correction, Math.Abs(median) > Tolerance ? median : 0);
+        long[] times = [long.MinValue, .. _others.Values.Order(), long.MaxValue];
+        int lower = (_others.Count + 1) / 2;
+        _middle = (times[lower], times[lower + 1]);
     }
 }

@@ -37,11 +37,9 @@ internal sealed class MapContents(ReplicatedMapOptions options)
         || (Count + (replaced is { IsRemoval: false } ? 0 : 1) <= options.MaximumEntries
             && _bytes + entry.Size - (replaced?.Size ?? 0) <= options.MaximumBytes);
 
-    /// <param name="entry">The entry or removal.</param>
-    /// <param name="now">The time, in ticks.</param>
-    public void PutShared(MapEntry entry, long now)
+    /// <summary>Adds a shared entry, or a removal.</summary>
+    public void PutShared(MapEntry entry)
     {
-        entry.Known = now;
         _bytes += entry.Size - (Shared.Find(entry.Key, entry.KeyHash)?.Size ?? 0);
         Shared.Put(entry);
         LatestTime = Math.Max(LatestTime, entry.Stamp.Time);

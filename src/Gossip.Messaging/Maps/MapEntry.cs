@@ -30,8 +30,8 @@ internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
     /// <summary>The bytes that count towards <see cref="ReplicatedMapOptions.MaximumBytes"/>.</summary>
     public long Size => Value is null ? 0 : Encoding.UTF8.GetByteCount(Key) + Value.Length;
 
-    /// <summary>Since when this member has had this version, in ticks. Only for shared entries.</summary>
-    public long Known { get; set; }
+    /// <summary>The number of the change that has brought this version to this member. Only for shared entries.</summary>
+    public long Change { get; set; }
 
     /// <summary>The value as an object, once it has been read.</summary>
     public object? Read { get; set; }

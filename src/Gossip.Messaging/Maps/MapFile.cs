@@ -4,11 +4,10 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>What a file keeps of a map.</summary>
-/// <param name="InStep">When the member was last in step with another, in ticks.</param>
 /// <param name="Forgotten">See <see cref="MapSummary.Forgotten"/>.</param>
 /// <param name="Hash">The hash of the entries.</param>
 /// <param name="Entries">The shared entries and the remembered removals.</param>
-internal sealed record MapImage(long InStep, long Forgotten, ulong Hash, IReadOnlyList<MapEntry> Entries);
+internal sealed record MapImage(long Forgotten, ulong Hash, IReadOnlyList<MapEntry> Entries);
 
 /// <summary>
 /// The file of a map. A save writes a second file, flushes it to the disk and renames it, so the file is complete even if the machine stops during a
@@ -16,7 +15,10 @@ internal sealed record MapImage(long InStep, long Forgotten, ulong Hash, IReadOn
 /// </summary>
 internal sealed class MapFile(string path, string map)
 {
-    private const string Format = "Gossip map 1";
+    private const string Format = "Gossip map 2";
+
+    /// <summary>Has one more time in its header and after each entry.</summary>
+    private const string FormerFormat = "Gossip map 1";
 
     /// <summary>In bytes. Entries are written in parts of about this length.</summary>
     private const int PartLength = 1 << 20;
@@ -25,9 +27,6 @@ internal sealed class MapFile(string path, string map)
 
     /// <summary>The hash of the entries in the file.</summary>
     private ulong _saved;
-
-    /// <summary>When the latest entry in the file has arrived, if the file does not say yet that other members had it too.</summary>
-    private long? _unconfirmed;
 
     /// <returns>The content, or <see langword="null"/> if there is no file yet.</returns>
     /// <exception cref="InvalidDataException">The content is damaged, or of another map. The file was set aside.</exception>
@@ -41,7 +40,7 @@ internal sealed class MapFile(string path, string map)
         try
         {
             MapImage image = Parse(File.ReadAllBytes(_path));
-            Remember(image);
+            _saved = image.Hash;
             return image;
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
@@ -52,10 +51,10 @@ internal sealed class MapFile(string path, string map)
         }
     }
 
-    /// <summary>Writes the content, if the entries have changed, or another member has confirmed them since.</summary>
+    /// <summary>Writes the content, unless the file has the same entries.</summary>
     public void Write(MapReplica replica)
     {
-        if (replica.Hash == _saved && (_unconfirmed is null || replica.InStep < _unconfirmed))
+        if (replica.Hash == _saved)
         {
             return;
         }
@@ -69,11 +68,8 @@ internal sealed class MapFile(string path, string map)
         }
 
         File.Move(written, _path, overwrite: true);
-        Remember(image);
+        _saved = image.Hash;
     }
-
-    private void Remember(MapImage image) =>
-        (_saved, _unconfirmed) = (image.Hash, image.Entries.Where(entry => entry.Known > image.InStep).Max(entry => (long?)entry.Known));
 
     private void Write(FileStream file, MapImage image)
     {
@@ -81,13 +77,11 @@ internal sealed class MapFile(string path, string map)
         var part = new MapWriter(PartLength);
         part.Write(Format);
         part.Write(map);
-        part.Write(image.InStep);
         part.Write(image.Forgotten);
         part.Write(image.Hash);
         foreach (MapEntry entry in image.Entries)
         {
             part.Write(entry, isOwned: false);
-            part.Write(entry.Known);
             if (part.Length >= PartLength)
             {
                 WritePart();
@@ -115,22 +109,22 @@ internal sealed class MapFile(string path, string map)
         }
 
         var reader = new MapReader(bytes[..length]);
-        if (reader.ReadKey() != Format || reader.ReadKey() != map)
+        string format = reader.ReadKey();
+        if (format is not (Format or FormerFormat) || reader.ReadKey() != map)
         {
             throw new InvalidDataException($"it is not a file of the map '{map}'.");
         }
 
-        long inStep = reader.ReadTime();
+        _ = format == FormerFormat ? reader.ReadTime() : 0;
         long forgotten = reader.ReadTime();
         ulong hash = reader.ReadUInt64();
         List<MapEntry> entries = [];
         while (!reader.IsAtEnd)
         {
-            MapEntry entry = reader.ReadEntry(out _);
-            entry.Known = reader.ReadTime();
-            entries.Add(entry);
+            entries.Add(reader.ReadEntry(out _));
+            _ = format == FormerFormat ? reader.ReadTime() : 0;
         }
 
-        return new MapImage(inStep, forgotten, hash, entries);
+        return new MapImage(forgotten, hash, entries);
     }
 }

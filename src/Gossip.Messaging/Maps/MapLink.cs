@@ -39,6 +39,9 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// </summary>
     private int _rounds;
     private long _mark = -1;
+
+    /// <summary>The last change before the comparison. What has come from other members since is not part of it.</summary>
+    private long _compared;
     private bool _isOverrun;
 
     /// <summary>Whether the received batch has been handled.</summary>
@@ -49,14 +52,8 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>The last summary that the member sent.</summary>
     public MapSummary Summary { get; set; }
 
-    /// <summary>Up to when the member is known to have had everything that this one had, in ticks.</summary>
+    /// <summary>The <see cref="MapEntry.Change"/> up to which the member has confirmed everything that this one had.</summary>
     public long Told { get; set; }
-
-    /// <summary>Up to when this member is known to have had everything that the other one had, in ticks.</summary>
-    public long Heard { get; set; }
-
-    /// <summary>The last tick before the latest comparison. What has come from other members since is not part of it.</summary>
-    public long Compared { get; set; }
 
     /// <summary>Whether everything has been sent.</summary>
     public bool IsIdle => _keys.Count == 0 && _buckets.Count == 0 && _rest.IsEmpty;
@@ -90,12 +87,13 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>Begins a comparison, after what differs has been offered or described.</summary>
     public void StartRounds()
     {
+        _compared = contents.Shared.LastChange;
         _rounds = 2;
         _mark = -1;
     }
 
     /// <summary>Sends as much as may be on its way.</summary>
-    /// <returns>Whether a comparison has ended: the member has everything up to <see cref="Compared"/>.</returns>
+    /// <returns>Whether a comparison has ended: the member has everything that this one had at its start.</returns>
     public bool Pump()
     {
         while (_sent - _handled < Window && (!_rest.IsEmpty || Fill()))
@@ -112,8 +110,8 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
         return EndRounds();
     }
 
-    /// <summary>Takes note that the member has handled this many bytes.</summary>
-    public void Acknowledge(int length)
+    /// <summary>Takes note that the member has handled this many bytes. A comparison in which it drops an entry confirms nothing.</summary>
+    public void Acknowledge(int length, bool hasAccepted)
     {
         if (_isOverrun)
         {
@@ -126,6 +124,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
         }
 
         _handled += length;
+        _rounds = hasAccepted ? _rounds : 0;
     }
 
     /// <summary>Adds a piece to the batch that is being received.</summary>
@@ -172,6 +171,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
             _mark = -1;
             if (--_rounds == 0)
             {
+                Told = Math.Max(Told, _compared);
                 return true;
             }
         }

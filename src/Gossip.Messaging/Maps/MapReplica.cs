@@ -42,7 +42,7 @@ internal sealed class MapReplica
         _diagnostics = diagnostics;
         _options = options;
         _contents = new MapContents(options);
-        _history = new MapHistory(options.RemovalMemory, clock.Now);
+        _history = new MapHistory(options, clock.Now);
         _comparison = new MapComparison(name, _contents.Shared, diagnostics, entry => RemoveShared(entry, new Stamp(entry.Stamp.Time + 1, _self)));
     }
 
@@ -98,7 +98,7 @@ internal sealed class MapReplica
             }
             else
             {
-                _contents.PutShared(entry, _clock.Now);
+                _contents.PutShared(entry);
                 RemoveOwn(key);
             }
 
@@ -193,17 +193,14 @@ internal sealed class MapReplica
                 case MapMessage.Piece:
                     MapLink link = Require(peer);
                     ReadOnlySpan<byte> batch = link.Assemble(ref reader, out int length);
-                    if (!batch.IsEmpty)
-                    {
-                        Accept(link, new MapReader(batch));
-                    }
-
+                    bool hasAccepted = batch.IsEmpty || Accept(link, new MapReader(batch));
                     MapWriter handled = MapWriter.Start(MapMessage.Handled, Name);
                     handled.Write(length);
+                    handled.Write((byte)(hasAccepted ? 1 : 0));
                     peer.Send(ExchangeKind.Maps, handled.Written);
                     break;
                 case MapMessage.Handled:
-                    Require(peer).Acknowledge(reader.ReadInt32());
+                    Require(peer).Acknowledge(reader.ReadInt32(), hasAccepted: reader.ReadByte() != 0);
                     break;
                 case MapMessage.Want:
                     _comparison.SendWanted(Require(peer), ref reader);
@@ -252,7 +249,7 @@ internal sealed class MapReplica
     {
         lock (_gate)
         {
-            return new MapImage(_history.InStep, _history.Forgotten, _contents.Shared.Hash, [.. _contents.Shared.All]);
+            return new MapImage(_history.Forgotten, _contents.Shared.Hash, [.. _contents.Shared.All]);
         }
     }
 
@@ -268,18 +265,6 @@ internal sealed class MapReplica
         }
     }
 
-    /// <inheritdoc cref="MapHistory.InStep"/>
-    public long InStep
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _history.InStep;
-            }
-        }
-    }
-
     /// <summary>Takes over what a file has kept. Only before the first link.</summary>
     public void Load(MapImage image)
     {
@@ -288,7 +273,7 @@ internal sealed class MapReplica
             _history.Load(image, _clock.Now);
             foreach (MapEntry entry in image.Entries.Where(entry => _contents.HasRoomFor(entry, replaced: null)))
             {
-                _contents.PutShared(entry, entry.Known);
+                _contents.PutShared(entry);
             }
         }
     }
@@ -326,7 +311,6 @@ internal sealed class MapReplica
         {
             if (link.Pump())
             {
-                _history.RecordTold(link, link.Compared);
                 Send(link.Peer, MapMessage.Complete);
             }
         }
@@ -345,7 +329,7 @@ internal sealed class MapReplica
 
     private bool RemoveShared(MapEntry entry, Stamp stamp)
     {
-        _contents.PutShared(new MapEntry(entry.Key, stamp, value: null), _clock.Now);
+        _contents.PutShared(new MapEntry(entry.Key, stamp, value: null));
         Offer(entry.Key, isOwned: false);
         return true;
     }
@@ -353,7 +337,7 @@ internal sealed class MapReplica
     private void Send(Peer peer, MapMessage message)
     {
         MapWriter writer = MapWriter.Start(message, Name, message == MapMessage.Buckets ? 9000 : 256);
-        new MapSummary(_clock.Own, _history.Since, _history.Forgotten, _contents.Shared.Hash, _contents.HashOwnedBy(_self)).Write(writer);
+        new MapSummary(_clock.Own, _history.Forgotten, _contents.Shared.Hash, _contents.HashOwnedBy(_self)).Write(writer);
         if (message == MapMessage.Buckets)
         {
             foreach (ulong hash in _contents.Shared.Hashes)
@@ -369,16 +353,16 @@ internal sealed class MapReplica
     private void Compare(Peer peer, MapMessage message, ref MapReader reader)
     {
         bool isNew = Find(peer) is null;
-        var summary = MapSummary.Read(ref reader);
-        MapLink link = Find(peer) ?? Join(peer, summary);
-        link.Summary = summary;
+        MapLink link = Find(peer) ?? Join(peer);
+        link.Summary = MapSummary.Read(ref reader);
         _clock.Heard(peer.Instance, link.Summary.Clock);
         bool isSame = link.Summary.Hash == _contents.Shared.Hash;
         if (isSame)
         {
-            _history.RecordSame(link, _clock.Now);
+            link.Told = _contents.Shared.LastChange;
         }
-        else if (message == MapMessage.Complete)
+
+        if (isSame || message == MapMessage.Complete)
         {
             _history.RecordHeard(link, _clock.Now);
         }
@@ -399,16 +383,15 @@ internal sealed class MapReplica
                 Send(peer, MapMessage.Buckets);
                 break;
             case MapMessage.Buckets:
-                link.Compared = _clock.Now - 1;
                 _comparison.SendDifferences(link, ref reader);
                 break;
         }
     }
 
     /// <summary>From now on the member is told every change.</summary>
-    private MapLink Join(Peer peer, MapSummary summary)
+    private MapLink Join(Peer peer)
     {
-        var link = new MapLink(peer, Name, _contents, _self) { Summary = summary };
+        var link = new MapLink(peer, Name, _contents, _self);
         _history.Meet(link);
         OfferOwned(link);
         if (HasEarlyWrites)
@@ -432,26 +415,32 @@ internal sealed class MapReplica
         }
     }
 
-    private void Accept(MapLink link, MapReader batch)
+    /// <returns><see langword="false"/> if an entry was dropped.</returns>
+    private bool Accept(MapLink link, MapReader batch)
     {
         switch ((MapBatch)batch.ReadByte())
         {
             case MapBatch.Entries:
+                bool hasAccepted = true;
                 while (!batch.IsAtEnd)
                 {
-                    Accept(link, batch.ReadEntry(out bool isOwned), isOwned);
+                    if (Accept(link, batch.ReadEntry(out bool isOwned), isOwned) is { } refusal)
+                    {
+                        hasAccepted = false;
+                        _diagnostics.EntryRefused(Name, link.Peer.Member.Name, refusal);
+                    }
                 }
 
-                break;
+                return hasAccepted;
             case MapBatch.Stamps:
                 _comparison.AnswerStamps(link, ref batch);
-                break;
+                return true;
             default:
                 throw new WireException("A batch of a map has an unknown type.");
         }
     }
 
-    private void Accept(MapLink link, MapEntry entry, bool isOwned)
+    private MapRefusal? Accept(MapLink link, MapEntry entry, bool isOwned)
     {
         ulong owner = link.Peer.Instance;
         if (isOwned && entry.Stamp.Writer != owner)
@@ -462,34 +451,36 @@ internal sealed class MapReplica
         if (isOwned && entry.IsRemoval)
         {
             _contents.RemoveOwned(owner, entry.Key);
-            return;
+            return null;
         }
 
         MapEntry? present = isOwned ? _contents.FindOwned(owner, entry.Key) : _contents.Shared.Find(entry.Key, entry.KeyHash);
         if (!isOwned && !IsNews(entry, present))
         {
-            return;
+            return null;
         }
 
         if (entry.Stamp.Time > _clock.Now + MapClock.MaximumLead)
         {
-            _history.Dropped();
-            _diagnostics.EntryRefused(Name, link.Peer.Member.Name, MapRefusal.TooFarAhead);
+            return MapRefusal.TooFarAhead;
         }
-        else if (!_contents.HasRoomFor(entry, present))
+
+        if (!_contents.HasRoomFor(entry, present))
         {
-            _history.Dropped();
             _fullUntil = _clock.Now + FullPause;
-            _diagnostics.EntryRefused(Name, link.Peer.Member.Name, MapRefusal.Full);
+            return MapRefusal.Full;
         }
-        else if (isOwned)
+
+        if (isOwned)
         {
             _contents.PutOwned(entry);
         }
         else
         {
-            _contents.PutShared(entry, _clock.Now);
+            _contents.PutShared(entry);
         }
+
+        return null;
     }
 
     private bool IsNews(MapEntry entry, MapEntry? present) =>
@@ -503,7 +494,7 @@ internal sealed class MapReplica
         long latest = now + MapClock.MaximumLead;
         foreach (MapEntry entry in _contents.Shared.All.Where(entry => entry.Stamp.Time > latest).ToArray())
         {
-            _contents.PutShared(new MapEntry(entry.Key, new Stamp(now, _self), entry.Value), Math.Min(entry.Known, now));
+            _contents.PutShared(new MapEntry(entry.Key, new Stamp(now, _self), entry.Value));
             Offer(entry.Key, isOwned: false);
         }
 

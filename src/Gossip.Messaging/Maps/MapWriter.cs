@@ -82,7 +82,7 @@ internal enum MapMessage : byte
     /// <summary>A part of a batch, which the receiver acknowledges.</summary>
     Piece = 5,
 
-    /// <summary>A piece has been handled.</summary>
+    /// <summary>A piece has been handled: its length, and whether all its entries were accepted.</summary>
     Handled = 6,
 
     /// <summary>The entries that the sender lacks, or has in an older version.</summary>

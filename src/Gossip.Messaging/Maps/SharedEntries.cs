@@ -23,6 +23,9 @@ internal sealed class SharedEntries
     /// <summary>The number of remembered removals.</summary>
     public int RemovalCount { get; private set; }
 
+    /// <summary>The number of the latest change.</summary>
+    public long LastChange { get; private set; }
+
     public IEnumerable<MapEntry> All => _buckets.SelectMany(bucket => bucket?.Values.AsEnumerable() ?? []);
 
     public static int BucketOf(ulong keyHash) => (int)(keyHash % BucketCount);
@@ -41,6 +44,7 @@ internal sealed class SharedEntries
             Account(replaced, -1);
         }
 
+        entry.Change = ++LastChange;
         bucket[entry.Key] = entry;
         Account(entry, +1);
     }

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Tests.Maps;
@@ -74,6 +75,45 @@ public sealed class MapFileTests
         _network.Run(TimeSpan.FromSeconds(20));
 
         Assert.That(members.Select(member => member.Map), Is.All.Empty);
+    }
+
+    [Test]
+    public void An_entry_that_was_written_during_a_long_separation_survives_in_files()
+    {
+        FakeMember[] away = [Add("one"), Add("two")];
+        FakeMember steady = _network.Add("three", new ReplicatedMapOptions { RemovalMemory = TimeSpan.FromMinutes(10) });
+        _network.Run(TimeSpan.FromSeconds(10));
+        _network.Side = member => member == steady ? 1 : 0;
+        _network.Run(TimeSpan.FromSeconds(5));
+        away[0].Set("during", "value");
+        _network.Run(TimeSpan.FromSeconds(10));
+        Array.ForEach(away, member => member.Exchange.Save());
+        Array.ForEach(away, member => member.Stop());
+        _network.Run(TimeSpan.FromSeconds(10));
+        steady.Set("removed", "value");
+        steady.Remove("removed");
+        _network.Run(TimeSpan.FromMinutes(15));
+
+        _network.Side = _ => 0;
+        Array.ForEach(away, member => member.Start());
+        _network.Run(TimeSpan.FromSeconds(20));
+
+        Assert.That(steady.Map.Keys, Is.EqualTo(["during"]));
+    }
+
+    [Test]
+    public void A_file_of_the_former_format_is_read()
+    {
+        var file = new MapWriter();
+        file.Write("Gossip map 1");
+        file.Write("map");
+        Array.ForEach([_network.Now, 0, 1], file.Write);
+        file.Write(new MapEntry("a", new Stamp(_network.Now, 1), [.. "value"u8]), isOwned: false);
+        file.Write(_network.Now);
+        file.Write(XxHash3.HashToUInt64(file.Written.Span));
+        File.WriteAllBytes(Path.Combine(_directory, "one"), file.Written.Span);
+
+        Assert.That(Add("one").Map["a"], Is.EqualTo("value"));
     }
 
     [TestCase(0)]

@@ -150,6 +150,27 @@ public sealed class ReplicatedMapTests
     }
 
     [Test]
+    public void A_member_whose_clock_is_set_right_loses_no_write()
+    {
+        FakeMember[] members = Start(10);
+        members[0].Lead = TimeSpan.FromHours(1);
+        _network.Run(TimeSpan.FromMinutes(1));
+        List<string> keys = [.. Enumerable.Range(0, 100).Select(i => $"key-{i}")];
+        keys.ForEach(key => members[1].Set(key, "old"));
+        _network.Run(TimeSpan.FromSeconds(10));
+
+        members[0].Lead = TimeSpan.Zero;
+        foreach (string key in keys)
+        {
+            members[0].Set(key, "new");
+            _network.Run(TimeSpan.FromSeconds(0.1));
+        }
+
+        _network.Run(TimeSpan.FromMinutes(1));
+        Assert.That(members.SelectMany(member => member.Map.Values), Is.All.EqualTo("new"));
+    }
+
+    [Test]
     public void Removals_are_forgotten_when_all_have_them_and_the_time_has_passed()
     {
         FakeMember[] members = Start(3, new ReplicatedMapOptions { RemovalMemory = TimeSpan.FromMinutes(10) });
