@@ -81,7 +81,13 @@ public sealed partial class Messenger : IAsyncDisposable
             [ExchangeKind.Maps] = _maps,
             [ExchangeKind.Shards] = _shards,
         };
-        _mesh = new Mesh(cluster, _host, _errands, settings, exchanges) { ClusterEnded = End, Crashed = _topics.Crashed, Left = _shards.Left };
+        _mesh = new Mesh(cluster, _host, _errands, settings, exchanges)
+        {
+            ClusterEnded = End,
+            Crashed = _topics.Crashed,
+            Left = _shards.Left,
+            SelfLeft = _shards.Retire,
+        };
         MessengerMetrics.AddTo(_metrics, _mesh, _topics);
         Reports = new ReportExchange(cluster, _requests, () => _mesh.LinkCount);
         Reports.Listen();

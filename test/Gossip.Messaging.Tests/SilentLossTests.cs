@@ -387,6 +387,20 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public void A_request_whose_token_is_cancelled_already_is_not_carried_out()
+    {
+        using var messengers = new MessengerFixture(2);
+        int calls = 0;
+        using IDisposable answering = messengers[1].Answer<int, int>((_, _, _) => ValueTask.FromResult(++calls));
+
+        Assert.That(
+            () => messengers.Cluster.Run(() => messengers[0].AskAsync<int, int>(messengers[1].Cluster.LocalMember, 1, new CancellationToken(canceled: true))),
+            Throws.InstanceOf<OperationCanceledException>());
+        messengers.Advance(1);
+        Assert.That(calls, Is.Zero);
+    }
+
+    [Test]
     public void A_request_to_all_that_is_too_long_is_refused()
     {
         using var messengers = new MessengerFixture(2);

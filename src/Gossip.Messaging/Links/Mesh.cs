@@ -35,6 +35,9 @@ internal sealed class Mesh(
     /// <summary>Called when a linked member has left the cluster, and may go on working.</summary>
     public required Action<Peer> Left { get; init; }
 
+    /// <summary>Called when this node has left the cluster.</summary>
+    public required Action SelfLeft { get; init; }
+
     /// <summary>Sends what is queued, and closes all links.</summary>
     /// <param name="cancellationToken">Stops waiting for members that do not keep up. They learn later that they missed messages.</param>
     public async Task CloseAsync(CancellationToken cancellationToken)
@@ -113,6 +116,9 @@ internal sealed class Mesh(
                         break;
                     case MemberFailed when _neighbours.Remove(change.Member.Name, out Neighbour? failed):
                         failed.Gone.Cancel();
+                        break;
+                    case MemberLeft when change.Member.Name == cluster.LocalMember.Name:
+                        SelfLeft();
                         break;
                     case MemberLeft when _neighbours.TryGetValue(change.Member.Name, out Neighbour? left):
                         // It closes its links itself, once its clients are served.

@@ -78,6 +78,7 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
     public async Task<ReadOnlyMemory<byte>> AskAsync(
         Member member, ulong type, Memory<byte> request, CancellationToken cancellationToken, bool isSecret = false)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         using var deadline = new Deadline(options.RequestTimeout, cluster.Context.Time, cancellationToken);
         try
         {

@@ -102,6 +102,18 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
         }
     }
 
+    /// <summary>This node has left the cluster. It gets no links with newcomers, so it can no longer share work with all members.</summary>
+    public void Retire()
+    {
+        lock (_gate)
+        {
+            foreach (ShardGroup group in _groups.Values)
+            {
+                group.Retire();
+            }
+        }
+    }
+
     /// <inheritdoc cref="ShardGroup.Left"/>
     public void Left(Peer peer)
     {

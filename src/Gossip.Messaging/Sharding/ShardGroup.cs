@@ -34,8 +34,8 @@ internal sealed class ShardGroup(string name, int count, Func<Member> self, IRea
 
     public int Count => count;
 
-    /// <summary>Whether this node works on shards, or wants to.</summary>
-    public bool TakesPart => _self.TakesPart;
+    /// <summary>Whether the application watches, and has not cancelled that.</summary>
+    public bool IsWanted { get; private set; }
 
     /// <summary>Set when there may be a change for the application.</summary>
     public Signal Changed { get; } = new();
@@ -115,15 +115,26 @@ internal sealed class ShardGroup(string name, int count, Func<Member> self, IRea
             throw new InvalidOperationException($"The shards of '{name}' are already being watched on this node.");
         }
 
-        _isWatched = true;
-        Reserve(_ => true);
-        _self.TakesPart = true;
-        _rendezvous.Add(_self);
-        Settle(hasNews: true);
+        _isWatched = IsWanted = true;
+        if (self().State != MemberState.Left)
+        {
+            Reserve(_ => true);
+            _self.TakesPart = true;
+            _rendezvous.Add(_self);
+            Settle(hasNews: true);
+        }
+    }
+
+    /// <summary>The application cancels its watch.</summary>
+    public void Leave()
+    {
+        Retire();
+        IsWanted = false;
+        Changed.Set();
     }
 
     /// <summary>This node takes no more shards. Those that it has are handed over once the application has stopped working on them.</summary>
-    public void Leave()
+    public void Retire()
     {
         if (_self.TakesPart)
         {
@@ -184,11 +195,6 @@ internal sealed class ShardGroup(string name, int count, Func<Member> self, IRea
     /// <summary>Takes the shards that should be this node's and that no member has held for the pause.</summary>
     private void TakeFree(DeadlineTimer timer)
     {
-        if (self().State == MemberState.Left)
-        {
-            return; // it does not learn what newcomers hold
-        }
-
         long now = time.GetTimestamp(), next = long.MaxValue;
         bool hasTaken = false;
         for (int shard = 0; shard < count; shard++)

@@ -63,7 +63,7 @@ public sealed class Shards
 
     /// <summary>Returns the member that holds a shard, as far as this node knows.</summary>
     /// <param name="shard">The number of the shard, from 0 to <see cref="Count"/> - 1.</param>
-    /// <returns>The member, which can be this node, or <see langword="null"/> while no member holds the shard.</returns>
+    /// <returns>The member, which can be this node, or <see langword="null"/> while no linked member holds the shard.</returns>
     /// <exception cref="ArgumentOutOfRangeException">There is no shard with this number.</exception>
     public Member? HolderOf(int shard)
     {
@@ -80,12 +80,12 @@ public sealed class Shards
 
     /// <summary>Returns the member that holds the shard of a key, as far as this node knows.</summary>
     /// <param name="key">The key.</param>
-    /// <returns>The member, which can be this node, or <see langword="null"/> while no member holds the shard.</returns>
+    /// <returns>The member, which can be this node, or <see langword="null"/> while no linked member holds the shard.</returns>
     public Member? HolderOf(string key) => HolderOf(ShardOf(key));
 
     /// <summary>
     /// Takes part in the work, and returns each shard that this node has to begin or to stop working on. To ask for the next change means that the
-    /// previous one is done: after a shard to stop, the next member begins with it only then.
+    /// previous one is done: after a shard to stop, the next member begins with it only then. A node that leaves the cluster stops all its shards.
     /// </summary>
     /// <param name="cancellationToken">
     /// Stops taking part. The watch then returns each shard that this node still works on, to be stopped, and ends without an exception.
@@ -109,7 +109,7 @@ public sealed class Shards
             using var timer = new DeadlineTimer(_time, static changed => ((Signal)changed!).Set(), _group.Changed);
             for (bool isLast = false; !isLast;)
             {
-                isLast = !_group.TakesPart;
+                isLast = !_group.IsWanted;
                 while (Next(timer) is { } change)
                 {
                     yield return change;

@@ -25,7 +25,7 @@ public sealed class LinkedShardsTests
     public void A_newcomer_and_a_member_that_has_left_never_work_on_the_same_shard([Values] bool anotherCrashes)
     {
         using var messengers = new MessengerFixture(3);
-        HashSet<int>[] held = [.. Enumerable.Range(0, 3).Select(node => Work(messengers, node))];
+        HashSet<int>[] held = [Work(messengers, 0, secondsToStop: 3), Work(messengers, 1), Work(messengers, 2)];
         messengers.Advance(10);
 
         messengers.Cluster.Run(() => messengers[0].Cluster.LeaveAsync());
@@ -39,21 +39,21 @@ public sealed class LinkedShardsTests
         }
 
         messengers.Advance(10);
-        Assert.That(newcomer, Is.Not.Empty);
-        Assert.That(newcomer.Intersect(held[0]), Is.Empty);
+        Assert.That(held[0], Is.Not.Empty);
+        Assert.That(held.SelectMany(shards => shards).Concat(newcomer).Order(), Is.EqualTo(Enumerable.Range(0, 64)));
 
-        messengers.Stop(0);
-        messengers.Advance(10);
+        messengers.Advance(100);
         Assert.That(held[1].Concat(held[2]).Concat(newcomer).Order(), Is.EqualTo(Enumerable.Range(0, 64)));
     }
 
-    private static HashSet<int> Work(MessengerFixture messengers, int node)
+    private static HashSet<int> Work(MessengerFixture messengers, int node, int secondsToStop = 0)
     {
         HashSet<int> held = [];
         _ = messengers.Cluster.Simulator.Start(async () =>
         {
             await foreach (ShardChange change in messengers[node].Shards("orders", 64).WatchAsync())
             {
+                await Task.Delay(TimeSpan.FromSeconds(change.IsMine ? 0 : secondsToStop), messengers.Cluster.Simulator.Time);
                 _ = change.IsMine ? held.Add(change.Shard) : held.Remove(change.Shard);
             }
         });
