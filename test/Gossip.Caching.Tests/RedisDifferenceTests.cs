@@ -21,13 +21,14 @@ public sealed class RedisDifferenceTests
         await reader.SetAsync("price", 1, options => options.SetDuration(TimeSpan.FromMinutes(10)).SetSkipBackplaneNotifications(true));
         await reader.SetAsync("last", 1, options => options.SetDuration(TimeSpan.FromMinutes(10)).SetSkipBackplaneNotifications(true));
 
-        await commands.ExecuteAsync("ACL", "SETUSER", "reader", "off");
+        // A client whose login fails would go on as the default user, and subscribe again. So no new connection is accepted.
+        await commands.ExecuteAsync("CONFIG", "SET", "maxclients", "1");
         await commands.ExecuteAsync("CLIENT", "KILL", "USER", "reader");
         await writer.RemoveAsync("price", options => options.AllowBackgroundBackplaneOperations = false);
 
         // The writer does not wait until Redis has its notice.
         await Eventually.IsTrue(() => $"{commands.Execute("INFO", "commandstats")}".Contains("cmdstat_publish", StringComparison.Ordinal));
-        await commands.ExecuteAsync("ACL", "SETUSER", "reader", "on");
+        await commands.ExecuteAsync("CONFIG", "SET", "maxclients", "100");
         await Eventually.IsTrue(() =>
         {
             writer.Remove("last");
