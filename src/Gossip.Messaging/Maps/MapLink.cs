@@ -22,7 +22,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>The bytes of a stamp in <see cref="MapBatch.Stamps"/>.</summary>
     public const int StampLength = 20;
 
-    /// <summary>More waiting keys than this, besides those that exist, are only possible if the member takes nothing for a long time.</summary>
+    /// <summary>More waiting keys than this, besides entries and removals, are only possible if the member takes nothing for a long time.</summary>
     private const int MaximumForgottenKeys = 200_000;
 
     private readonly Queue<(string Key, bool IsOwned)> _keys = new();
@@ -73,7 +73,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
         }
 
         _keys.Enqueue((key, isOwned));
-        if (_keys.Count > (2 * contents.Count) + MaximumForgottenKeys)
+        if (_keys.Count > (2 * contents.Count) + contents.Shared.RemovalCount + MaximumForgottenKeys)
         {
             _isOverrun = true;
             _keys.Clear();

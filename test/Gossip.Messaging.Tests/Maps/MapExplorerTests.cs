@@ -97,6 +97,50 @@ public sealed class MapExplorerTests
         }
     }
 
+    [Test]
+    public void An_entry_that_no_member_removes_is_never_lost([Range(1, 20)] int seed)
+    {
+        var network = new FakeNetwork(seed) { LongestDelay = TimeSpan.TicksPerMillisecond * (seed % 2 == 0 ? 400 : 5) };
+        Random random = network.Random;
+        for (int i = 0; i < 5; i++)
+        {
+            network.Add($"node-{i}", new ReplicatedMapOptions { RemovalMemory = TimeSpan.FromMinutes(10), MaximumEntries = i == 4 ? 5 : 1000 });
+        }
+
+        FakeMember steady = network.Members[0];
+        HashSet<string> seen = [];
+        for (int step = 0; step < 100; step++)
+        {
+            FakeMember member = network.Members[random.Next(5)];
+            int[] sides = random.GetItems([0, 0, 1], 5);
+            switch (random.Next(8))
+            {
+                case < 3 when member != network.Members[4]:
+                    member.Set($"kept-{step}", "value");
+                    member.Set("removed", "value");
+                    member.Remove("removed");
+                    break;
+                case 3:
+                    network.Side = one => sides[network.Members.IndexOf(one)];
+                    break;
+                case 4 or 5 when member != steady:
+                    member.Stop();
+                    member.Start();
+                    break;
+                case 6 when seed % 3 == 0:
+                    member.Lead = TimeSpan.FromDays(random.Next(-1, 2));
+                    break;
+                default:
+                    network.Break(link => link.Has(member));
+                    break;
+            }
+
+            network.Run(TimeSpan.FromSeconds(random.Next(25) == 0 ? 750 : 2 * random.NextDouble()));
+            Assert.That(seen.Except(steady.Map.Keys), Is.Empty, $"seed {seed}");
+            seen.UnionWith(steady.Map.Keys.Where(key => key != "removed"));
+        }
+    }
+
     private void Explore(int seed)
     {
         TestContext.Out.WriteLine($"Seed {seed}");

@@ -171,6 +171,22 @@ public sealed class ReplicatedMapTests
     }
 
     [Test]
+    [Category("Long")]
+    public void Clearing_a_map_of_300000_entries_ends_no_link()
+    {
+        FakeMember[] members = Start(2);
+        List<string> keys = [.. Enumerable.Range(0, 300_000).Select(i => $"{i}")];
+        keys.ForEach(key => members[0].Set(key, "value"));
+        _network.Run(TimeSpan.FromSeconds(0.2));
+
+        keys.ForEach(key => members[0].Remove(key));
+        _network.Run(TimeSpan.FromSeconds(10));
+
+        Assert.That(_network.Faults, Is.Empty);
+        Assert.That(members.Select(member => member.Map.Count), Is.All.Zero);
+    }
+
+    [Test]
     public void Removals_are_forgotten_when_all_have_them_and_the_time_has_passed()
     {
         FakeMember[] members = Start(3, new ReplicatedMapOptions { RemovalMemory = TimeSpan.FromMinutes(10) });
