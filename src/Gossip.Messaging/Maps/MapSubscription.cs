@@ -16,18 +16,6 @@ internal sealed class MapSubscription
     private readonly Dictionary<string, MapEntry> _told = new(StringComparer.Ordinal);
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { SingleReader = true });
 
-    /// <summary>The number of unread changes.</summary>
-    public int UnreadCount
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _unread.Count;
-            }
-        }
-    }
-
     /// <param name="key">The key that changed.</param>
     /// <param name="entry">What readers see now, or <see langword="null"/> if there is no entry.</param>
     public void Offer(string key, MapEntry? entry)

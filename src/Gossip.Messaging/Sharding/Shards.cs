@@ -8,7 +8,7 @@ namespace Gossip.Messaging;
 
 /// <summary>
 /// A group of numbered shards of work that members share. Each member that watches the group gets about the same number of shards. When members
-/// come and go, only the shards move that have to. Members that do not watch can look up who holds a shard.
+/// come and go, as few shards as possible move. Members that do not watch can look up the holder of a shard.
 /// </summary>
 /// <remarks>
 /// Two members rarely work on a shard at the same time, but it happens: when the network is divided, each side works on all shards. Work that must
@@ -106,7 +106,7 @@ public sealed class Shards
         {
             using CancellationTokenRegistration leaving = cancellationToken.UnsafeRegister(static shards => ((Shards)shards!).Leave(), this);
             using CancellationTokenRegistration stopping = _stopping.UnsafeRegister(static shards => ((Shards)shards!).Leave(), this);
-            using var timer = new DeadlineTimer(_time, static changed => ((Signal)changed!).Set(), _group.Changed);
+            using var timer = new DeadlineTimer(_time, _group.Changed.Set);
             for (bool isLast = false; !isLast;)
             {
                 isLast = !_group.IsWanted;

@@ -6,20 +6,10 @@ namespace Gossip.Detection;
 /// </summary>
 internal sealed class LocalHealth(int maximumMultiplier)
 {
-    private int _score;
+    /// <summary>Only the loops of the node change it; any thread may read it.</summary>
+    public int Score { get; private set; }
 
-    public int Score => Volatile.Read(ref _score);
-
-    public void Add(int delta)
-    {
-        int before, after;
-        do
-        {
-            before = Volatile.Read(ref _score);
-            after = Math.Clamp(before + delta, 0, maximumMultiplier - 1);
-        }
-        while (before != after && Interlocked.CompareExchange(ref _score, after, before) != before);
-    }
+    public void Add(int delta) => Score = Math.Clamp(Score + delta, 0, maximumMultiplier - 1);
 
     public TimeSpan Stretch(TimeSpan timeout) => timeout * (Score + 1);
 }

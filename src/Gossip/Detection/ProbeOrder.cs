@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Threading.Channels;
 using Gossip.Members;
 
 namespace Gossip.Detection;
@@ -18,23 +17,22 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
     /// </summary>
     private const int FewestNewcomers = 16;
 
-
-    private readonly Channel<Member> _newcomers = Channel.CreateBounded<Member>(new BoundedChannelOptions(MaximumNewcomers)
-    {
-        SingleReader = true,
-        // A new member that finds no room is added with all others in the next round.
-        FullMode = BoundedChannelFullMode.DropWrite,
-    });
-
+    private readonly Queue<Member> _newcomers = [];
     private readonly List<Member> _order = [];
     private int _next;
     private int _roomForNewcomers;
 
     /// <summary>The number of new members that wait for their place.</summary>
-    public int NewcomerCount => _newcomers.Reader.Count;
+    public int NewcomerCount => _newcomers.Count;
 
-    /// <summary>Adds a member that became live. Called in the membership loop.</summary>
-    public void Add(Member member) => _newcomers.Writer.TryWrite(member);
+    /// <summary>Adds a member that became live. One that finds no room is added with all others in the next round.</summary>
+    public void Add(Member member)
+    {
+        if (_newcomers.Count < MaximumNewcomers)
+        {
+            _newcomers.Enqueue(member);
+        }
+    }
 
     /// <summary>Draws the time before the first probe, so that nodes that start together do not all probe at the same moment.</summary>
     public TimeSpan DrawStart(TimeSpan interval) => interval * random.NextDouble();
@@ -62,7 +60,7 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
 
     private void TakeInNewcomers()
     {
-        while (_roomForNewcomers > 0 && _newcomers.Reader.TryRead(out Member? newcomer))
+        while (_roomForNewcomers > 0 && _newcomers.TryDequeue(out Member? newcomer))
         {
             if (!string.Equals(newcomer.Name, localName, StringComparison.Ordinal))
             {
@@ -76,11 +74,9 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
     {
         _order.Clear();
         _next = 0;
-        while (_newcomers.Reader.TryRead(out _))
-        {
-            // The snapshot contains the members that still wait here. One that it does not contain yet is added in the next round.
-        }
 
+        // The snapshot contains the members that still wait here. One that it does not contain yet is added in the next round.
+        _newcomers.Clear();
         MemberSnapshot snapshot = table.Snapshot;
         for (int i = 0; i < snapshot.Count; i++)
         {

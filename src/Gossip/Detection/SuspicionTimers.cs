@@ -11,7 +11,9 @@ namespace Gossip.Detection;
 internal sealed class SuspicionTimers(MembershipMailbox mailbox, TimeProvider timeProvider)
 {
     private readonly Channel<Order> _orders = Channel.CreateUnbounded<Order>(new UnboundedChannelOptions { SingleReader = true });
-    private readonly SortedSet<(long Due, string Name)> _deadlines = new(DeadlineComparer.Instance);
+    private readonly SortedSet<(long Due, string Name)> _deadlines = new(
+        Comparer<(long Due, string Name)>.Create((x, y) => x.Due != y.Due ? x.Due.CompareTo(y.Due) : string.CompareOrdinal(x.Name, y.Name)));
+
     private readonly Dictionary<string, (long Due, Suspicion Suspicion)> _byName = new(StringComparer.Ordinal);
 
     /// <summary>Sets or moves the deadline of a suspicion.</summary>
@@ -22,7 +24,7 @@ internal sealed class SuspicionTimers(MembershipMailbox mailbox, TimeProvider ti
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new DeadlineTimer(timeProvider, static orders => ((ChannelWriter<Order>)orders!).TryWrite(default), _orders.Writer);
+        using var timer = new DeadlineTimer(timeProvider, () => _orders.Writer.TryWrite(default));
         // This loop may have been restarted, so it expires what is due before it waits.
         do
         {
@@ -77,12 +79,4 @@ internal sealed class SuspicionTimers(MembershipMailbox mailbox, TimeProvider ti
 
     /// <summary>Sets a deadline, cancels one (no suspicion), or only wakes the loop (no name).</summary>
     private readonly record struct Order(string? Name, Suspicion? Suspicion, TimeSpan Timeout);
-
-    private sealed class DeadlineComparer : IComparer<(long Due, string Name)>
-    {
-        public static readonly DeadlineComparer Instance = new();
-
-        public int Compare((long Due, string Name) x, (long Due, string Name) y) =>
-            x.Due != y.Due ? x.Due.CompareTo(y.Due) : string.CompareOrdinal(x.Name, y.Name);
-    }
 }

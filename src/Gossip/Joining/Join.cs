@@ -58,7 +58,7 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, Random r
     private async Task TryStagesAsync(Progress seed, IEnumerable<SeedTarget> targets, CancellationToken cancellationToken)
     {
         var attempts = new List<Task>();
-        using var timer = new DeadlineTimer(node.Time, static changed => ((Signal)changed!).Set(), seed.Changed);
+        using var timer = new DeadlineTimer(node.Time, seed.Changed.Set);
         foreach (IGrouping<int, SeedTarget> stage in targets.GroupBy(target => target.Stage).OrderBy(stage => stage.Key))
         {
             long end = node.Time.After(node.Time.GetTimestamp(), node.Options.StreamTimeout / PartOfStreamTimeout);

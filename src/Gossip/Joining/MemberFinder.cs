@@ -16,7 +16,7 @@ internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMem
     private const int TriesPerInterval = 16;
 
     /// <summary>The number of absent members that a node that is alone asks concurrently.</summary>
-    private const int AskedAtOnce = 8;
+    private const int AskedConcurrently = 8;
 
     /// <summary>The number of them to join through: the others become known through these.</summary>
     private const int Enough = 3;
@@ -136,7 +136,7 @@ internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMem
         AbsentMember[] chosen = [.. keepsPeers ? absent.FindAll(node.Table.Snapshot) : absent.FindLost(node.Table.Snapshot)];
         _random.Shuffle(chosen);
         int begun = 0;
-        JoinFailure?[] outcomes = await Task.WhenAll(chosen.Take(AskedAtOnce).Select(async member =>
+        JoinFailure?[] outcomes = await Task.WhenAll(chosen.Take(AskedConcurrently).Select(async member =>
             !await joiner.AnswersAsync(member, cancellationToken) ? new JoinFailure(member.Address.ToString(), new TransportException("The node is not there, or has another name."))
             : ++begun <= Enough ? await joiner.TryMemberAsync(member.Address, join: true, cancellationToken)
             : null));
@@ -187,7 +187,7 @@ internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMem
     /// <summary>Waits for a change, or about until a timestamp: the system's timers are coarse, and can fire some milliseconds early.</summary>
     private async Task WaitForChangeAsync(long end, CancellationToken cancellationToken)
     {
-        using var timer = new DeadlineTimer(node.Time, static changed => ((Signal)changed!).Set(), status.Changed);
+        using var timer = new DeadlineTimer(node.Time, status.Changed.Set);
         timer.Set(end);
         await status.Changed.WaitAsync(cancellationToken);
     }

@@ -97,7 +97,7 @@ internal sealed class PeerRecorder(NodeContext node, AbsentMembers absent, Event
 
     private async Task SaveChangesAsync(IPeerStore store, CancellationToken cancellationToken)
     {
-        using var timer = new DeadlineTimer(node.Time, static changed => ((Signal)changed!).Set(), _changed);
+        using var timer = new DeadlineTimer(node.Time, _changed.Set);
         long earliest = Now;
         long refresh = After(RefreshInterval);
         while (true)

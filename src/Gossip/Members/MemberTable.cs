@@ -9,7 +9,7 @@ namespace Gossip.Members;
 
 /// <summary>
 /// All members that this node knows, found by name, and kept in one order with the live members first. The membership loop is the only writer. Any
-/// thread may look up a member or take the last published snapshot. The members may take only so many bytes in a push/pull: if they did not fit,
+/// thread may look up a member or take the last published snapshot. Their size in a push/pull is limited: if they did not fit,
 /// nodes could no longer join.
 /// </summary>
 internal sealed class MemberTable(int capacity, Action<Member?, Member?>? changed = null, long maximumLength = long.MaxValue)

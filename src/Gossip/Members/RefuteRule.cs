@@ -90,7 +90,7 @@ internal sealed class RefuteRule(RuleContext node)
     /// <summary>
     /// Sends the refutation to the accuser, since gossip may miss it and it would then declare this node dead. The refutation is sent only to the
     /// accuser's known address, so that it cannot be directed elsewhere. Each accusation arrives many times, and any node can send one in
-    /// another's name, so each accuser is answered once in a probe timeout, and only so many are.
+    /// another's name, so each accuser is answered once in a probe timeout, and their number is limited.
     /// </summary>
     private void AnswerDirectly(Member own, string? accuser)
     {

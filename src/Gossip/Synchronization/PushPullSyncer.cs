@@ -64,7 +64,7 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
             return;
         }
 
-        using var timer = new DeadlineTimer(node.Time, static wanted => ((Signal)wanted!).Set(), node.SyncWanted);
+        using var timer = new DeadlineTimer(node.Time, node.SyncWanted.Set);
         // Starts at a random time, so that nodes that start together do not all ask at the same moment.
         long next = After(node.Options.PushPullInterval * random.NextDouble());
         long nextFollowUp = long.MaxValue;

@@ -61,7 +61,6 @@ internal static class FieldWriter
         writer.WriteString(MemoryMarshal.CreateReadOnlySpan(ref MemoryMarshal.GetReference(value), value.Length));
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, in MemberVersions? versions)
     {
         scoped ReadOnlySpan<byte> bytes = versions is { } v

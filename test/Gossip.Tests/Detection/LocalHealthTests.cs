@@ -56,22 +56,4 @@ public sealed class LocalHealthTests
 
         Assert.That(health.Score, Is.EqualTo(2));
     }
-
-    [Test]
-    public async Task Nothing_is_lost_when_many_threads_add_concurrently()
-    {
-        var health = new LocalHealth(100_001);
-        using var start = new Barrier(4);
-
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() =>
-        {
-            start.SignalAndWait();
-            for (int i = 0; i < 25_000; i++)
-            {
-                health.Add(1);
-            }
-        })));
-
-        Assert.That(health.Score, Is.EqualTo(100_000));
-    }
 }

@@ -113,7 +113,6 @@ internal sealed class RulesExperiment : Experiment
             `AdaptiveProbeTimeout` off and on, everything else on, {Nodes} members, {PatienceSeeds} seeds each, over 0.5 ms (log-normal, σ = 0.5) for 120 s.
             "A crash" happens after 60 s.
 
-
             """);
         var table = new MarkdownTable("scenario", "adaptive", "FP", "FP−", "first s", "notice s", "99 %", "agreement s", "longest", "B per node and s");
         foreach ((RuleScenario scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows) in MeasurePatience(runner))
