@@ -196,7 +196,8 @@ public sealed class SocketTests
             }
         })));
 
-        TestContext.Out.WriteLine($"{arrived / 30.0:N0} messages a second arrived.");
+        TestContext.Out.WriteLine($"{arrived / 60.0:N0} messages a second arrived.");
+        Assert.That(arrived, Is.Positive);
         Assert.That(clusters.Select(cluster => cluster.AliveCount), Has.All.EqualTo(3));
         Assert.That(clusters.Select(cluster => cluster.HealthScore), Has.All.Zero);
         Assert.That(events.Where(change => change is MemberSuspected or MemberFailed), Is.Empty);

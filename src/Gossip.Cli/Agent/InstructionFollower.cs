@@ -81,10 +81,10 @@ internal sealed class InstructionFollower : IAsyncDisposable
         AgentInstruction.SetValue set => _messaging.SetAsync(set.Key, set.Value, over),
         AgentInstruction.Ping { Name: var name } => PingAsync(name, over),
         AgentInstruction.Leave => LeaveAsync(over),
-        _ => AtOnce(() => Follow(instruction)),
+        _ => Immediately(() => Follow(instruction)),
     };
 
-    private static Task AtOnce(Action follow)
+    private static Task Immediately(Action follow)
     {
         follow();
         return Task.CompletedTask;
