@@ -15,7 +15,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     /// <summary>The maximum length of a message with what an exchange adds, in bytes.</summary>
     public const int LongestMessage = (20 << 20) + (4 << 10);
 
-    private const byte Version = 2;
+    private const byte Version = 3;
 
     /// <summary>How often <see cref="Beat"/> is called.</summary>
     public static readonly TimeSpan BetweenBeats = TimeSpan.FromSeconds(5);

@@ -42,7 +42,8 @@ internal sealed class MapClock(TimeProvider timeProvider)
         }
     }
 
-    private long Age => timeProvider.GetElapsedTime(_created).Ticks;
+    /// <summary>The ticks since this object was created. A step of this machine's clock does not change them.</summary>
+    public long Age => timeProvider.GetElapsedTime(_created).Ticks;
 
     /// <summary>Takes note of another member's clock.</summary>
     public void Heard(ulong instance, long time)

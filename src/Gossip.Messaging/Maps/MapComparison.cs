@@ -16,6 +16,7 @@ internal sealed class MapComparison(string map, SharedEntries entries, MapDiagno
     /// <summary>Compares the hashes of the buckets with the member's.</summary>
     public void SendDifferences(MapLink link, ref MapReader reader)
     {
+        link.ForgetBuckets();
         for (int i = 0; i < SharedEntries.BucketCount; i++)
         {
             ulong theirs = reader.ReadUInt64();

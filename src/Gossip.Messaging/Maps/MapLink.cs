@@ -61,8 +61,8 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>Whether the member has handled everything.</summary>
     public bool IsDone => IsIdle && _handled == _sent;
 
-    /// <summary>The number of keys that wait to be sent.</summary>
-    public int WaitingCount => _keys.Count;
+    /// <summary>The number of keys and buckets that wait to be sent.</summary>
+    public int WaitingCount => _keys.Count + _buckets.Count;
 
     /// <summary>Sends the current version of an entry when its turn comes.</summary>
     public void Offer(string key, bool isOwned)
@@ -80,6 +80,9 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
             _isWaiting.Clear();
         }
     }
+
+    /// <summary>Drops the buckets that an earlier comparison has not sent yet.</summary>
+    public void ForgetBuckets() => _buckets.Clear();
 
     /// <summary>Sends the stamps of a bucket. The member answers with the entries that it has in later versions, and asks for those that it lacks.</summary>
     public void Describe(int bucket) => _buckets.Enqueue(bucket);

@@ -15,6 +15,9 @@ internal sealed class MapReplica
     /// <summary>How long after its creation a map may still wait for the first answers of other members. In ticks.</summary>
     private const long Youth = 5 * TimeSpan.TicksPerSecond;
 
+    /// <summary>How long a machine may take to set its clock after it has started. In ticks.</summary>
+    private const long TimeToSetClock = 5 * TimeSpan.TicksPerMinute;
+
     private readonly long _created;
     private readonly Lock _gate = new();
     private readonly ulong _self;
@@ -27,6 +30,15 @@ internal sealed class MapReplica
 
     /// <summary>Replaced, never changed: a link can end while something is sent to all.</summary>
     private MapLink[] _links = [];
+
+    /// <summary>The member of the first comparison, and the <see cref="MapClock.Age"/> until which the others wait for it at most.</summary>
+    private (MapLink Link, long Until)? _source;
+
+    /// <summary>Whether this copy has not yet been compared with one that has entries.</summary>
+    private bool _isNew = true;
+
+    /// <summary>The <see cref="MapClock.Age"/> until which a file that is ahead of the clock is believed, and not the clock.</summary>
+    private long _trustsFileUntil;
     private long _fullUntil;
     private int _nextLink;
     private bool _askAll;
@@ -92,13 +104,9 @@ internal sealed class MapReplica
                     $"The map '{Name}' is full: it holds at most {_options.MaximumEntries:N0} entries and {_options.MaximumBytes:N0} bytes (ReplicatedMapOptions).");
             }
 
-            if (isOwned)
+            Put(entry, isOwned);
+            if (!isOwned)
             {
-                _contents.PutOwned(entry);
-            }
-            else
-            {
-                _contents.PutShared(entry);
                 RemoveOwn(key);
             }
 
@@ -178,6 +186,10 @@ internal sealed class MapReplica
 
             // It may have failed in the middle of a write that only some have received.
             _askAll = true;
+            if (_source?.Link == link)
+            {
+                EndFetch();
+            }
         }
     }
 
@@ -187,7 +199,7 @@ internal sealed class MapReplica
         {
             switch (message)
             {
-                case MapMessage.Ask or MapMessage.Same or MapMessage.Complete or MapMessage.Buckets:
+                case MapMessage.Ask or MapMessage.Same or MapMessage.Complete or MapMessage.Buckets or MapMessage.Fetch:
                     Compare(peer, message, ref reader);
                     break;
                 case MapMessage.Piece:
@@ -222,22 +234,19 @@ internal sealed class MapReplica
         lock (_gate)
         {
             long now = _clock.Now;
-            if (_links.Length > 0 && _contents.LatestTime > now + MapClock.MaximumLead)
+            if (_links.Length > 0 && _contents.LatestTime > now + MapClock.MaximumLead && _clock.Age >= _trustsFileUntil)
             {
                 TakeBack(now);
             }
 
             _history.Correct(now);
-            MapLink[] links = _links;
-            if (now >= _fullUntil && links.Length > 0)
+            if (_clock.Age >= _source?.Until)
             {
-                _nextLink = (_nextLink + 1) % links.Length;
-                foreach (MapLink link in (_askAll ? links : [links[_nextLink]]).Where(link => link.IsIdle))
-                {
-                    Send(link.Peer, MapMessage.Ask);
-                }
-
-                _askAll = false;
+                EndFetch();
+            }
+            else
+            {
+                AskNext();
             }
 
             Pump();
@@ -273,8 +282,10 @@ internal sealed class MapReplica
             _history.Load(image, _clock.Now);
             foreach (MapEntry entry in image.Entries.Where(entry => _contents.HasRoomFor(entry, replaced: null)))
             {
-                _contents.PutShared(entry);
+                Put(entry, isOwned: false);
             }
+
+            _trustsFileUntil = _contents.LatestTime > _clock.Now + MapClock.MaximumLead ? _clock.Age + TimeToSetClock : 0;
         }
     }
 
@@ -329,16 +340,17 @@ internal sealed class MapReplica
 
     private bool RemoveShared(MapEntry entry, Stamp stamp)
     {
-        _contents.PutShared(new MapEntry(entry.Key, stamp, value: null));
+        Put(new MapEntry(entry.Key, stamp, value: null), isOwned: false);
         Offer(entry.Key, isOwned: false);
         return true;
     }
 
     private void Send(Peer peer, MapMessage message)
     {
-        MapWriter writer = MapWriter.Start(message, Name, message == MapMessage.Buckets ? 9000 : 256);
+        bool hasBuckets = message is MapMessage.Buckets or MapMessage.Fetch;
+        MapWriter writer = MapWriter.Start(message, Name, hasBuckets ? 9000 : 256);
         new MapSummary(_clock.Own, _history.Forgotten, _contents.Shared.Hash, _contents.HashOwnedBy(_self)).Write(writer);
-        if (message == MapMessage.Buckets)
+        if (hasBuckets)
         {
             foreach (ulong hash in _contents.Shared.Hashes)
             {
@@ -352,7 +364,7 @@ internal sealed class MapReplica
     /// <summary>Handles the messages that begin with a summary.</summary>
     private void Compare(Peer peer, MapMessage message, ref MapReader reader)
     {
-        bool isNew = Find(peer) is null;
+        bool isNewLink = Find(peer) is null;
         MapLink link = Find(peer) ?? Join(peer);
         link.Summary = MapSummary.Read(ref reader);
         _clock.Heard(peer.Instance, link.Summary.Clock);
@@ -360,6 +372,7 @@ internal sealed class MapReplica
         if (isSame)
         {
             link.Told = _contents.Shared.LastChange;
+            _isNew &= link.Summary.Hash == 0;
         }
 
         if (isSame || message == MapMessage.Complete)
@@ -368,23 +381,58 @@ internal sealed class MapReplica
         }
 
         // It asks when it has sent everything, so something was dropped here.
-        if (message == MapMessage.Ask && !isNew && _clock.Now >= _fullUntil && link.Summary.OwnedHash != _contents.HashOwnedBy(peer.Instance))
+        if (message == MapMessage.Ask && !isNewLink && _clock.Now >= _fullUntil && link.Summary.OwnedHash != _contents.HashOwnedBy(peer.Instance))
         {
             peer.Send(ExchangeKind.Maps, MapWriter.Start(MapMessage.WantOwned, Name).Written);
         }
 
         switch (message)
         {
-            case MapMessage.Ask when isSame:
+            case MapMessage.Fetch:
+                _comparison.SendDifferences(link, ref reader);
+                break;
+            case MapMessage.Complete when _source?.Link == link:
+                EndFetch();
+                break;
+            case MapMessage.Ask when isSame || _source is not null:
                 Send(peer, MapMessage.Same);
                 break;
-            case MapMessage.Ask when isNew || (link.IsIdle && _clock.Now >= _fullUntil):
-            case MapMessage.Same when isNew && !isSame: // written between question and answer, when the member was not told yet
+            case var _ when _source is not null:
+                break;
+            case var _ when !isSame && _isNew && isNewLink:
+                // A new copy compares with one member first. Otherwise each would send it all entries.
+                (_source, _isNew) = ((link, _clock.Age + Youth), false);
+                Send(peer, MapMessage.Fetch);
+                break;
+            case MapMessage.Ask when isNewLink || (link.IsIdle && _clock.Now >= _fullUntil):
+            case MapMessage.Same when isNewLink && !isSame: // written between question and answer, when the member was not told yet
                 Send(peer, MapMessage.Buckets);
                 break;
             case MapMessage.Buckets:
                 _comparison.SendDifferences(link, ref reader);
                 break;
+        }
+    }
+
+    private void EndFetch()
+    {
+        (_source, _askAll) = (null, true);
+        AskNext();
+    }
+
+    /// <summary>Begins a comparison with the next member, or with all.</summary>
+    private void AskNext()
+    {
+        MapLink[] links = _links;
+        if (_clock.Now >= _fullUntil && links.Length > 0)
+        {
+            _nextLink = (_nextLink + 1) % links.Length;
+            foreach (MapLink link in (_askAll ? links : [links[_nextLink]]).Where(link => link.IsIdle))
+            {
+                Send(link.Peer, MapMessage.Ask);
+            }
+
+            _askAll = false;
         }
     }
 
@@ -471,6 +519,13 @@ internal sealed class MapReplica
             return MapRefusal.Full;
         }
 
+        Put(entry, isOwned);
+        return null;
+    }
+
+    private void Put(MapEntry entry, bool isOwned)
+    {
+        entry.Arrival = _clock.Age;
         if (isOwned)
         {
             _contents.PutOwned(entry);
@@ -479,31 +534,29 @@ internal sealed class MapReplica
         {
             _contents.PutShared(entry);
         }
-
-        return null;
     }
 
     private bool IsNews(MapEntry entry, MapEntry? present) =>
         present is null ? !_history.HasForgotten(entry) : entry.Stamp.CompareTo(present.Stamp) > 0;
 
     /// <summary>
-    /// This member's clock was far ahead, as it has learned from the others, which refuse what it wrote. Those entries count as written now.
+    /// This member's clock was far ahead, as it has learned from the others, which refuse what it wrote and accepted. Those entries count as
+    /// written when they came here. With a later time, they would replace what others have written since.
     /// </summary>
     private void TakeBack(long now)
     {
-        long latest = now + MapClock.MaximumLead;
-        foreach (MapEntry entry in _contents.Shared.All.Where(entry => entry.Stamp.Time > latest).ToArray())
-        {
-            _contents.PutShared(new MapEntry(entry.Key, new Stamp(now, _self), entry.Value));
-            Offer(entry.Key, isOwned: false);
-        }
-
-        foreach (MapEntry entry in _contents.OwnedBy(_self).Where(entry => entry.Stamp.Time > latest).ToArray())
-        {
-            _contents.PutOwned(new MapEntry(entry.Key, new Stamp(now, _self), entry.Value));
-            Offer(entry.Key, isOwned: true);
-        }
-
+        long start = now - _clock.Age;
+        TakeBack(_contents.Shared.All, isOwned: false);
+        TakeBack(_contents.OwnedBy(_self), isOwned: true);
         _contents.FindLatestTime();
+
+        void TakeBack(IEnumerable<MapEntry> entries, bool isOwned)
+        {
+            foreach (MapEntry entry in entries.Where(entry => entry.Stamp.Time > now + MapClock.MaximumLead).ToArray())
+            {
+                Put(new MapEntry(entry.Key, new Stamp(Math.Max(0, start + entry.Arrival), _self), entry.Value), isOwned);
+                Offer(entry.Key, isOwned);
+            }
+        }
     }
 }

@@ -70,7 +70,7 @@ internal enum MapMessage : byte
     /// <summary>The sender's <see cref="MapSummary"/>. Asks for <see cref="Same"/> or <see cref="Buckets"/>.</summary>
     Ask = 1,
 
-    /// <summary>The sender's summary: it has what the receiver had when it asked.</summary>
+    /// <summary>The sender's summary: it has what the receiver had when it asked, or compares later.</summary>
     Same = 2,
 
     /// <summary>The sender's summary: the receiver now has everything that the sender has.</summary>
@@ -90,6 +90,9 @@ internal enum MapMessage : byte
 
     /// <summary>The sender lacks entries that the receiver owns.</summary>
     WantOwned = 8,
+
+    /// <summary>Like <see cref="Buckets"/>, from a new copy that compares with no other member until it gets <see cref="Complete"/>.</summary>
+    Fetch = 9,
 }
 
 /// <summary>The first byte of a batch.</summary>

@@ -163,5 +163,48 @@ public sealed class MapFileTests
         Assert.That(member.Log, Has.One.Contains("could not be saved"));
     }
 
+    [Test]
+    public void Members_that_start_before_their_clocks_are_set_keep_their_newer_files()
+    {
+        FakeMember[] members = [Add("one"), Add("two"), Add("late")];
+        members[0].Set("key", "old");
+        _network.Run(TimeSpan.FromSeconds(10));
+        members[2].Exchange.Save();
+        members[2].Stop();
+        members[0].Set("key", "new");
+        _network.Run(TimeSpan.FromSeconds(10));
+        foreach (FakeMember member in members[..2])
+        {
+            member.Exchange.Save();
+            member.Stop();
+            member.Lead = TimeSpan.FromMinutes(-10);
+            member.Start();
+        }
+
+        _network.Run(TimeSpan.FromSeconds(30));
+        members[0].Lead = members[1].Lead = TimeSpan.Zero;
+        members[2].Start();
+        _network.Run(TimeSpan.FromSeconds(10));
+
+        Assert.That(members.Select(member => member.Map["key"]), Is.All.EqualTo("new"));
+    }
+
+    [Test]
+    public void A_file_from_the_future_reaches_the_others_after_five_minutes()
+    {
+        FakeMember ahead = Add("ahead");
+        ahead.Lead = TimeSpan.FromDays(365);
+        ahead.Set("key", "value");
+        ahead.Exchange.Save();
+        ahead.Stop();
+        ahead.Lead = TimeSpan.Zero;
+        ahead.Start();
+        FakeMember other = Add("other");
+
+        _network.Run(TimeSpan.FromMinutes(5.1));
+
+        Assert.That(other.Map["key"], Is.EqualTo("value"));
+    }
+
     private FakeMember Add(string name) => _network.Add(name, new ReplicatedMapOptions { File = Path.Combine(_directory, name) });
 }

@@ -377,6 +377,82 @@ public sealed class ReplicatedMapTests
         Assert.That(() => member.Set("a", "2"), Throws.TypeOf<ObjectDisposedException>());
     }
 
+    [Test]
+    public void A_newcomer_gets_the_entries_from_one_member_only([Values] bool writesFirst)
+    {
+        FakeMember[] members = Start(8);
+        for (int i = 0; i < 5000; i++)
+        {
+            members[0].Set($"{i}", new string('x', 1000));
+        }
+
+        _network.Run(TimeSpan.FromSeconds(10));
+        _network.Bytes = 0;
+        FakeMember newcomer = _network.Add("newcomer");
+        if (writesFirst)
+        {
+            newcomer.Set("own", "value");
+        }
+
+        _network.Run(TimeSpan.FromSeconds(1));
+        Assert.That(_network.Members.Select(member => member.Map.Count), Is.All.EqualTo(writesFirst ? 5001 : 5000));
+        Assert.That(_network.Bytes, Is.LessThan(6_000_000));
+    }
+
+    [Test]
+    public void New_copies_that_all_differ_are_equal_within_a_second([Range(1, 10)] int seed)
+    {
+        var network = new FakeNetwork(seed) { Side = member => member.Name[^1] };
+        FakeMember[] members = [.. Enumerable.Range(0, 5).Select(i => network.Add($"node-{i}"))];
+        Array.ForEach(members, member => member.Set(member.Name, "value"));
+        network.Run(TimeSpan.FromSeconds(10.1));
+
+        network.Side = _ => 0;
+        network.Run(TimeSpan.FromSeconds(1));
+
+        Assert.That(members.Select(member => member.Map.Count), Is.All.EqualTo(5));
+    }
+
+    [Test]
+    public void A_clock_that_is_ahead_does_not_bring_back_what_another_member_replaced([Range(1, 10)] int seed)
+    {
+        var network = new FakeNetwork(seed);
+        FakeMember writer = network.Add("writer"), restarted = network.Add("restarted");
+        network.Run(TimeSpan.FromSeconds(2 * network.Random.NextDouble()));
+        network.Add("ahead").Lead = TimeSpan.FromMinutes(10);
+        network.Run(TimeSpan.FromSeconds(30));
+        restarted.Stop(); // of the two clocks that are left, the later one counts
+        network.Run(TimeSpan.FromSeconds(5));
+        writer.Set("replaced", "old");
+        writer.Set("removed", "old");
+        network.Run(TimeSpan.FromSeconds(5));
+
+        restarted.Start();
+        network.Run(TimeSpan.FromSeconds(0.5 + (2 * network.Random.NextDouble())));
+        writer.Set("replaced", "new");
+        writer.Remove("removed");
+        network.Run(TimeSpan.FromSeconds(20));
+
+        Assert.That(network.Members.Select(member => string.Join(' ', member.Map)), Is.All.EqualTo("[replaced, new]"));
+    }
+
+    [Test]
+    public void A_member_that_repeats_a_comparison_without_reading_takes_no_more_memory()
+    {
+        var contents = new MapContents(new ReplicatedMapOptions());
+        var link = new MapLink(peer: null!, "map", contents, self: 1);
+        var comparison = new MapComparison("map", contents.Shared, diagnostics: null!, remove: null!);
+        byte[] hashes = [.. Enumerable.Repeat((byte)1, SharedEntries.BucketCount * sizeof(ulong))];
+
+        for (int i = 0; i < 3; i++)
+        {
+            var reader = new MapReader(hashes);
+            comparison.SendDifferences(link, ref reader);
+        }
+
+        Assert.That(link.WaitingCount, Is.EqualTo(SharedEntries.BucketCount));
+    }
+
     private FakeMember[] Start(int count, ReplicatedMapOptions? options = null)
     {
         FakeMember[] members = [.. Enumerable.Range(0, count).Select(i => _network.Add($"node-{i}", options))];
