@@ -43,7 +43,7 @@ public readonly record struct Received<T>
     public long Missed { get; }
 
     /// <summary>
-    /// Whether the publisher can no longer say how many messages were missed, mostly because it ended while it had no connection with this node.
+    /// Whether the publisher can no longer say how many messages were missed, mostly because it has crashed or stays out of reach.
     /// There may have been none, or more than <see cref="Missed"/>. If several publishers have ended, <see cref="Publisher"/> is one of them.
     /// </summary>
     public bool IsEstimate { get; init; }
@@ -53,4 +53,9 @@ public readonly record struct Received<T>
     public T Message => Missed == 0
         ? _message
         : throw new InvalidOperationException($"{Missed:N0} messages of {Publisher?.Name} were missed here. Check {nameof(Missed)} before you read {nameof(Message)}.");
+
+    /// <summary>Returns the topic, the publisher, and the message or the number of missed ones.</summary>
+    /// <returns>A text for people.</returns>
+    public override string ToString() =>
+        $"{Topic} from {Publisher?.Name}: {(Missed == 0 ? _message : IsEstimate ? "messages may be missing" : $"{Missed:N0} missed")}";
 }

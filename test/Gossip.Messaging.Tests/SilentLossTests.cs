@@ -2,6 +2,7 @@ using System.Net;
 using Gossip.Messaging.Topics;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
+using Gossip.Simulation.Production;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -326,7 +327,7 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public void A_rolling_restart_causes_no_warning([Values] bool crashes)
+    public void A_rolling_restart_causes_one_warning_for_each_crash([Values] bool crashes)
     {
         using var messengers = new MessengerFixture(4);
         List<Received<int>> received = messengers.Collect<int>(0, "numbers");
@@ -346,7 +347,9 @@ public sealed class SilentLossTests
             messengers.Advance(20);
         }
 
-        Assert.That(received, Is.Empty);
+        messengers.Add(seed: 0);
+        messengers.Advance(60);
+        Assert.That(received.Select(message => message.Publisher.Name), Is.EqualTo(crashes ? new[] { "node-1", "node-2", "node-3" } : []));
     }
 
     [Test]
@@ -464,6 +467,49 @@ public sealed class SilentLossTests
         });
 
         Assert.That(map.Count, Is.EqualTo(count));
+    }
+
+    [Test]
+    public void A_subscriber_that_is_behind_is_warned_when_the_publisher_ends([Values("slow", "paused", "broken")] string reason)
+    {
+        using var messengers = new MessengerFixture(3);
+        List<Received<byte[]>> received = messengers.Collect<byte[]>(1, "bytes");
+        messengers.Advance(10);
+        switch (reason)
+        {
+            case "slow":
+                messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(50)) };
+                break;
+            case "paused":
+                messengers.Cluster.Nodes[1].Pause();
+                break;
+            default:
+                messengers.LinkBetween(1, 0)!.Abort();
+                messengers.Advance(0.001);
+                break;
+        }
+
+        messengers.Publish(0, "bytes", [.. Enumerable.Range(0, 1000).Select(_ => new byte[10_000])]);
+        messengers.Cluster.Run(async () => await messengers[0].DisposeAsync());
+        messengers.Cluster.Run(async () => await messengers[0].Cluster.DisposeAsync());
+        messengers.Advance(1);
+        messengers.Cluster.Nodes[1].Resume();
+        messengers.Advance(40);
+
+        Assert.That(received, Has.Count.LessThan(1000));
+        Assert.That(received[^1].ToString(), Is.EqualTo("bytes from node-0: messages may be missing"));
+    }
+
+    [Test]
+    public void A_crashed_publisher_is_forgotten_after_an_hour()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        messengers.Advance(3000);
+        Assert.That(HeldObjects.Count(messengers[0].Cluster), Contains.Key(typeof(Publisher)));
+
+        messengers.Advance(700);
+        Assert.That(HeldObjects.Count(messengers[0].Cluster), Does.Not.ContainKey(typeof(Publisher)));
     }
 
     /// <summary>Runs into the first milliseconds of a new link between two nodes, whose messages take 10 ms.</summary>

@@ -194,7 +194,7 @@ internal sealed class TopicRun : IDisposable
             case Step.Crash:
                 CrashKind kind = _random.Next(2) == 0 ? CrashKind.MachineLost : CrashKind.ProcessLost;
                 Tell(life, $"crashes: {kind}");
-                (life.HasEnded, life.Killed) = (true, kind == CrashKind.ProcessLost ? Now : null);
+                life.HasEnded = true;
                 life.Node.Crash(kind);
                 break;
         }
@@ -315,13 +315,12 @@ internal sealed class TopicRun : IDisposable
         }
     }
 
-    /// <summary>The limits in docs/messaging.md: what a process could not send before it was killed, and a publisher that stayed out of reach to its end.</summary>
+    /// <summary>The limit in docs/messaging.md: a publisher that stayed out of reach to its end.</summary>
     private bool IsExcused(Published message, Life subscriber)
     {
         Published? lastHeard = _readers.Where(reader => reader.Life == subscriber).SelectMany(reader => reader.Messages)
             .Select(index => _published[index]).Where(heard => heard.Life == message.Life).MaxBy(heard => heard.Index);
-        return message.Life.HasEnded
-            && (lastHeard is null || message.At - lastHeard.At > Unnoticed || (lastHeard.Index < message.Index && message.Life.Killed - message.At < Unnoticed));
+        return message.Life.HasEnded && (lastHeard is null || message.At - lastHeard.At > Unnoticed);
     }
 
     private void Require(bool condition, Reader reader, Published message, string fault)
@@ -345,8 +344,6 @@ internal sealed class TopicRun : IDisposable
         public bool HasLeft { get; set; }
 
         public bool HasEnded { get; set; }
-
-        public TimeSpan? Killed { get; set; }
 
         public override string ToString() => node.Name;
     }

@@ -461,7 +461,8 @@ public sealed class TopicTests
         messengers.Advance(1);
         foreach (List<Received<int>> messages in received)
         {
-            Assert.That(messages.Select(message => message.Message).Order(), Is.EqualTo(Enumerable.Range(0, 300)));
+            IEnumerable<int> ofOthers = messages.Where(message => message.Publisher.Name != "node-3").Select(message => message.Message);
+            Assert.That(ofOthers.Order(), Is.EqualTo(Enumerable.Range(0, 300)));
         }
     }
 
@@ -483,7 +484,7 @@ public sealed class TopicTests
         messengers.Publish(1, "numbers", 3);
         messengers.Advance(1);
 
-        Assert.That(received.Select(message => message.Message), Is.EqualTo(new[] { 1, 2, 3 }));
+        Assert.That(received.Where(message => !message.IsEstimate).Select(message => message.Message), Is.EqualTo(new[] { 1, 2, 3 }));
     }
 
     [Test]

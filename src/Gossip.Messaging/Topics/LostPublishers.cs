@@ -1,5 +1,3 @@
-using Gossip.Messaging.Links;
-
 namespace Gossip.Messaging.Topics;
 
 /// <summary>
@@ -21,9 +19,10 @@ internal sealed class LostPublishers(TimeProvider time)
     /// <summary>How long a link may have been dead before that was noticed.</summary>
     private static readonly TimeSpan Unnoticed = TimeSpan.FromSeconds(30);
 
+    /// <summary>Each publisher has a number for every topic. One that comes back later than this may report too many missed messages.</summary>
+    private static readonly TimeSpan LongestMemory = TimeSpan.FromHours(1);
+
     private readonly List<Entry> _lost = [];
-    private long _checked = time.GetTimestamp();
-    private bool _wasPaused;
 
     /// <summary>A publisher whose warning is due.</summary>
     private Member? _due;
@@ -42,13 +41,11 @@ internal sealed class LostPublishers(TimeProvider time)
         /// <summary>The last warning is past.</summary>
         GivenUp,
 
-        /// <summary>This node had a link with it up to its end, and needs no warning.</summary>
+        /// <summary>It publishes no more, and needs no further warning.</summary>
         Ended,
     }
 
     public IEnumerable<Publisher> All => _lost.Select(entry => entry.Publisher);
-
-    private bool IsCheckLate => time.GetElapsedTime(_checked) > 1.5 * PeerLink.BetweenBeats;
 
     /// <summary>Records the end of a link.</summary>
     public void Add(Publisher publisher, bool hasClosed)
@@ -65,16 +62,12 @@ internal sealed class LostPublishers(TimeProvider time)
         }
     }
 
-    /// <summary>
-    /// Records that the process of a member has ended. If that ended its link, only what it had not sent yet is lost, which is not worth clearing
-    /// every cache. A node that was paused cannot tell when the link ended.
-    /// </summary>
+    /// <summary>Records that the process of a member has ended. It may not have sent everything, but publishes no more, so one warning is enough.</summary>
     public void Crashed(string name)
     {
-        if (!_wasPaused && !IsCheckLate && _lost.FindLast(entry => entry.Publisher.Member.Name == name) is { Publisher.HasCaughtUp: true } last
-            && time.GetElapsedTime(last.Lost) < PeerLink.BetweenBeats)
+        if (_lost.FindLast(entry => entry.Publisher.Member.Name == name) is { Stage: not Stage.Ended } last)
         {
-            last.Stage = Stage.Ended;
+            (last.Stage, _due) = (Stage.Ended, last.Publisher.Member);
         }
     }
 
@@ -105,7 +98,7 @@ internal sealed class LostPublishers(TimeProvider time)
     /// <summary>Returns one of the publishers whose warning is due. Called once in each beat.</summary>
     public Member? TakeDue()
     {
-        (_wasPaused, _checked) = (IsCheckLate, time.GetTimestamp());
+        _lost.RemoveAll(entry => entry.Stage is Stage.GivenUp or Stage.Ended && time.GetElapsedTime(entry.Lost) > LongestMemory);
         foreach (Entry entry in _lost)
         {
             (entry.Stage, _due) = entry.Stage switch
