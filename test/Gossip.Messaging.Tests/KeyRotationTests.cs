@@ -234,6 +234,26 @@ public sealed class KeyRotationTests
         Assert.That(messengers.Cluster.RunUntil(() => messengers[0].LinkCount == 0, TimeSpan.FromSeconds(10)), Is.False);
     }
 
+    [Test]
+    public void A_member_that_comes_back_during_a_rotation_gets_the_key_or_is_named([Range(1006, 1096, 15)] int milliseconds)
+    {
+        using var messengers = new MessengerFixture(4, configure: options => options with { Keyring = new Keyring(new byte[32]) });
+        VirtualCluster cluster = messengers.Cluster;
+        cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(20)) };
+        messengers.Advance(5);
+        cluster.Nodes[3].Pause();
+        Assert.That(cluster.RunUntil(() => messengers[0].Cluster.AliveCount == 3, TimeSpan.FromSeconds(60)));
+        messengers.Advance(1);
+
+        Task<KeyRotation> rotating = cluster.Simulator.Start(() => messengers[0].RotateKeyAsync(Keyring.GenerateKey()));
+        messengers.Advance(milliseconds / 1000.0);
+        cluster.Nodes[3].Resume();
+        messengers.Advance(90);
+
+        KeyRotation rotation = cluster.Run(() => rotating);
+        Assert.That(rotation.Absent.Union(rotation.Failures.Select(failure => failure.Member.Name)), Is.EqualTo(cluster.AllAgree() ? [] : new[] { "node-3" }));
+    }
+
     private static KeyRotation Rotate(MessengerFixture messengers, int node = 0) => messengers.Cluster.Run(() => messengers[node].RotateKeyAsync(NewKey));
 
     private static MessengerFixture Encrypted(int nodes) => new(nodes, configure: WithKeyring);

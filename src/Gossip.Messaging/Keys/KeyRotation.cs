@@ -9,8 +9,8 @@ public sealed record KeyRotation(KeyRotationStage Stage, IReadOnlyList<RequestFa
     public bool IsComplete => Stage == KeyRotationStage.Complete;
 
     /// <summary>
-    /// The names of members that have failed lately (<see cref="GossipLimits.RememberLostMembers"/>), and so may not have the new key. One that still runs
-    /// cannot come back until it is restarted with that key. Empty if nothing has changed.
+    /// The names of members that have failed lately (<see cref="GossipLimits.RememberLostMembers"/>) or came during the last step, and so may not
+    /// have the new key. One that still runs cannot come back until it is restarted with that key. Empty if nothing has changed.
     /// </summary>
     public IReadOnlyList<string> Absent { get; init; } = [];
 }

@@ -82,13 +82,18 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
 
         KeyRotationStage stage = KeyRotationStage.Installed;
         outcome = await AskAllAsync(Step.Use, key, cancellationToken);
+        string[] lost = outcome.Lost;
         if (outcome.Failures.Length == 0)
         {
             outcome = await AskAllAsync(Step.Keep, key, cancellationToken);
             stage = outcome.Failures.Length > 0 ? KeyRotationStage.Used : KeyRotationStage.Complete;
         }
 
-        return new KeyRotation(stage, outcome.Failures) { Absent = [.. outcome.Lost.Except(cluster.Members.Select(member => member.Name))] };
+        // A member that has come back during the last step is live, but was not asked.
+        return new KeyRotation(stage, outcome.Failures)
+        {
+            Absent = [.. lost.Concat(outcome.Lost).Concat(cluster.Members.Select(member => member.Name)).Except(outcome.Asked)],
+        };
     }
 
     /// <summary>Asks all live members, also those that have no messenger and so cannot follow.</summary>
@@ -96,15 +101,18 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     {
         HashSet<NodeAddress> asked = [];
         Outcome[] outcomes = await AskOthersAsync();
-        if (step == Step.Install && outcomes.All(outcome => outcome.Failures.Length == 0))
+        if (step is Step.Install or Step.Use && outcomes.All(outcome => outcome.Failures.Length == 0))
         {
-            // News of a member that has just joined through another one needs a moment.
-            await cluster.Context.Time.DelayAsync(5 * cluster.Context.Options.GossipInterval, cancellationToken);
+            // News of a member that has just joined through another one needs a moment. Others may have come back since they were left out.
+            await cluster.Context.Time.DelayAsync(step == Step.Install ? 5 * cluster.Context.Options.GossipInterval : TimeSpan.Zero, cancellationToken);
             outcomes = [.. outcomes, .. await AskOthersAsync()];
         }
 
         return new Outcome(
-            [.. outcomes.SelectMany(outcome => outcome.Failures)], outcomes.Any(outcome => outcome.WasKnown), [.. outcomes.SelectMany(outcome => outcome.Lost)]);
+            [.. outcomes.SelectMany(outcome => outcome.Failures)], outcomes.Any(outcome => outcome.WasKnown), [.. outcomes.SelectMany(outcome => outcome.Lost)])
+        {
+            Asked = [.. asked.Select(member => member.Name)],
+        };
 
         // This node is asked last: once it has removed a key, further requests have to wait until the links are renewed.
         Task<Outcome[]> AskOthersAsync() => Task.WhenAll(cluster.Members
@@ -190,5 +198,9 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     }
 
     /// <summary>What members have answered: whether one had the key before, and the names of the members that they have lost.</summary>
-    private sealed record Outcome(RequestFailedException[] Failures, bool WasKnown, string[] Lost);
+    private sealed record Outcome(RequestFailedException[] Failures, bool WasKnown, string[] Lost)
+    {
+        /// <summary>The names of the members that were asked.</summary>
+        public string[] Asked { get; init; } = [];
+    }
 }

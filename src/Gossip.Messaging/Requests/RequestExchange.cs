@@ -19,7 +19,7 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Peer> _peers = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, Waiting> _waiting = [];
-    private readonly Dictionary<string, List<TaskCompletionSource>> _expected = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<TaskCompletionSource>> _expected = new(StringComparer.Ordinal);
     private ulong _last;
     private bool _isClosed;
 
@@ -127,9 +127,12 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         lock (_gate)
         {
             _peers[peer.Member.Name] = peer;
-            if (_expected.Remove(peer.Member.Name, out List<TaskCompletionSource>? expected))
+            if (_expected.Remove(peer.Member.Name, out HashSet<TaskCompletionSource>? expected))
             {
-                expected.ForEach(linked => linked.TrySetResult());
+                foreach (TaskCompletionSource linked in expected)
+                {
+                    linked.TrySetResult();
+                }
             }
         }
     }
@@ -262,12 +265,11 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
                     return peer;
                 }
 
-                if (!_expected.TryGetValue(name, out List<TaskCompletionSource>? expected))
+                if (!_expected.TryGetValue(name, out HashSet<TaskCompletionSource>? expected))
                 {
                     _expected.Add(name, expected = []);
                 }
 
-                expected.RemoveAll(ended => ended.Task.IsCompleted);
                 expected.Add(linked);
             }
 
@@ -277,17 +279,17 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
             }
             finally
             {
-                Forget(name);
+                Forget(name, linked);
             }
         }
     }
 
-    /// <summary>Forgets a name that no request waits for any more.</summary>
-    private void Forget(string name)
+    /// <summary>Forgets a wait for a link, and the name with the last one.</summary>
+    private void Forget(string name, TaskCompletionSource linked)
     {
         lock (_gate)
         {
-            if (_expected.TryGetValue(name, out List<TaskCompletionSource>? expected) && expected.TrueForAll(ended => ended.Task.IsCompleted))
+            if (_expected.TryGetValue(name, out HashSet<TaskCompletionSource>? expected) && expected.Remove(linked) && expected.Count == 0)
             {
                 _expected.Remove(name);
             }

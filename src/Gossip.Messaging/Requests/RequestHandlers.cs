@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Gossip.Messaging.Links;
 using Gossip.Scheduling;
+using Gossip.Wire;
 
 namespace Gossip.Messaging.Requests;
 
@@ -21,12 +22,17 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
     /// <summary>The maximum number of requests that are answered at the same time.</summary>
     private const int MostUnderWay = 1024;
 
-    /// <summary>The maximum number of requests of one member, so that it leaves room for the others.</summary>
-    private const int MostOfOneMember = MostUnderWay * 7 / 8;
+    /// <summary>The maximum number of bytes of these requests, and of their answers that wait to be sent.</summary>
+    private const long MostBytes = 256 << 20;
+
+    /// <summary>The share of both that one member can take, so that it leaves room for the others.</summary>
+    private const double ShareOfOneMember = 7.0 / 8;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, Answerer> _answerers = [];
     private readonly Dictionary<(Peer Peer, ulong Number), CancellationTokenSource> _underWay = [];
+    private readonly Dictionary<Peer, (int Count, long Bytes)> _taken = [];
+    private (int Count, long Bytes) _takenByAll;
 
     /// <summary>Answers requests of a type from now on.</summary>
     /// <returns>Whether nothing answered them before.</returns>
@@ -77,23 +83,36 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
         var cancelled = new CancellationTokenSource();
         lock (_gate)
         {
-            if (_underWay.Count == MostUnderWay
-                || (_underWay.Count >= MostOfOneMember && _underWay.Keys.Count(request => request.Peer == peer) == MostOfOneMember))
+            if (!_underWay.TryAdd((peer, number), cancelled))
             {
-                peer.Send(ExchangeKind.Requests, Address(Fail(RequestFailure.Overloaded, $"it answers {_underWay.Count:N0} requests already."), number));
-                return;
+                throw new WireException("A member sent two requests with the same number.");
             }
 
-            _underWay.Add((peer, number), cancelled);
+            if (!TryTake(peer, 1, request.Length))
+            {
+                _underWay.Remove((peer, number));
+                peer.Send(ExchangeKind.Requests, Address(Fail(RequestFailure.Overloaded, "it answers too many requests already."), number));
+                return;
+            }
         }
 
         errands.Start("answering a request", async stopping =>
         {
             using CancellationTokenRegistration registration = stopping.UnsafeRegister(static request => ((CancellationTokenSource)request!).Cancel(), cancelled);
             using var abandoned = new Deadline(Timeout.InfiniteTimeSpan, cluster.Context.Time, cancelled.Token);
+            long taken = request.Length;
             try
             {
                 Memory<byte> answer = await Aside.RunAsync(() => AnswerAsync(type, request, peer.Member, abandoned.Token));
+                if (TryTake(peer, 0, answer.Length))
+                {
+                    taken += answer.Length;
+                }
+                else
+                {
+                    answer = Fail(RequestFailure.Overloaded, "it has carried out the request, but too many answers wait to be sent.");
+                }
+
                 await peer.SendAsync(ExchangeKind.Requests, Address(answer, number), cancelled.Token);
             }
             catch (OperationCanceledException)
@@ -105,9 +124,32 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
                 lock (_gate)
                 {
                     _underWay.Remove((peer, number));
+                    TryTake(peer, -1, -taken);
                 }
             }
         });
+    }
+
+    /// <summary>Takes room for requests and bytes of a member, if there is enough. Negative numbers give it back.</summary>
+    private bool TryTake(Peer peer, int count, long bytes)
+    {
+        lock (_gate)
+        {
+            (int Count, long Bytes) own = _taken.GetValueOrDefault(peer), all = (_takenByAll.Count + count, _takenByAll.Bytes + bytes);
+            own = (own.Count + count, own.Bytes + bytes);
+            if (all.Count > MostUnderWay || all.Bytes > MostBytes || own.Count > MostUnderWay * ShareOfOneMember || own.Bytes > MostBytes * ShareOfOneMember)
+            {
+                return false;
+            }
+
+            (_taken[peer], _takenByAll) = (own, all);
+            if (own.Count == 0)
+            {
+                _taken.Remove(peer);
+            }
+
+            return true;
+        }
     }
 
     private static Memory<byte> Address(Memory<byte> answer, ulong number)
