@@ -78,8 +78,7 @@ public sealed partial class Messenger
     {
         Memory<byte> bytes = Serialize(request, RequestExchange.RequestHeaderLength);
         await StartedAsync(cancellationToken);
-        await _mesh.SettleAsync(cancellationToken);
-        Member[] unlinked = await _mesh.FindUnlinkedAsync();
+        Member[] expected = await _mesh.FindMessengersAsync(cancellationToken);
         Member[] members = [_cluster.LocalMember, .. _requests.Members];
         Channel<Answer<TAnswer>> answers = Channel.CreateUnbounded<Answer<TAnswer>>();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -88,7 +87,7 @@ public sealed partial class Messenger
         Task all = Task.WhenAll(members.Select(async member => answers.Writer.TryWrite(await TryAskAsync<TAnswer>(name, member, bytes.ToArray(), end.Token))));
         try
         {
-            foreach (Member member in unlinked.ExceptBy(members.Select(member => member.Name), member => member.Name))
+            foreach (Member member in expected.ExceptBy(members.Select(member => member.Name), member => member.Name))
             {
                 yield return new Answer<TAnswer>(
                     member, default, new RequestFailedException(member, RequestFailure.NotConnected, $"{member.Name} could not be asked: it is not connected."));

@@ -21,7 +21,7 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
 
     public void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint) => announcements.TellAccused(accusation, dead, endPoint);
 
-    public void AnswerAccuser(Member own, Member accuser) => announcements.AnswerAccuser(own, accuser);
+    public void TellAlive(Member own, Member receiver) => announcements.TellAlive(own, receiver);
 
     public bool VerifyClaim(Member holder, Member claimant)
     {

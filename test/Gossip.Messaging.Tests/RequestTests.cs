@@ -235,6 +235,49 @@ public sealed class RequestTests
         Assert.That(isCancelled);
     }
 
+    [Test]
+    public void A_request_to_all_leaves_out_no_member_that_reconnects([Range(1, 121, 15)] int milliseconds)
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers[1].Answer<int, int>((_, _, _) => ValueTask.FromResult(1));
+        messengers.Advance(10);
+        messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(10)) };
+        messengers.LinkBetween(0, 1)!.Abort();
+        messengers.Advance(milliseconds / 1000.0);
+
+        Assert.That(messengers.Cluster.Run(async () => await messengers[0].AskAllAsync<int, int>(1).CountAsync()), Is.EqualTo(1));
+    }
+
+    [Test]
+    public void A_member_refuses_requests_and_answers_that_take_too_much_memory([Values] bool areAnswersLong)
+    {
+        using var messengers = new MessengerFixture(2);
+        byte[] bytes = new byte[Messenger.MaximumMessageLength];
+        messengers[1].Answer<byte[], byte[]>(async (_, _, cancellationToken) =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(5), messengers.Cluster.Simulator.Time, cancellationToken);
+            return areAnswersLong ? bytes : [];
+        });
+
+        RequestFailure?[] failures = messengers.Cluster.Run(() => Task.WhenAll(Enumerable.Range(0, 16).Select(_ => AskAsync())));
+
+        Assert.That(failures.Distinct(), Is.EquivalentTo(new RequestFailure?[] { null, RequestFailure.Overloaded }));
+        Assert.That(messengers.Cluster.Run(AskAsync), Is.Null, "the memory is free again");
+
+        async Task<RequestFailure?> AskAsync()
+        {
+            try
+            {
+                await messengers[0].AskAsync<byte[], byte[]>(Member(messengers, 1), areAnswersLong ? [] : bytes);
+                return null;
+            }
+            catch (RequestFailedException exception)
+            {
+                return exception.Failure;
+            }
+        }
+    }
+
     private static Member Member(MessengerFixture messengers, int node) => messengers.Cluster.Nodes[node].Cluster.LocalMember;
 
     private static RequestFailedException Fails(MessengerFixture messengers, int node)

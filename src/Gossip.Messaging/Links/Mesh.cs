@@ -39,7 +39,7 @@ internal sealed class Mesh(
     public required Action SelfLeft { get; init; }
 
     /// <summary>Sends what is queued, and closes all links.</summary>
-    /// <param name="cancellationToken">Stops waiting for members that do not keep up. They learn later that they missed messages.</param>
+    /// <param name="cancellationToken">Stops waiting for members that do not keep up. They get a notice when this node has left or ended.</param>
     public async Task CloseAsync(CancellationToken cancellationToken)
     {
         _isClosing = true;
@@ -68,8 +68,9 @@ internal sealed class Mesh(
         }
     }
 
-    /// <summary>Waits until this node is linked with members that have joined within the last second, if they have a messenger.</summary>
-    public Task SettleAsync(CancellationToken cancellationToken) => host.RunAsync(async () =>
+    /// <summary>Waits for the members that have joined or reconnected within the last second, if they have a messenger.</summary>
+    /// <returns>The other live members that have a messenger, and the ones without a link, which may have one.</returns>
+    public Task<Member[]> FindMessengersAsync(CancellationToken cancellationToken) => host.RunAsync(async () =>
     {
         // Not for longer: members may keep joining, and a messenger that has ended does not follow them.
         long began = settings.Time.GetTimestamp();
@@ -78,13 +79,10 @@ internal sealed class Mesh(
             await settings.Time.DelayAsync(TimeSpan.FromMilliseconds(10), cancellationToken);
         }
 
-        return true;
+        return cluster.Members
+            .Where(member => _neighbours.GetValueOrDefault(member.Name) is { IsForeign: false, Link: null or { IsGreeted: true } })
+            .ToArray();
     });
-
-    /// <summary>Returns the live members that may have a messenger, but have no link with this node.</summary>
-    public Task<Member[]> FindUnlinkedAsync() => host.RunAsync(() => Task.FromResult(cluster.Members
-        .Where(member => _neighbours.GetValueOrDefault(member.Name) is { IsForeign: false, Link: null })
-        .ToArray()));
 
     /// <summary>Starts the loops.</summary>
     public void Start()
@@ -174,7 +172,10 @@ internal sealed class Mesh(
     private async Task KeepLinkedAsync(string name, Neighbour neighbour, CancellationToken stopping)
     {
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
-        var use = new LinkUse(link => host.RunAsync(() => ExchangeAsync(neighbour, link)), () => Settle(neighbour, isForeign: true), ShortestPause, LongestPause);
+        var use = new LinkUse(link => host.RunAsync(() => ExchangeAsync(neighbour, link)), () => Settle(neighbour, isForeign: true), ShortestPause, LongestPause)
+        {
+            IntroducesNode = true,
+        };
         try
         {
             await cluster.KeepLinkAsync(name, use, neighbour.Gone.Token);
@@ -204,6 +205,11 @@ internal sealed class Mesh(
             },
         };
         neighbour.Link = peer;
+        if (neighbour.IsSettled)
+        {
+            (neighbour.IsSettled, neighbour.Since) = (false, settings.Time.GetTimestamp());
+        }
+
         try
         {
             await peer.RunAsync(neighbour.Gone.Token);
@@ -253,7 +259,7 @@ internal sealed class Mesh(
     /// <summary>Another live member.</summary>
     private sealed class Neighbour
     {
-        /// <summary>When it joined.</summary>
+        /// <summary>When it joined or reconnected.</summary>
         public long Since { get; set; }
 
         /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>

@@ -44,7 +44,7 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
     public void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint) =>
         _direct.Add((new NodeAddress(accusation.Name, endPoint), 0, Write(accusation, dead).ToArray()));
 
-    public void AnswerAccuser(Member own, Member accuser) => _direct.Add((accuser.Address, accuser.Versions.ProtocolMaximum, Write(own).ToArray()));
+    public void TellAlive(Member own, Member receiver) => _direct.Add((receiver.Address, receiver.Versions.ProtocolMaximum, Write(own).ToArray()));
 
     public void Spread(in Accusation accusation)
     {

@@ -15,12 +15,12 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     private ulong _greetings;
 
     /// <summary>Asks a member for a link.</summary>
-    /// <returns>The stream, if the member agrees; and whether it is of another implementation, which never will.</returns>
-    public async Task<(FrameStream? Frames, bool IsForeign)> AskAsync(Member member, CancellationToken cancellationToken)
+    /// <returns>The stream, if the member agrees; and its instance, as in <see cref="StreamAnswer"/>. A member without one never will.</returns>
+    public async Task<(FrameStream? Frames, ulong? Instance)> AskAsync(Member member, CancellationToken cancellationToken)
     {
         if (member.Versions.ProtocolMaximum < StreamPinger.LowestProtocol)
         {
-            return (null, true);
+            return (null, Instances.None);
         }
 
         CancellationToken removed = node.Layers.Keyring?.NextRemoval ?? default;
@@ -34,15 +34,15 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
             // The ciphers notice only later removals, and the secrets may have travelled under a key that was removed just now.
             if (!removed.IsCancellationRequested)
             {
-                return (frames, false);
+                return (frames, answer.Instance);
             }
 
             await frames.DisposeAsync();
-            return (null, false);
+            return (null, null);
         }
 
         await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
-        return (null, answer.Instance is Instances.None);
+        return (null, answer.Instance);
     }
 
     /// <summary>Answers a ping that asks for a link.</summary>

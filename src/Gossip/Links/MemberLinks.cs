@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using Gossip.Members;
+using Gossip.Messaging;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
@@ -47,7 +48,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             for (TimeSpan pause = use.ShortestPause; !cancellationToken.IsCancellationRequested; pause = use.After(pause))
             {
-                await DialAsync(name, partner, cancellationToken);
+                await DialAsync(name, partner, use, cancellationToken);
                 if (partner.Link is { IsOpen: true } link)
                 {
                     link.Messages.Check();
@@ -136,7 +137,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         return Task.WhenAll(_running);
     }
 
-    private async Task DialAsync(string name, Partner partner, CancellationToken cancellationToken)
+    private async Task DialAsync(string name, Partner partner, LinkUse use, CancellationToken cancellationToken)
     {
         if (partner is not { Link: null, Dialled: null } || node.Local.IsLeaving || Live(name) is not { } member || IsForeign(member))
         {
@@ -147,10 +148,15 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         partner.Dialled = member;
         try
         {
-            (FrameStream? frames, bool isForeign) = await handshake.AskAsync(member, needed.Token);
-            partner.ForeignIncarnation = isForeign ? member.Incarnation : null;
+            (FrameStream? frames, ulong? instance) = await handshake.AskAsync(member, needed.Token);
+            partner.ForeignIncarnation = instance is Instances.None ? member.Incarnation : null;
             if (frames is null)
             {
+                if (use.IntroducesNode && instance is not (null or Instances.None))
+                {
+                    mailbox.Post(new MembershipCommand.Introduce(member));
+                }
+
                 return;
             }
 
@@ -334,5 +340,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 /// <param name="LongestPause">The longest pause.</param>
 internal sealed record LinkUse(Func<MemberLink, Task> RunAsync, Action FoundForeign, TimeSpan ShortestPause, TimeSpan LongestPause)
 {
+    /// <summary>Whether a member that declines is told of this node. Gossip can miss a member, which then waits for the next push/pull.</summary>
+    public bool IntroducesNode { get; init; }
+
     public TimeSpan After(TimeSpan pause) => pause < ShortestPause ? ShortestPause : pause < LongestPause / 2 ? 2 * pause : LongestPause;
 }

@@ -17,8 +17,8 @@ internal interface IMembershipEffects
     /// <summary>Tells a node that seems not to know it directly that it is believed to be suspect, or dead.</summary>
     void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint);
 
-    /// <summary>Tells a member directly that this node is alive, because the member says otherwise.</summary>
-    void AnswerAccuser(Member own, Member accuser);
+    /// <summary>Tells a member directly that this node is alive, because the member says otherwise or does not know this node.</summary>
+    void TellAlive(Member own, Member receiver);
 
     /// <summary>
     /// Finds out which node answers to a name that two addresses claim. The result is a <see cref="MembershipCommand.SettleClaim"/>.

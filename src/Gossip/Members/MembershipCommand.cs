@@ -9,6 +9,9 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     /// <summary>Announces this node at start.</summary>
     public sealed record Announce(TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetCanceled());
 
+    /// <summary>Tells a member of this node, because gossip has not reached it.</summary>
+    public sealed record Introduce(Member Receiver) : MembershipCommand;
+
     /// <summary>Adds members as if they had been known for long. Nothing is gossiped or reported.</summary>
     public sealed record Know(IReadOnlyList<Member> Members) : MembershipCommand;
 

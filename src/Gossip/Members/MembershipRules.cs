@@ -52,6 +52,10 @@ internal sealed class MembershipRules
                 _node.Table.Publish();
                 announce.Done.TrySetResult();
                 break;
+            case MembershipCommand.Introduce introduce when !_node.Local.IsLeaving && !_node.Local.HasNamesake
+                && _node.Table.TryFind(_node.Local.Name, out MemberRecord? own):
+                _node.Effects.TellAlive(own.Current, introduce.Receiver);
+                break;
             case MembershipCommand.Know know:
                 Know(know.Members);
                 break;

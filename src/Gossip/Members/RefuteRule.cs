@@ -103,7 +103,7 @@ internal sealed class RefuteRule(RuleContext node)
             && node.Table.TryFind(accuser, out MemberRecord? record) && record.Current.State != MemberState.Left
             && _answered.Count < MaximumAnswers && _answered.TryAdd(accuser, node.Time.GetTimestamp()))
         {
-            node.Effects.AnswerAccuser(own, record.Current);
+            node.Effects.TellAlive(own, record.Current);
         }
     }
 }

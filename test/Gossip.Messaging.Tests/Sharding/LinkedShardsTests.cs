@@ -46,6 +46,17 @@ public sealed class LinkedShardsTests
         Assert.That(held[1].Concat(held[2]).Concat(newcomer).Order(), Is.EqualTo(Enumerable.Range(0, 64)));
     }
 
+    [Test]
+    public void A_newcomer_is_linked_before_it_takes_shards_if_gossip_misses_a_member()
+    {
+        using var messengers = new MessengerFixture(3, options: new GossipOptions { GossipInterval = TimeSpan.Zero, ProbeInterval = TimeSpan.Zero });
+
+        messengers.Add(seed: 0);
+        messengers.Advance(1);
+
+        Assert.That(messengers[3].LinkCount, Is.EqualTo(3));
+    }
+
     private static HashSet<int> Work(MessengerFixture messengers, int node, int secondsToStop = 0)
     {
         HashSet<int> held = [];
