@@ -9,11 +9,11 @@ namespace Gossip.Synchronization;
 /// </summary>
 internal sealed class MissingMembers(NodeContext node, LongPause pause, Pinger pinger, MembershipMailbox mailbox)
 {
-    private const int AskedAtOnce = 16;
+    private const int AskedConcurrently = 16;
 
     public async Task AskAsync(CancellationToken cancellationToken)
     {
-        foreach (Member[] some in pause.TakeMissing().Chunk(AskedAtOnce))
+        foreach (Member[] some in pause.TakeMissing().Chunk(AskedConcurrently))
         {
             await Task.WhenAll(some.Where(pause.IsInDoubt).Select(member => AskAsync(member, cancellationToken)));
         }

@@ -49,12 +49,13 @@ public sealed class LinkedShardsTests
     [Test]
     public void A_newcomer_is_linked_before_it_takes_shards_if_gossip_misses_a_member()
     {
-        using var messengers = new MessengerFixture(3, options: new GossipOptions { GossipInterval = TimeSpan.Zero, ProbeInterval = TimeSpan.Zero });
+        var silent = new GossipOptions { GossipInterval = TimeSpan.Zero, ProbeInterval = TimeSpan.Zero, PushPullInterval = TimeSpan.Zero };
+        using var messengers = new MessengerFixture(2, options: silent);
 
         messengers.Add(seed: 0);
         messengers.Advance(1);
 
-        Assert.That(messengers[3].LinkCount, Is.EqualTo(3));
+        Assert.That(messengers[2].LinkCount, Is.EqualTo(2));
     }
 
     private static HashSet<int> Work(MessengerFixture messengers, int node, int secondsToStop = 0)
