@@ -33,8 +33,8 @@ internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
     /// <summary>The number of the change that has brought this version to this member. Only for shared entries.</summary>
     public long Change { get; set; }
 
-    /// <summary>The <see cref="MapClock.Age"/> at which this version was written here, or has arrived.</summary>
-    public long Arrival { get; set; }
+    /// <summary>The <see cref="MapClock.Age"/> at which this version was written here, or has arrived. Not known if it is from a file.</summary>
+    public long? Arrival { get; set; }
 
     /// <summary>The value as an object, once it has been read.</summary>
     public object? Read { get; set; }

@@ -282,7 +282,7 @@ internal sealed class MapReplica
             _history.Load(image, _clock.Now);
             foreach (MapEntry entry in image.Entries.Where(entry => _contents.HasRoomFor(entry, replaced: null)))
             {
-                Put(entry, isOwned: false);
+                _contents.PutShared(entry);
             }
 
             _trustsFileUntil = _contents.LatestTime > _clock.Now + MapClock.MaximumLead ? _clock.Age + TimeToSetClock : 0;
@@ -541,7 +541,8 @@ internal sealed class MapReplica
 
     /// <summary>
     /// This member's clock was far ahead, as it has learned from the others, which refuse what it wrote and accepted. Those entries count as
-    /// written when they came here. With a later time, they would replace what others have written since.
+    /// written when they came here. With a later time, they would replace what others have written since. For the same reason,
+    /// entries from the file lose against any other version.
     /// </summary>
     private void TakeBack(long now)
     {
@@ -554,7 +555,7 @@ internal sealed class MapReplica
         {
             foreach (MapEntry entry in entries.Where(entry => entry.Stamp.Time > now + MapClock.MaximumLead).ToArray())
             {
-                Put(new MapEntry(entry.Key, new Stamp(Math.Max(0, start + entry.Arrival), _self), entry.Value), isOwned);
+                Put(new MapEntry(entry.Key, new Stamp(Math.Max(0, start + entry.Arrival ?? 0), _self), entry.Value), isOwned);
                 Offer(entry.Key, isOwned);
             }
         }

@@ -206,5 +206,28 @@ public sealed class MapFileTests
         Assert.That(other.Map["key"], Is.EqualTo("value"));
     }
 
+    [Test]
+    public void A_file_from_the_future_does_not_undo_later_writes()
+    {
+        FakeMember writer = Add("writer"), ahead = Add("ahead");
+        ahead.Lead = TimeSpan.FromDays(365);
+        _network.Run(TimeSpan.FromSeconds(10));
+        writer.Set("replaced", "old");
+        writer.Set("removed", "old");
+        _network.Run(TimeSpan.FromSeconds(10));
+        ahead.Exchange.Save();
+        ahead.Stop();
+        _network.Run(TimeSpan.FromSeconds(10));
+        writer.Set("replaced", "new");
+        writer.Remove("removed");
+        _network.Run(TimeSpan.FromSeconds(10));
+
+        ahead.Lead = TimeSpan.Zero;
+        ahead.Start();
+        _network.Run(TimeSpan.FromMinutes(6));
+
+        Assert.That(_network.Members.Select(member => string.Join(' ', member.Map)), Is.All.EqualTo("[replaced, new]"));
+    }
+
     private FakeMember Add(string name) => _network.Add(name, new ReplicatedMapOptions { File = Path.Combine(_directory, name) });
 }
