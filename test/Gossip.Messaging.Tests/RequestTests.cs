@@ -249,6 +249,7 @@ public sealed class RequestTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_member_refuses_requests_and_answers_that_take_too_much_memory([Values] bool areAnswersLong)
     {
         using var messengers = new MessengerFixture(2);
@@ -276,6 +277,24 @@ public sealed class RequestTests
                 return exception.Failure;
             }
         }
+    }
+
+    [Test]
+    [Category("Long")]
+    public void Requests_that_fill_the_memory_leave_room_for_their_answers()
+    {
+        using var messengers = new MessengerFixture(2);
+        byte[] bytes = new byte[Messenger.MaximumMessageLength];
+        messengers[1].Answer<byte[], byte[]>(async (request, _, cancellationToken) =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(5), messengers.Cluster.Simulator.Time, cancellationToken);
+            return request;
+        });
+
+        byte[][] answers = messengers.Cluster.Run(
+            () => Task.WhenAll(Enumerable.Range(0, 11).Select(_ => messengers[0].AskAsync<byte[], byte[]>(Member(messengers, 1), bytes))));
+
+        Assert.That(answers.Select(answer => answer.Length), Is.All.EqualTo(bytes.Length));
     }
 
     private static Member Member(MessengerFixture messengers, int node) => messengers.Cluster.Nodes[node].Cluster.LocalMember;

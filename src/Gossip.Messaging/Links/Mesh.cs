@@ -204,12 +204,7 @@ internal sealed class Mesh(
                 Settle(neighbour, isForeign: false);
             },
         };
-        neighbour.Link = peer;
-        if (neighbour.IsSettled)
-        {
-            (neighbour.IsSettled, neighbour.Since) = (false, settings.Time.GetTimestamp());
-        }
-
+        (neighbour.Link, neighbour.IsSettled, neighbour.Since) = (peer, false, settings.Time.GetTimestamp());
         try
         {
             await peer.RunAsync(neighbour.Gone.Token);
@@ -259,7 +254,7 @@ internal sealed class Mesh(
     /// <summary>Another live member.</summary>
     private sealed class Neighbour
     {
-        /// <summary>When it joined or reconnected.</summary>
+        /// <summary>When it joined, or got its latest link.</summary>
         public long Since { get; set; }
 
         /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>

@@ -19,20 +19,11 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
     /// <summary>The outcome of a request that was answered. Others are a <see cref="RequestFailure"/> and a text.</summary>
     public const byte Answered = byte.MaxValue;
 
-    /// <summary>The maximum number of requests that are answered at the same time.</summary>
-    private const int MostUnderWay = 1024;
-
-    /// <summary>The maximum number of bytes of these requests, and of their answers that wait to be sent.</summary>
-    private const long MostBytes = 256 << 20;
-
-    /// <summary>The share of both that one member can take, so that it leaves room for the others.</summary>
-    private const double ShareOfOneMember = 7.0 / 8;
-
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, Answerer> _answerers = [];
     private readonly Dictionary<(Peer Peer, ulong Number), CancellationTokenSource> _underWay = [];
-    private readonly Dictionary<Peer, (int Count, long Bytes)> _taken = [];
-    private (int Count, long Bytes) _takenByAll;
+    private readonly RequestBudget _requests = new();
+    private readonly RequestBudget _unsentAnswers = new();
 
     /// <summary>Answers requests of a type from now on.</summary>
     /// <returns>Whether nothing answered them before.</returns>
@@ -88,7 +79,7 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
                 throw new WireException("A member sent two requests with the same number.");
             }
 
-            if (!TryTake(peer, 1, request.Length))
+            if (!_requests.TryTake(peer, request.Length))
             {
                 _underWay.Remove((peer, number));
                 peer.Send(ExchangeKind.Requests, Address(Fail(RequestFailure.Overloaded, "it answers too many requests already."), number));
@@ -100,20 +91,10 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
         {
             using CancellationTokenRegistration registration = stopping.UnsafeRegister(static request => ((CancellationTokenSource)request!).Cancel(), cancelled);
             using var abandoned = new Deadline(Timeout.InfiniteTimeSpan, cluster.Context.Time, cancelled.Token);
-            long taken = request.Length;
             try
             {
                 Memory<byte> answer = await Aside.RunAsync(() => AnswerAsync(type, request, peer.Member, abandoned.Token));
-                if (TryTake(peer, 0, answer.Length))
-                {
-                    taken += answer.Length;
-                }
-                else
-                {
-                    answer = Fail(RequestFailure.Overloaded, "it has carried out the request, but too many answers wait to be sent.");
-                }
-
-                await peer.SendAsync(ExchangeKind.Requests, Address(answer, number), cancelled.Token);
+                await SendAsync(peer, number, answer, cancelled.Token);
             }
             catch (OperationCanceledException)
             {
@@ -124,31 +105,29 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
                 lock (_gate)
                 {
                     _underWay.Remove((peer, number));
-                    TryTake(peer, -1, -taken);
                 }
+
+                _requests.Return(peer, request.Length);
             }
         });
     }
 
-    /// <summary>Takes room for requests and bytes of a member, if there is enough. Negative numbers give it back.</summary>
-    private bool TryTake(Peer peer, int count, long bytes)
+    private async ValueTask SendAsync(Peer peer, ulong number, Memory<byte> answer, CancellationToken cancellationToken)
     {
-        lock (_gate)
+        if (!_unsentAnswers.TryTake(peer, answer.Length))
         {
-            (int Count, long Bytes) own = _taken.GetValueOrDefault(peer), all = (_takenByAll.Count + count, _takenByAll.Bytes + bytes);
-            own = (own.Count + count, own.Bytes + bytes);
-            if (all.Count > MostUnderWay || all.Bytes > MostBytes || own.Count > MostUnderWay * ShareOfOneMember || own.Bytes > MostBytes * ShareOfOneMember)
-            {
-                return false;
-            }
+            answer = Fail(RequestFailure.Overloaded, "it has carried out the request, but too many answers wait to be sent.");
+            peer.Send(ExchangeKind.Requests, Address(answer, number));
+            return;
+        }
 
-            (_taken[peer], _takenByAll) = (own, all);
-            if (own.Count == 0)
-            {
-                _taken.Remove(peer);
-            }
-
-            return true;
+        try
+        {
+            await peer.SendAsync(ExchangeKind.Requests, Address(answer, number), cancellationToken);
+        }
+        finally
+        {
+            _unsentAnswers.Return(peer, answer.Length);
         }
     }
 
