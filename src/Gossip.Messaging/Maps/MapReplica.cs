@@ -75,7 +75,7 @@ internal sealed class MapReplica
         {
             lock (_gate)
             {
-                return _hasWritten && _links.Any(link => !link.IsDone);
+                return _links.Any(link => !link.IsDone);
             }
         }
     }

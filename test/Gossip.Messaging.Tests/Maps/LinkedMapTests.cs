@@ -81,4 +81,26 @@ public sealed class LinkedMapTests
         Assert.That(maps[0].ContainsKey("Ada"), Is.False);
         Assert.That(maps[2].ContainsKey("Ada"), Is.False);
     }
+
+    [Test]
+    public void A_member_that_never_wrote_sends_the_whole_map_before_it_stops()
+    {
+        using var messengers = new MessengerFixture(2);
+        ReplicatedMap<byte[]>[] maps = [.. messengers.Messengers.Select(messenger => messenger.Map<byte[]>("bytes"))];
+        for (int i = 0; i < 100; i++)
+        {
+            messengers.Cluster.Run(async () => await maps[0].SetAsync($"{i}", new byte[100_000]));
+        }
+
+        messengers.Advance(10);
+        messengers.Stop(0);
+        messengers.Add(seed: 1);
+        ReplicatedMap<byte[]> newcomer = messengers[2].Map<byte[]>("bytes");
+        Assert.That(messengers.Cluster.RunUntil(() => newcomer.Count > 0, TimeSpan.FromSeconds(5)));
+        Assert.That(newcomer, Has.Count.LessThan(50));
+
+        messengers.Stop(1);
+
+        Assert.That(newcomer, Has.Count.EqualTo(100));
+    }
 }
