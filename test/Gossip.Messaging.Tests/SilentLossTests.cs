@@ -512,6 +512,24 @@ public sealed class SilentLossTests
         Assert.That(HeldObjects.Count(messengers[0].Cluster), Does.Not.ContainKey(typeof(Publisher)));
     }
 
+    [Test]
+    public void A_publisher_that_restarts_immediately_causes_one_warning_soon()
+    {
+        using var messengers = new MessengerFixture(3);
+        List<Received<int>> received = messengers.Collect<int>(0, "numbers");
+        messengers.Advance(10);
+
+        messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        VirtualNode restarted = messengers.Cluster.Restart(messengers.Cluster.Nodes[1]);
+        messengers.Cluster.Run(() => restarted.JoinAsync(messengers.Cluster.Nodes[0]));
+        messengers.StartMessenger(restarted);
+        messengers.Advance(6);
+        Assert.That(received, Has.Count.EqualTo(1));
+
+        messengers.Advance(60);
+        Assert.That(received, Has.Count.EqualTo(1));
+    }
+
     /// <summary>Runs into the first milliseconds of a new link between two nodes, whose messages take 10 ms.</summary>
     private static void LinkSlowly(MessengerFixture messengers, int milliseconds)
     {

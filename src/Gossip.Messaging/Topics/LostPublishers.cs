@@ -78,6 +78,12 @@ internal sealed class LostPublishers(TimeProvider time)
         _lost.FindAll(entry => entry.Stage == Stage.Warned).ForEach(Await);
         if (Find(instance, member) is not { } returned)
         {
+            if (_lost.FindLast(entry => entry.Publisher.Member.Name == member.Name)?.Publisher.Member.Address == member.Address)
+            {
+                // It has restarted before its crash was confirmed.
+                Crashed(member.Name);
+            }
+
             return (new Publisher(instance, member), []);
         }
 
