@@ -56,7 +56,16 @@ public sealed partial class Messenger
     {
         ulong type = RequestExchange.TypeOf(name);
         Memory<byte> bytes = Serialize(request, RequestExchange.RequestHeaderLength);
-        return _serializer.Deserialize<TAnswer>(await _requests.AskAsync(member, type, bytes, cancellationToken));
+        ReadOnlyMemory<byte> answer = await _requests.AskAsync(member, type, bytes, cancellationToken);
+        try
+        {
+            return _serializer.Deserialize<TAnswer>(answer);
+        }
+        catch (Exception exception)
+        {
+            throw new RequestFailedException(
+                member, RequestFailure.Failed, $"The answer of {member.Name} cannot be read as {typeof(TAnswer)}: {exception.GetBaseException().Message}");
+        }
     }
 
     /// <summary>Sends a request to all members that answer its type, this node too if it does. The answers come as they arrive.</summary>

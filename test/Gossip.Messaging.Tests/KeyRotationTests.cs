@@ -254,6 +254,18 @@ public sealed class KeyRotationTests
         Assert.That(rotation.Absent.Union(rotation.Failures.Select(failure => failure.Member.Name)), Is.EqualTo(cluster.AllAgree() ? [] : new[] { "node-3" }));
     }
 
+    [Test]
+    public void A_member_says_why_it_refuses_a_change()
+    {
+        using var messengers = new MessengerFixture(2, configure: options => options with { Keyring = new Keyring(new byte[32]) });
+        _ = messengers.Cluster.Simulator.Start(() => messengers[0].RotateKeyAsync(Keyring.GenerateKey()));
+        messengers.Advance(0.1);
+
+        KeyRotation second = messengers.Cluster.Run(() => messengers[1].RotateKeyAsync(NewKey));
+
+        Assert.That(second.Failures, Has.Count.EqualTo(2).And.All.Message.Contains("follows a change to another key"));
+    }
+
     private static KeyRotation Rotate(MessengerFixture messengers, int node = 0) => messengers.Cluster.Run(() => messengers[node].RotateKeyAsync(NewKey));
 
     private static MessengerFixture Encrypted(int nodes) => new(nodes, configure: WithKeyring);

@@ -6,6 +6,8 @@ namespace Gossip.Messaging.Tests;
 [JsonSerializable(typeof(Price))]
 internal sealed partial class Prices : JsonSerializerContext;
 
+public sealed record Folder(List<Folder> Children);
+
 public sealed class SerializerTests
 {
     [Test]
@@ -31,5 +33,39 @@ public sealed class SerializerTests
         using var messengers = new MessengerFixture(1);
         Assert.That(() => messengers.Publish<string>(0, "texts", [null!]), Throws.ArgumentNullException);
         Assert.That(() => messengers.Publish<byte[]>(0, "bytes", [null!]), Throws.ArgumentNullException);
+    }
+
+    [Test]
+    public void Sets_and_dictionaries_can_have_keys_of_any_type()
+    {
+        using var messengers = new MessengerFixture(1);
+        List<Received<Dictionary<DateOnly, HashSet<Price>>>> received = messengers.Collect<Dictionary<DateOnly, HashSet<Price>>>(0, "prices");
+        Dictionary<DateOnly, HashSet<Price>> prices = new() { [new DateOnly(2026, 1, 1)] = [new Price("abc", 1)] };
+
+        messengers.Publish(0, "prices", prices);
+        messengers.Advance(1);
+
+        Assert.That(received.Single().Message, Is.EqualTo(prices));
+    }
+
+    [Test]
+    public void A_message_that_refers_to_itself_is_refused()
+    {
+        using var messengers = new MessengerFixture(1);
+        var folder = new Folder([]);
+        folder.Children.Add(folder);
+
+        Assert.That(() => messengers.Publish(0, "folders", folder), Throws.ArgumentException.With.Message.Contains("refers to itself"));
+    }
+
+    [Test]
+    public void An_answer_of_another_type_fails_the_request()
+    {
+        using var messengers = new MessengerFixture(1);
+        messengers[0].Answer<int, int>((_, _, _) => ValueTask.FromResult(1));
+
+        Assert.That(
+            () => messengers.Cluster.Run(() => messengers[0].AskAsync<int, Price>(messengers[0].Cluster.LocalMember, 1)),
+            Throws.TypeOf<RequestFailedException>().With.Message.Contains("cannot be read as"));
     }
 }

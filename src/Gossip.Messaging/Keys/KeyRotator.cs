@@ -145,7 +145,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         if (keyring.Count > 1 && !key.SequenceEqual(primary) && !SHA256.HashData(primary).SequenceEqual(_primary))
         {
             // That is how a member is shut out, and it must not take the change over.
-            throw new InvalidOperationException("The key of this member is being changed by hand. Remove its former keys first.");
+            throw new RequestRefusedException("its key is being changed by hand. Remove its former keys first.");
         }
 
         Follow(step, key);
@@ -187,7 +187,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
             bool isOther = _underWay is { } underWay && !hash.SequenceEqual(underWay.Hash) && cluster.Context.Time.GetElapsedTime(underWay.Told) < _patience;
             if (isOther && step != Step.Remove)
             {
-                throw new InvalidOperationException("The cluster changes to another key at the moment.");
+                throw new RequestRefusedException($"it follows a change to another key. Repeat that one, or try again in {_patience.TotalSeconds:0} s.");
             }
 
             if (!isOther)

@@ -158,11 +158,15 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
             answer.Span[RequestExchange.AnswerHeaderLength - 1] = Answered;
             return answer;
         }
+        catch (RequestRefusedException refusal)
+        {
+            return Fail(RequestFailure.Failed, refusal.Message);
+        }
         catch (Exception exception)
         {
             if (!cancellationToken.IsCancellationRequested)
             {
-                cluster.Context.Diagnostics.PolicyFailed("a handler of requests", exception);
+                cluster.Context.Diagnostics.PolicyFailed("request handler", exception);
             }
 
             // The text of the exception stays here: it may contain what other members must not see.
@@ -178,3 +182,6 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
         return answer;
     }
 }
+
+/// <summary>Thrown by a handler of this library that declines a request. The member that asks gets the message.</summary>
+internal sealed class RequestRefusedException(string message) : Exception(message);
