@@ -501,26 +501,30 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public void A_crashed_publisher_is_forgotten_after_an_hour()
+    public void Only_a_crashed_publisher_is_forgotten_after_an_hour([Values(CrashKind.ProcessLost, CrashKind.MachineLost)] CrashKind kind)
     {
         using var messengers = new MessengerFixture(2);
-        messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        messengers.Cluster.Nodes[1].Crash(kind);
+        messengers.Advance(60);
+        messengers.Add(seed: 0); // after which the last warning is due
         messengers.Advance(3000);
-        Assert.That(HeldObjects.Count(messengers[0].Cluster), Contains.Key(typeof(Publisher)));
+        int before = HeldObjects.Count(messengers[0].Cluster)[typeof(Publisher)];
 
         messengers.Advance(700);
-        Assert.That(HeldObjects.Count(messengers[0].Cluster), Does.Not.ContainKey(typeof(Publisher)));
+
+        Assert.That(before - HeldObjects.Count(messengers[0].Cluster)[typeof(Publisher)], Is.EqualTo(kind == CrashKind.ProcessLost ? 1 : 0));
     }
 
     [Test]
-    public void A_publisher_that_restarts_immediately_causes_one_warning_soon()
+    public void A_publisher_that_restarts_immediately_causes_one_warning_soon([Values] bool hasNewName)
     {
         using var messengers = new MessengerFixture(3);
         List<Received<int>> received = messengers.Collect<int>(0, "numbers");
         messengers.Advance(10);
 
-        messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
-        VirtualNode restarted = messengers.Cluster.Restart(messengers.Cluster.Nodes[1]);
+        VirtualNode crashed = messengers.Cluster.Nodes[1];
+        crashed.Crash(CrashKind.ProcessLost);
+        VirtualNode restarted = hasNewName ? messengers.Cluster.AddNode("another", endPoint: crashed.EndPoint) : messengers.Cluster.Restart(crashed);
         messengers.Cluster.Run(() => restarted.JoinAsync(messengers.Cluster.Nodes[0]));
         messengers.StartMessenger(restarted);
         messengers.Advance(6);

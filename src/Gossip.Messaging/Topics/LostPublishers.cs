@@ -19,7 +19,7 @@ internal sealed class LostPublishers(TimeProvider time)
     /// <summary>How long a link may have been dead before that was noticed.</summary>
     private static readonly TimeSpan Unnoticed = TimeSpan.FromSeconds(30);
 
-    /// <summary>Each publisher has a number for every topic. One that comes back later than this may report too many missed messages.</summary>
+    /// <summary>How long a publisher is kept after its end. Others stay: one whose machine was suspended still has its old messages.</summary>
     private static readonly TimeSpan LongestMemory = TimeSpan.FromHours(1);
 
     private readonly List<Entry> _lost = [];
@@ -63,13 +63,7 @@ internal sealed class LostPublishers(TimeProvider time)
     }
 
     /// <summary>Records that the process of a member has ended. It may not have sent everything, but publishes no more, so one warning is enough.</summary>
-    public void Crashed(string name)
-    {
-        if (_lost.FindLast(entry => entry.Publisher.Member.Name == name) is { Stage: not Stage.Ended } last)
-        {
-            (last.Stage, _due) = (Stage.Ended, last.Publisher.Member);
-        }
-    }
+    public void Crashed(string name) => End(entry => entry.Publisher.Member.Name == name);
 
     /// <summary>Records a new link.</summary>
     /// <returns>The publisher at its other end, and those that were lost while it was away. It may never have heard of them.</returns>
@@ -78,12 +72,8 @@ internal sealed class LostPublishers(TimeProvider time)
         _lost.FindAll(entry => entry.Stage == Stage.Warned).ForEach(Await);
         if (Find(instance, member) is not { } returned)
         {
-            if (_lost.FindLast(entry => entry.Publisher.Member.Name == member.Name)?.Publisher.Member.Address == member.Address)
-            {
-                // It has restarted before its crash was confirmed.
-                Crashed(member.Name);
-            }
-
+            // The process that had this address has ended, even if its crash was not confirmed.
+            End(entry => entry.Publisher.Member.EndPoint.Equals(member.EndPoint));
             return (new Publisher(instance, member), []);
         }
 
@@ -104,7 +94,7 @@ internal sealed class LostPublishers(TimeProvider time)
     /// <summary>Returns one of the publishers whose warning is due. Called once in each beat.</summary>
     public Member? TakeDue()
     {
-        _lost.RemoveAll(entry => entry.Stage is Stage.GivenUp or Stage.Ended && time.GetElapsedTime(entry.Lost) > LongestMemory);
+        _lost.RemoveAll(entry => entry.Stage == Stage.Ended && time.GetElapsedTime(entry.Lost) > LongestMemory);
         foreach (Entry entry in _lost)
         {
             (entry.Stage, _due) = entry.Stage switch
@@ -130,6 +120,14 @@ internal sealed class LostPublishers(TimeProvider time)
 
         _lost.Add(new Entry(publisher, time.GetTimestamp()) { Stage = stage });
         return _lost[^1];
+    }
+
+    private void End(Predicate<Entry> isMeant)
+    {
+        if (_lost.FindLast(isMeant) is { Stage: not Stage.Ended } last)
+        {
+            (last.Stage, _due) = (Stage.Ended, last.Publisher.Member);
+        }
     }
 
     private Entry? Find(ulong instance, Member member) => _lost.Find(entry => entry.Publisher.Is(instance, member));
