@@ -129,7 +129,7 @@ micro_row("AES-256-GCM, 1,400 bytes: open"; "Open"),
 "## Messages",
 "",
 "Topics beside Redis pub/sub (Debian's redis-server \($redis), StackExchange.Redis): one publisher and two subscribers, each in its own process."
-+ " The latency is measured at 1,000 messages a second, in turns of a second; the median turn counts. The highest rate is one that both subscribers keep up with, without losing any."
++ " The latency is measured at 1,000 messages a second, in turns of a second; the median turn counts. The highest rate is one that both subscribers keep up with, without losing any; the median of several searches counts."
 + " The 99th percentile and the rates vary from run to run. Bare sockets write each message directly to TCP, and show what the machine alone costs.",
 ([$messaging[].bytes] | unique[] as $bytes
   | "",

@@ -56,7 +56,10 @@ static async Task CompareAsync(Comparison[] systems, int length, int rate, doubl
     // .NET compiles a method again after 30 and after 60 calls, also one that runs once in a round or in a second. That delays messages.
     await InTurnsAsync(systems, 2 * rounds, system => system.LatencyAsync(length, 4 * rate, seconds / 3));
     var latencies = await InTurnsAsync(systems, rounds, system => system.LatencyAsync(length, rate, seconds));
-    var rates = await InTurnsAsync(systems, 1, system => system.HighestRateAsync(length, seconds: 1));
+
+    // One pause of the machine ends a search for the highest rate, so there are several.
+    int searches = (rounds + 4) / 5;
+    var rates = await InTurnsAsync(systems, searches, system => system.HighestRateAsync(length, seconds: 1));
     foreach (Comparison system in systems)
     {
         Console.WriteLine(JsonSerializer.Serialize(new
@@ -65,7 +68,8 @@ static async Task CompareAsync(Comparison[] systems, int length, int rate, doubl
             bytes = length,
             median_us = Math.Round(latencies[system].Select(latency => latency.Median).Order().ElementAt(rounds / 2)),
             p99_us = Math.Round(latencies[system].Select(latency => latency.Percentile99).Order().ElementAt(rounds / 2)),
-            messages_per_second = rates[system].Single(),
+            messages_per_second = rates[system].Order().ElementAt(searches / 2),
+            rates = rates[system],
         }));
     }
 }
