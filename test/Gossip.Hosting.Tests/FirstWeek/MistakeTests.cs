@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Gossip.InteropTests;
 using Gossip.Security;
 using Gossip.Transports;
 using Microsoft.Extensions.Configuration;
@@ -100,7 +101,7 @@ public sealed class MistakeTests
     [Test]
     public async Task A_node_whose_only_seed_is_itself_is_advised_to_name_others()
     {
-        IPEndPoint own = FreeEndPoint();
+        IPEndPoint own = FreePort.Next();
         await _hosts.StartAsync(services => services.AddGossip(options => (options.NodeName, options.BindEndPoints, options.Seeds) = ("a", [own], [$"{own}"])));
 
         await LoggedAsync(41, "add some of them to Seeds");
@@ -259,12 +260,5 @@ public sealed class MistakeTests
         {
             await Task.Delay(10, deadline.Token);
         }
-    }
-
-    private static IPEndPoint FreeEndPoint()
-    {
-        using var socket = new Socket(SocketType.Dgram, ProtocolType.Udp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return (IPEndPoint)socket.LocalEndPoint!;
     }
 }
