@@ -64,8 +64,9 @@ internal sealed class MixedProcessTests : MixedClusterTest
         Measured($"gone for {gone.TotalSeconds:0.0} s");
     }
 
+    /// <summary>Serf gossips its refutation and never repeats it. A member that misses it calls the paused Serf agent failed for a while.</summary>
     [Test]
-    public async Task Briefly_paused_Serf_and_Gossip_nodes_do_not_fail()
+    public async Task Of_briefly_paused_nodes_only_a_Serf_agent_may_fail_and_it_recovers()
     {
         await StartMixedAsync();
         INode[] stopped = [Running[^1], Serfs[^1]];
@@ -78,7 +79,7 @@ internal sealed class MixedProcessTests : MixedClusterTest
             await Task.Delay(pause);
         }
 
-        AssertNoNodeFailed();
-        Measured($"three times {pause.TotalSeconds:0.0} s: no node called failed");
+        AssertNoNodeFailed(Serfs[^1]);
+        Measured($"three times {pause.TotalSeconds:0.0} s: no other node called failed");
     }
 }

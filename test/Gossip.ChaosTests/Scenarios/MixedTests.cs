@@ -53,8 +53,8 @@ internal sealed class MixedTests : MixedClusterTest
     }
 
     /// <summary>
-    /// A rolling upgrade of the .NET half. Serf shows a member that leaves without Serf's own goodbye as failed, hence each agent once, for
-    /// the time it is away, and no other node.
+    /// A rolling upgrade of the .NET half. Serf shows a member that leaves without Serf's own goodbye as failed, hence each agent at most once,
+    /// and no other node. An agent can be back before a Serf agent has heard that it left.
     /// </summary>
     [Test]
     public async Task Serf_fails_no_other_member_during_a_rolling_restart_of_the_agents()
@@ -71,7 +71,8 @@ internal sealed class MixedTests : MixedClusterTest
 
         string[] away = [.. Running.Select(agent => agent.Name)];
         AssertNoNodeFailed(mayBe: null);
-        Assert.That(Serfs.Select(serf => serf.Failed), Is.All.EqualTo(away));
+        Assert.That(Serfs.Select(serf => serf.Failed), Is.All.SubsetOf(away));
+        Assert.That(Serfs.SelectMany(serf => serf.Failed), Is.Not.Empty);
     }
 
     private async Task<INode[]> FindOutTheDeadAsync(int percent)
