@@ -93,6 +93,28 @@ internal abstract class ClusterTest
     private protected Task<GossipAgent> StartAgentAsync(string name, params string[] options) =>
         GossipAgent.StartAsync(name, options, _participants.Push);
 
+    /// <summary>Starts agents that are one cluster and know it.</summary>
+    /// <param name="count">The number of agents.</param>
+    /// <param name="firstOptions">Further options of the first, through which the others join.</param>
+    private protected async Task<GossipAgent[]> StartAgentsAsync(int count, params string[] firstOptions)
+    {
+        GossipAgent first = await StartAgentAsync("agent-0", firstOptions);
+        GossipAgent[] agents = [first, .. await Task.WhenAll(Enumerable.Range(1, count - 1).Select(i => StartAgentAsync($"agent-{i}", "--join", first.Address)))];
+        await Task.WhenAll(agents.SelectMany(agent => agents.Where(other => other != agent).Select(other => agent.WaitForAsync("joined", other.Name, Soon))));
+        return agents;
+    }
+
+    /// <summary>Starts agents in one cluster with a Serf agent and a node built on memberlist.</summary>
+    /// <param name="count">The number of agents.</param>
+    private protected async Task<(GossipAgent[] Agents, SerfAgent Serf, MemberlistPeer Peer)> StartAgentsAmongPeersAsync(int count)
+    {
+        SerfAgent serf = await StartSerfAsync("serf");
+        MemberlistPeer peer = await StartPeerAsync("peer", "--join", serf.Address);
+        GossipAgent[] agents = await StartAgentsAsync(count, "--join", serf.Address);
+        await Task.WhenAll(agents.Select(agent => agent.WaitForAsync("joined", peer.Name, Soon)));
+        return (agents, serf, peer);
+    }
+
     /// <summary>Starts two agents, first and second, that are one cluster and know it.</summary>
     /// <param name="firstOptions">Further options of the first.</param>
     /// <param name="secondOptions">Further options of the second.</param>

@@ -386,32 +386,50 @@ internal sealed class MapReplica
             peer.Send(ExchangeKind.Maps, MapWriter.Start(MapMessage.WantOwned, Name).Written);
         }
 
+        if (message != MapMessage.Fetch && FetchFromOneMember(link, message, isNewLink && !isSame))
+        {
+            return;
+        }
+
         switch (message)
         {
-            case MapMessage.Fetch:
-                _comparison.SendDifferences(link, ref reader);
-                break;
-            case MapMessage.Complete when _source?.Link == link:
-                EndFetch();
-                break;
-            case MapMessage.Ask when isSame || _source is not null:
+            case MapMessage.Ask when isSame:
                 Send(peer, MapMessage.Same);
-                break;
-            case var _ when _source is not null:
-                break;
-            case var _ when !isSame && _isNew && isNewLink:
-                // A new copy compares with one member first. Otherwise each would send it all entries.
-                (_source, _isNew) = ((link, _clock.Age + Youth), false);
-                Send(peer, MapMessage.Fetch);
                 break;
             case MapMessage.Ask when isNewLink || (link.IsIdle && _clock.Now >= _fullUntil):
             case MapMessage.Same when isNewLink && !isSame: // written between question and answer, when the member was not told yet
                 Send(peer, MapMessage.Buckets);
                 break;
-            case MapMessage.Buckets:
+            case MapMessage.Buckets or MapMessage.Fetch:
                 _comparison.SendDifferences(link, ref reader);
                 break;
         }
+    }
+
+    /// <summary>A new copy compares with one member first, and lets the others wait. Otherwise each would send it all entries.</summary>
+    /// <returns>Whether this rule has handled the message.</returns>
+    private bool FetchFromOneMember(MapLink link, MapMessage message, bool mayBeSource)
+    {
+        if (_source is null)
+        {
+            if (!_isNew || !mayBeSource)
+            {
+                return false;
+            }
+
+            (_source, _isNew) = ((link, _clock.Age + Youth), false);
+            Send(link.Peer, MapMessage.Fetch);
+        }
+        else if (message == MapMessage.Ask)
+        {
+            Send(link.Peer, MapMessage.Same);
+        }
+        else if (message == MapMessage.Complete && _source.Value.Link == link)
+        {
+            EndFetch();
+        }
+
+        return true;
     }
 
     private void EndFetch()
@@ -555,7 +573,8 @@ internal sealed class MapReplica
         {
             foreach (MapEntry entry in entries.Where(entry => entry.Stamp.Time > now + MapClock.MaximumLead).ToArray())
             {
-                Put(new MapEntry(entry.Key, new Stamp(Math.Max(0, start + entry.Arrival ?? 0), _self), entry.Value), isOwned);
+                long written = entry.Arrival is { } arrival ? Math.Max(0, start + arrival) : 0;
+                Put(new MapEntry(entry.Key, new Stamp(written, _self), entry.Value), isOwned);
                 Offer(entry.Key, isOwned);
             }
         }

@@ -3,7 +3,7 @@ namespace Gossip.Messaging.Topics;
 /// <summary>
 /// The latest publishers whose links have ended. One that comes back says what was missed. One that does not may have gone on publishing behind a
 /// partition, so subscribers are warned after a while, and again when that may be over: soon after the next link with any member.
-/// Guarded by <see cref="TopicExchange"/>.
+/// One that has crashed causes a single warning. Guarded by <see cref="TopicExchange"/>.
 /// </summary>
 internal sealed class LostPublishers(TimeProvider time)
 {

@@ -11,31 +11,16 @@ internal sealed class CrashTests : ClusterTest
     private static readonly TimeSpan Promised = TimeSpan.FromSeconds(1);
 
     [Test]
-    public async Task All_agents_know_of_a_killed_one_within_a_second() => await KillThreeAsync(await StartAgentsAsync());
+    public async Task All_agents_know_of_a_killed_one_within_a_second() => await KillThreeAsync(await StartAgentsAsync(Agents));
 
     [Test]
     [RequiresPeer("serf")]
-    public async Task Agents_among_Serf_and_memberlist_peers_know_of_a_killed_one_within_a_second()
-    {
-        SerfAgent serf = await StartSerfAsync("serf");
-        MemberlistPeer peer = await StartPeerAsync("peer", "--join", serf.Address);
-        GossipAgent[] agents = await StartAgentsAsync("--join", serf.Address);
-        await Task.WhenAll(agents.Select(agent => agent.WaitForAsync("joined", peer.Name, Soon)));
-
-        await KillThreeAsync(agents);
-    }
-
-    private async Task<GossipAgent[]> StartAgentsAsync(params string[] options)
-    {
-        GossipAgent first = await StartAgentAsync("agent-0", options);
-        GossipAgent[] agents = [first, .. await Task.WhenAll(Enumerable.Range(1, Agents - 1).Select(i => StartAgentAsync($"agent-{i}", "--join", first.Address)))];
-        await Task.WhenAll(agents.SelectMany(agent => agents.Where(other => other != agent).Select(other => agent.WaitForAsync("joined", other.Name, Soon))));
-        await Task.Delay(TimeSpan.FromSeconds(3)); // a newcomer is watched from the next probe on
-        return agents;
-    }
+    public async Task Agents_among_Serf_and_memberlist_peers_know_of_a_killed_one_within_a_second() =>
+        await KillThreeAsync((await StartAgentsAmongPeersAsync(Agents)).Agents);
 
     private static async Task KillThreeAsync(GossipAgent[] agents)
     {
+        await Task.Delay(TimeSpan.FromSeconds(3)); // a newcomer is watched from the next probe on
         foreach (GossipAgent victim in agents[..3])
         {
             DateTimeOffset killed = DateTimeOffset.UtcNow;

@@ -11,7 +11,8 @@ internal sealed class TopicTests : ClusterTest
     [Test]
     public async Task Agents_lose_no_message_of_each_other_when_one_is_killed([Values(0, 2)] int killed)
     {
-        GossipAgent[] agents = await StartSubscribersAsync();
+        GossipAgent[] agents = await StartAgentsAsync(3);
+        await SubscribeAsync(agents);
         GossipAgent[] others = [.. agents.Where(agent => agent != agents[killed])];
 
         await PublishAsync(agents, 0, Messages / 2);
@@ -24,10 +25,8 @@ internal sealed class TopicTests : ClusterTest
     [RequiresPeer("serf")]
     public async Task Serf_and_memberlist_peers_get_nothing_of_topics_and_maps()
     {
-        SerfAgent serf = await StartSerfAsync("serf");
-        MemberlistPeer peer = await StartPeerAsync("peer", "--join", serf.Address);
-        GossipAgent[] agents = await StartSubscribersAsync("--join", serf.Address);
-        await Task.WhenAll(agents.Select(agent => agent.WaitForAsync("joined", peer.Name, Soon)));
+        (GossipAgent[] agents, SerfAgent serf, MemberlistPeer peer) = await StartAgentsAmongPeersAsync(3);
+        await SubscribeAsync(agents);
 
         await agents[0].Process.WriteLineAsync("set colour green");
         await PublishAsync(agents, 0, Messages);
@@ -38,18 +37,13 @@ internal sealed class TopicTests : ClusterTest
         Assert.That(serf.Process.Output.ToList(), Has.None.Contains("[ERR]"));
     }
 
-    private async Task<GossipAgent[]> StartSubscribersAsync(params string[] options)
+    private static async Task SubscribeAsync(GossipAgent[] agents)
     {
-        GossipAgent first = await StartAgentAsync("agent-0", options);
-        GossipAgent[] agents = [first, await StartAgentAsync("agent-1", "--join", first.Address), await StartAgentAsync("agent-2", "--join", first.Address)];
         foreach (GossipAgent agent in agents)
         {
-            await Task.WhenAll(agents.Where(other => other != agent).Select(other => agent.WaitForAsync("joined", other.Name, Soon)));
             await agent.Process.WriteLineAsync("subscribe numbers");
             await agent.AskAsync("health", "health"); // answered once the subscription is known
         }
-
-        return agents;
     }
 
     private static async Task PublishAsync(GossipAgent[] agents, int first, int end)
