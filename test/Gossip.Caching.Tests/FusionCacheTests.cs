@@ -58,7 +58,7 @@ public sealed class FusionCacheTests(string backplane)
 
         await change(caches[0]);
 
-        await Eventually.IsTrue(() => !Has(caches[1], "price") && !Has(caches[2], "price"));
+        await Eventually.Async(() => !Has(caches[1], "price") && !Has(caches[2], "price"));
     }
 
     [Test]
@@ -70,9 +70,9 @@ public sealed class FusionCacheTests(string backplane)
         await FillAsync(first, "last", 1);
 
         await first.SetAsync("price", 2);
-        await Eventually.IsTrue(() => !Has(second, "price"));
+        await Eventually.Async(() => !Has(second, "price"));
         await second.RemoveAsync("last");
-        await Eventually.IsTrue(() => !Has(first, "last"));
+        await Eventually.Async(() => !Has(first, "last"));
 
         Assert.That(first.TryGet<int>("price").Value, Is.EqualTo(2));
     }
@@ -89,10 +89,10 @@ public sealed class FusionCacheTests(string backplane)
         second.Events.Backplane.MessagePublished += (_, _) => Interlocked.Increment(ref announced);
 
         await first.RemoveAsync("price");
-        await Eventually.IsTrue(() => !Has(second, "price"));
+        await Eventually.Async(() => !Has(second, "price"));
         await second.RemoveAsync("last");
-        await Eventually.IsTrue(() => !Has(first, "last"));
-        await Eventually.IsTrue(() => Volatile.Read(ref announced) >= 2);
+        await Eventually.Async(() => !Has(first, "last"));
+        await Eventually.Async(() => Volatile.Read(ref announced) >= 2);
 
         Assert.That(announced, Is.EqualTo(2));
     }
@@ -109,7 +109,7 @@ public sealed class FusionCacheTests(string backplane)
         await first.SetAsync("price", 2);
         await late.SetAsync("other", 2);
 
-        await Eventually.IsTrue(() => !Has(late, "price") && !Has(first, "other"));
+        await Eventually.Async(() => !Has(late, "price") && !Has(first, "other"));
     }
 
     [Test]
@@ -122,7 +122,7 @@ public sealed class FusionCacheTests(string backplane)
         await FillAsync(otherName, "price", 1);
 
         await shop.RemoveAsync("price");
-        await Eventually.IsTrue(() => !Has(sameName, "price"));
+        await Eventually.Async(() => !Has(sameName, "price"));
 
         Assert.That(Has(otherName, "price"));
     }
@@ -139,7 +139,7 @@ public sealed class FusionCacheTests(string backplane)
 
         await writer.SetAsync("price", 2);
 
-        await Eventually.IsTrue(() => reader.GetOrDefault<int>("price") == 2);
+        await Eventually.Async(() => reader.GetOrDefault<int>("price") == 2);
     }
 
     /// <summary>Puts a value into one cache only.</summary>

@@ -31,7 +31,7 @@ public sealed class GossipBackplaneTests
             Assert.That(reader.GetOrDefault<int>("price"), Is.EqualTo(1), "nothing can be known yet");
         }
 
-        await Eventually.IsTrue(() => Load(reader, 3) == 3);
+        await Eventually.Async(() => Load(reader, 3) == 3);
         Assert.That(writer.GetOrDefault<int>("price"), Is.EqualTo(2));
     }
 
@@ -45,7 +45,7 @@ public sealed class GossipBackplaneTests
         await cache.SetAsync("price", 1, options => options.SetDuration(Long).SetFailSafe(true));
 
         await hosts.MissAsync(host, other, Channel);
-        await Eventually.IsTrue(() => !cache.TryGet<int>("price").HasValue);
+        await Eventually.Async(() => !cache.TryGet<int>("price").HasValue);
 
         int price = await cache.GetOrSetAsync<int>("price", (_, _) => throw new TimeoutException("no database"), options => options.SetDuration(Long).SetFailSafe(true));
         Assert.That(price, Is.EqualTo(1));
@@ -63,7 +63,7 @@ public sealed class GossipBackplaneTests
         cache.Events.Backplane.MessagePublished += (_, _) => Interlocked.Increment(ref announced);
 
         await hosts.MissAsync(host, other, Channel);
-        await Eventually.IsTrue(() => Load(cache, 2) == 2);
+        await Eventually.Async(() => Load(cache, 2) == 2);
 
         Assert.That(announced, Is.Zero);
     }
@@ -81,7 +81,7 @@ public sealed class GossipBackplaneTests
 
         await hosts.MissAsync(host, other, Channel);
 
-        await Eventually.IsTrue(() => cache.GetOrSet("price", _ => 2, Long) == 2);
+        await Eventually.Async(() => cache.GetOrSet("price", _ => 2, Long) == 2);
     }
 
     [Test]
@@ -95,7 +95,7 @@ public sealed class GossipBackplaneTests
         await Cache(late).SetAsync("price", 2, Long);
         await late.StartAsync();
 
-        await Eventually.IsTrue(() => !reader.TryGet<int>("price").HasValue);
+        await Eventually.Async(() => !reader.TryGet<int>("price").HasValue);
     }
 
     [Test]
@@ -111,7 +111,7 @@ public sealed class GossipBackplaneTests
         await FillAsync(reader, 1);
         await writer.RemoveAsync("price");
 
-        await Eventually.IsTrue(() => !reader.TryGet<int>("price").HasValue);
+        await Eventually.Async(() => !reader.TryGet<int>("price").HasValue);
     }
 
     [Test]

@@ -50,12 +50,12 @@ internal sealed class GossipHosts : IAsyncDisposable
         return host;
     }
 
-    public Task WaitForLinksAsync() => Eventually.IsTrue(() => _hosts.TrueForAll(
+    public Task WaitForLinksAsync() => Eventually.Async(() => _hosts.TrueForAll(
         instance => instance.Host.Services.GetRequiredService<IMessengerAccessor>().Current is not { } messenger || messenger.LinkCount == _hosts.Count - 1));
 
     /// <summary>Waits until the instances have given up on one that was cut off.</summary>
     public Task WaitForFailureAsync() =>
-        Eventually.IsTrue(() => _hosts.TrueForAll(instance => instance.Host.Services.GetRequiredService<Messenger>().LinkCount < _hosts.Count - 1));
+        Eventually.Async(() => _hosts.TrueForAll(instance => instance.Host.Services.GetRequiredService<Messenger>().LinkCount < _hosts.Count - 1));
 
     /// <summary>Makes an instance miss a notice: its connection breaks, and the message is not kept for it.</summary>
     public async Task MissAsync(IHost reader, IHost publisher, string topic)

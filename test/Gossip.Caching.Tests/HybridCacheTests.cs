@@ -24,7 +24,7 @@ public sealed class HybridCacheTests
 
         await caches[0].RemoveAsync("price");
 
-        await Eventually.IsTrue(() => !Holds(caches[1], "price") && !Holds(caches[2], "price"));
+        await Eventually.Async(() => !Holds(caches[1], "price") && !Holds(caches[2], "price"));
         Assert.That(caches, Has.All.Matches<HybridCache>(cache => Holds(cache, "other")));
     }
 
@@ -38,7 +38,7 @@ public sealed class HybridCacheTests
 
         await caches[0].RemoveByTagAsync(tag);
 
-        await Eventually.IsTrue(() => !Holds(caches[1], "price") && !Holds(caches[2], "price"));
+        await Eventually.Async(() => !Holds(caches[1], "price") && !Holds(caches[2], "price"));
         Assert.That(caches, Has.All.Matches<HybridCache>(cache => Holds(cache, "other") == otherRemains));
     }
 
@@ -50,9 +50,9 @@ public sealed class HybridCacheTests
         await FillAsync(caches);
 
         await caches[0].SetAsync("price", 2);
-        await Eventually.IsTrue(() => !Holds(caches[1], "price"));
+        await Eventually.Async(() => !Holds(caches[1], "price"));
         await caches[1].RemoveAsync("other");
-        await Eventually.IsTrue(() => !Holds(caches[0], "other"));
+        await Eventually.Async(() => !Holds(caches[0], "other"));
 
         Assert.That(await ReadAsync(caches[0], "price"), Is.EqualTo(2), "the instance that set it keeps it");
     }
@@ -66,7 +66,7 @@ public sealed class HybridCacheTests
 
         await caches[0].SetAsync("price", 2);
         await caches[0].RemoveAsync("other");
-        await Eventually.IsTrue(() => !Holds(caches[1], "other"));
+        await Eventually.Async(() => !Holds(caches[1], "other"));
 
         Assert.That(await ReadAsync(caches[1], "price"), Is.EqualTo(1));
     }
@@ -78,11 +78,11 @@ public sealed class HybridCacheTests
         await using var hosts = new GossipHosts();
         HybridCache[] caches = await StartAsync(hosts, 2, includeSet: true, services => services.AddSingleton<IDistributedCache>(shared));
         await caches[0].SetAsync("price", 1);
-        await Eventually.IsTrue(() => ReadAsync(caches[1], "price", new HybridCacheEntryOptions()).Result == 1);
+        await Eventually.Async(() => ReadAsync(caches[1], "price", new HybridCacheEntryOptions()).Result == 1);
 
         await caches[0].SetAsync("price", 2);
 
-        await Eventually.IsTrue(() => ReadAsync(caches[1], "price", new HybridCacheEntryOptions()).Result == 2);
+        await Eventually.Async(() => ReadAsync(caches[1], "price", new HybridCacheEntryOptions()).Result == 2);
     }
 
     [Test]
@@ -94,7 +94,7 @@ public sealed class HybridCacheTests
 
         await hosts.MissAsync(hosts[1], hosts[0], "Microsoft.Extensions.Caching.Hybrid/keys");
 
-        await Eventually.IsTrue(() => !Holds(caches[1], "price") && !Holds(caches[1], "other"));
+        await Eventually.Async(() => !Holds(caches[1], "price") && !Holds(caches[1], "other"));
         Assert.That(Holds(caches[0], "price"));
     }
 
@@ -108,7 +108,7 @@ public sealed class HybridCacheTests
         await caches[0].RemoveAsync("price");
         await caches[1].RemoveAsync("other");
 
-        await Eventually.IsTrue(() => !Holds(caches[1], "price") && !Holds(caches[0], "other"));
+        await Eventually.Async(() => !Holds(caches[1], "price") && !Holds(caches[0], "other"));
     }
 
     [Test]

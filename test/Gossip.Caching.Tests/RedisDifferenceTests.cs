@@ -27,9 +27,9 @@ public sealed class RedisDifferenceTests
         await writer.RemoveAsync("price", options => options.AllowBackgroundBackplaneOperations = false);
 
         // The writer does not wait until Redis has its notice.
-        await Eventually.IsTrue(() => $"{commands.Execute("INFO", "commandstats")}".Contains("cmdstat_publish", StringComparison.Ordinal));
+        await Eventually.Async(() => $"{commands.Execute("INFO", "commandstats")}".Contains("cmdstat_publish", StringComparison.Ordinal));
         await commands.ExecuteAsync("CONFIG", "SET", "maxclients", "100");
-        await Eventually.IsTrue(() =>
+        await Eventually.Async(() =>
         {
             writer.Remove("last");
             return !reader.TryGet<int>("last").HasValue;

@@ -1,5 +1,3 @@
-using Gossip.InteropTests;
-
 namespace Gossip.ChaosTests;
 
 /// <summary>The run of all tests of this assembly.</summary>

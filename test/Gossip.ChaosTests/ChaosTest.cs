@@ -6,8 +6,6 @@ using System.Net.Sockets;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests;
-using Gossip.InteropTests.Processes;
 using NUnit.Framework.Interfaces;
 
 namespace Gossip.ChaosTests;

@@ -1,4 +1,3 @@
-using Gossip.InteropTests;
 using static Gossip.Cli.Tests.Agents;
 
 namespace Gossip.Cli.Tests;

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Net;
 using System.Text.Json;
-using Gossip.InteropTests;
 using static Gossip.Cli.Tests.Agents;
 
 namespace Gossip.Cli.Tests;

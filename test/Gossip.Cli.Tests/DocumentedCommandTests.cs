@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Gossip.Tests.Documentation;
 
 namespace Gossip.Cli.Tests;
 

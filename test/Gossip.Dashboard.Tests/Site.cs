@@ -1,6 +1,5 @@
 using System.Net;
 using Gossip.Dashboard.Data;
-using Gossip.Hosting.Tests;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Gossip.Hosting;
-using Gossip.Hosting.Tests;
 using Gossip.Messaging;
 using Gossip.Security;
 using Microsoft.AspNetCore.DataProtection;

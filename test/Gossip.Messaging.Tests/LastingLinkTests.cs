@@ -1,7 +1,6 @@
 using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.Tests.Transports.Tls;
 using Gossip.Transports.Tls;
 
 namespace Gossip.Messaging.Tests;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.PackagingTests;
 

@@ -2,8 +2,6 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Reflection;
 using System.Xml.Linq;
-using Gossip.InteropTests;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.PackagingTests;
 

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using Gossip.InteropTests;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.PackagingTests;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using Gossip.Hosting.Tests;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.TestHost;

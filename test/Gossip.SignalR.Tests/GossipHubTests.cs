@@ -1,6 +1,5 @@
 using System.Net;
 using Gossip.Hosting;
-using Gossip.Hosting.Tests;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,4 @@
 using System.Net;
-using Gossip.InteropTests;
-using Gossip.InteropTests.Processes;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Gossip.Tests.Documentation;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 

@@ -1,5 +1,4 @@
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Expectations;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Network;
 

@@ -1,5 +1,3 @@
-using Gossip.InteropTests.Processes;
-
 namespace Gossip.ChaosTests.Network;
 
 /// <summary>That nothing of these tests stays on the machine.</summary>
@@ -13,7 +11,7 @@ internal sealed class NamespacesTests : ChaosTest
         string left = $"{Namespaces.NameOf(over.Id)}-1";
         await Shell.RunAsync($"ip netns add {left}");
         ChildProcess inside = Keep(ChildProcess.Start("nsenter", [$"--net=/run/netns/{left}", "sleep", "1000"]));
-        await InteropTests.Eventually.Async(
+        await TestSupport.Eventually.Async(
             async () => (await Shell.RunAsync($"ip netns pids {left}")).Length > 0, TimeSpan.FromSeconds(30), "the process is inside");
 
         await Namespaces.SweepAsync();

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Network;
 

@@ -1,5 +1,4 @@
 using Gossip.ChaosTests.Network;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Nodes;
 

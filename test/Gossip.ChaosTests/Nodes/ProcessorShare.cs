@@ -1,6 +1,5 @@
 using System.Globalization;
 using Gossip.ChaosTests.Network;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Nodes;
 

@@ -5,8 +5,6 @@ using System.Net.Sockets;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Scenarios;
 

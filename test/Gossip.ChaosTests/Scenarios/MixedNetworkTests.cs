@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests;
 
 namespace Gossip.ChaosTests.Scenarios;
 
@@ -88,7 +87,7 @@ internal sealed class MixedNetworkTests : MixedClusterTest
     public async Task All_news_arrives_over_links_with_an_MTU_of_1280(AddressFamily family)
     {
         const int longest = 512;
-        int longestTag = longest - InteropTests.Serf.SerfTags.Encode(SerfTag, new string('x', 256)).Length + 256;
+        int longestTag = longest - SerfTags.Encode(SerfTag, new string('x', 256)).Length + 256;
         VirtualNetwork network = await CreateNetworkAsync(2 * OfEach, family);
         await network.LimitPacketsAsync(1280);
         await StartMixedAsync(network, host => host.EndPoint, Bounds.Spread, ["--no-compression"], ["-disable-compression"]);

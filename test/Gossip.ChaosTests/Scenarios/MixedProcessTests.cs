@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests;
 
 namespace Gossip.ChaosTests.Scenarios;
 

@@ -3,7 +3,6 @@ using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
 using Gossip.ChaosTests.Relay;
-using Gossip.InteropTests;
 
 namespace Gossip.ChaosTests.Scenarios;
 

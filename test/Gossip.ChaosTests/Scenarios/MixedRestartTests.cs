@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests;
 
 namespace Gossip.ChaosTests.Scenarios;
 

@@ -1,7 +1,6 @@
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests;
 
 namespace Gossip.ChaosTests.Scenarios;
 

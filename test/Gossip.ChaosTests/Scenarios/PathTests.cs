@@ -47,6 +47,6 @@ internal sealed class PathTests : ChaosTest
         Measured($"IPv6 only: noticed by all after {noticed.TotalSeconds:0.0} s, back after {agreed.TotalSeconds:0.0} s");
     }
 
-    private Task<InteropTests.Processes.AgentEvent> HearsAsync(AgentNode agent, AgentNode other, string news) => agent.Events.WaitForAsync(
+    private Task<AgentEvent> HearsAsync(AgentNode agent, AgentNode other, string news) => agent.Events.WaitForAsync(
         e => e.Kind == "updated" && e.Name == other.Name && e.Meta == news, Preset.For(Nodes).Spread, $"{agent.Name} hears {other.Name}'s news");
 }

@@ -76,7 +76,7 @@ internal sealed class ReliableMessageTests : ChaosTest
 
         // What has been acknowledged is with the process; its line may still be on its way to us.
         string[] acknowledged = [.. all.Where(message => message.Value.Acknowledged).Select(message => message.Key)];
-        await InteropTests.Eventually.Async(
+        await TestSupport.Eventually.Async(
             () => acknowledged.Except(Received(receiver)).FirstOrDefault() is null, Preset.For(agents.Length).Delivery, "all that was acknowledged has arrived");
         foreach ((string text, int times) in Received(receiver).CountBy(text => text))
         {

@@ -3,7 +3,6 @@ using System.Net;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Nodes;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Scenarios;
 

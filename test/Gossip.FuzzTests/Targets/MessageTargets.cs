@@ -1,4 +1,3 @@
-using Gossip.Tests.Wire;
 using Gossip.Wire;
 
 namespace Gossip.FuzzTests.Targets;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Gossip.Tests.Wire;
 using Gossip.Wire;
 
 namespace Gossip.FuzzTests.Targets;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Gossip.Tests.Wire;
 using Gossip.Wire;
 
 namespace Gossip.FuzzTests.Targets;

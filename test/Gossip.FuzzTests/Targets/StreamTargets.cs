@@ -1,5 +1,4 @@
 using System.Text;
-using Gossip.Tests.Wire;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;
 

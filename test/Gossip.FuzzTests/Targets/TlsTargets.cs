@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Gossip.Tests.Transports.Tls;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
 

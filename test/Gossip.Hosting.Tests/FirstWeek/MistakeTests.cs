@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Gossip.InteropTests;
 using Gossip.Security;
 using Gossip.Transports;
 using Microsoft.Extensions.Configuration;

@@ -1,6 +1,5 @@
 using System.Net;
 using Gossip.Hosting;
-using Gossip.Hosting.Tests;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;

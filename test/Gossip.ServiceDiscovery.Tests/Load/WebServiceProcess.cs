@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ServiceDiscovery.Tests.Load;
 

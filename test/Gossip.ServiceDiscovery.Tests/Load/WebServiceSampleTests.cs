@@ -1,6 +1,5 @@
 using System.Net;
 using Gossip.Hosting;
-using Gossip.Hosting.Tests;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

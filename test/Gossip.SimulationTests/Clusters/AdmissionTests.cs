@@ -1,6 +1,5 @@
 using System.Net;
 using Gossip.Simulation;
-using Gossip.Tests.Clusters;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 
 namespace Gossip.SimulationTests.Clusters;

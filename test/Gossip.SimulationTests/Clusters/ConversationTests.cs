@@ -2,7 +2,6 @@ using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.SimulationTests.Messaging;
-using Gossip.Tests.Clusters;
 using Gossip.Wire;
 
 namespace Gossip.SimulationTests.Clusters;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.Tests.Clusters;
 
 namespace Gossip.SimulationTests.Clusters;
 

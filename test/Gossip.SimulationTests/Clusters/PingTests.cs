@@ -2,7 +2,6 @@ using System.Buffers;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.SimulationTests.Messaging;
-using Gossip.Tests.Clusters;
 
 namespace Gossip.SimulationTests.Clusters;
 

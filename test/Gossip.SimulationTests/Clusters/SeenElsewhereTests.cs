@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Net;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.Tests.Clusters;
 using Gossip.Transports;
 using Gossip.Wire;
 

@@ -1,7 +1,6 @@
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.SimulationTests.Messaging;
-using Gossip.Tests.Clusters;
 
 namespace Gossip.SimulationTests.Clusters;
 

@@ -1,6 +1,5 @@
 using Gossip.Security;
 using Gossip.Simulation;
-using Gossip.Tests.Clusters;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 
 namespace Gossip.SimulationTests.Clusters;

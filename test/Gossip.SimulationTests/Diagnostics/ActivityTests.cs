@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Gossip.Simulation;
 using Gossip.SimulationTests.Messaging;
-using Gossip.Tests.Clusters;
 
 namespace Gossip.SimulationTests.Diagnostics;
 

@@ -1,6 +1,5 @@
 using Gossip.Simulation;
 using Gossip.SimulationTests.Exploration;
-using Gossip.Tests.Clusters;
 
 namespace Gossip.SimulationTests.Diagnostics;
 

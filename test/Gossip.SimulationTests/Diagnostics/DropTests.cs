@@ -1,7 +1,6 @@
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.SimulationTests.Messaging;
-using Gossip.Tests.Clusters;
 using Gossip.Transports;
 
 namespace Gossip.SimulationTests.Diagnostics;

@@ -2,7 +2,6 @@ using System.Net;
 using Gossip.Joining;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.Tests.Clusters;
 
 namespace Gossip.SimulationTests.Joining;
 

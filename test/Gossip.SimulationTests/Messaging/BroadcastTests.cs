@@ -1,7 +1,6 @@
 using System.Buffers;
 using Gossip.Members;
 using Gossip.Simulation;
-using Gossip.Tests.Clusters;
 using Gossip.Wire;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Gossip.Simulation;
-using Gossip.Tests.Clusters;
 using Gossip.Wire;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 

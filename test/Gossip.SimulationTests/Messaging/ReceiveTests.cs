@@ -1,5 +1,4 @@
 using Gossip.Simulation;
-using Gossip.Tests.Clusters;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 
 namespace Gossip.SimulationTests.Messaging;

@@ -214,7 +214,7 @@ public sealed class PacketReaderTests
         public void Handle(MessageType type, ReadOnlyMemory<byte> body)
         {
             byte[] message = [(byte)type, .. body.Span];
-            if (type == MessageType.User || Tests.Wire.Decoded.Fields(message) is not null)
+            if (type == MessageType.User || TestSupport.Doubles.Decoded.Fields(message) is not null)
             {
                 Decoded++;
             }

@@ -2,7 +2,6 @@ using System.Net;
 using Gossip.ChaosTests.Attack.Checks;
 using Gossip.ChaosTests.Attack.Detour;
 using Gossip.ChaosTests.Attack.Protection;
-using Gossip.InteropTests;
 
 namespace Gossip.ChaosTests.Attack.Honest;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using Gossip.ChaosTests.Attack.Checks;
 using Gossip.ChaosTests.Attack.Protection;
-using Gossip.InteropTests.Processes;
 
 namespace Gossip.ChaosTests.Attack.Honest;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Gossip.InteropTests;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
 
