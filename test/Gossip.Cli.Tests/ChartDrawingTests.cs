@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using Gossip.Cli.Simulate.Evaluation;
-using Gossip.Simulation.Evaluation;
+using Gossip.Laboratory.Evaluation;
 
 namespace Gossip.Cli.Tests;
 

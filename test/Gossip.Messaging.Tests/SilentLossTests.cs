@@ -1,8 +1,8 @@
 using System.Net;
+using Gossip.Laboratory.Production;
 using Gossip.Messaging.Topics;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.Simulation.Production;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

@@ -1,9 +1,9 @@
+using Gossip.Laboratory.Production;
 using Gossip.Links;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Topics;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.Simulation.Production;
 
 namespace Gossip.Messaging.Tests;
 

@@ -63,7 +63,7 @@ public sealed class PackageContentTests
     [TestCase("Gossip.Hosting", "Gossip Microsoft.Extensions.Diagnostics.HealthChecks Microsoft.Extensions.Hosting.Abstractions Microsoft.Extensions.Options")]
     [TestCase("Gossip.DataProtection", "Gossip.Messaging")]
     [TestCase("Gossip.SignalR", "Gossip.Messaging")]
-    [TestCase("Gossip.Messaging", "Gossip.Hosting")]
+    [TestCase("Gossip.Messaging", "Gossip Gossip.Hosting")]
     [TestCase("Gossip.Caching", "Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
     [TestCase("Gossip.Dashboard", "Gossip.Messaging")]
     [TestCase("Gossip.ServiceDiscovery", "Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
@@ -80,6 +80,28 @@ public sealed class PackageContentTests
         Assert.That(needed, Is.SupersetOf(known.Split(' ')));
         Assert.That(needed.Except(known.Split(' ')), Is.SubsetOf(id == "Gossip" ? [] : PinnedOfOthers));
     }
+
+    [TestCaseSource(nameof(Libraries))]
+    public async Task Only_packages_that_share_internals_depend_on_an_exact_version(string id)
+    {
+        using ZipArchive package = await LocalFeed.OpenAsync(id);
+        XElement metadata = LocalFeed.Metadata(package);
+        IEnumerable<string> exact =
+            from element in metadata.Descendants()
+            where element.Name.LocalName == "dependency" && element.Attribute("version")!.Value == $"[{Value(metadata, "version")}]"
+            select element.Attribute("id")!.Value;
+
+        Assert.That(exact, Is.EquivalentTo(Libraries.Where(library => Friends(library).Contains(id))));
+    }
+
+    [TestCaseSource(nameof(Packages))]
+    public void A_package_compiles_no_files_of_another(string id) =>
+        Assert.That(Items(id, "Compile"), Has.None.Contains(".."));
+
+    private static IEnumerable<string> Friends(string id) => Items(id, "InternalsVisibleTo");
+
+    private static IEnumerable<string> Items(string id, string kind) =>
+        XDocument.Load(Path.Combine(LocalFeed.Root, "src", id, $"{id}.csproj")).Descendants(kind).Attributes("Include").Select(item => item.Value);
 
     private static string PackageId(string path) => Path.GetFileName(path).Split(".0.", 2)[0];
 

@@ -1,5 +1,5 @@
-using Gossip.Simulation.Evaluation;
-using Gossip.Simulation.Production;
+using Gossip.Laboratory.Evaluation;
+using Gossip.Laboratory.Production;
 using Gossip.Simulation.Scenarios.Named;
 
 namespace Gossip.Cli.Simulate;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Gossip.Cli.Agent;
-using Gossip.Simulation.Production;
+using Gossip.Laboratory.Production;
 using Gossip.Simulation.Scenarios.Named;
 
 namespace Gossip.Cli.Simulate;

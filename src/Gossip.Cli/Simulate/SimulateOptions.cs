@@ -1,6 +1,6 @@
 using Gossip.Cli.Agent;
-using Gossip.Simulation.Evaluation;
-using Gossip.Simulation.Production;
+using Gossip.Laboratory.Evaluation;
+using Gossip.Laboratory.Production;
 using Gossip.Simulation.Scenarios;
 using Gossip.Simulation.Scenarios.Named;
 

@@ -1,5 +1,5 @@
+using Gossip.Laboratory.Evaluation;
 using Gossip.Simulation;
-using Gossip.Simulation.Evaluation;
 
 namespace Gossip.SimulationTests.Evaluation;
 
@@ -30,7 +30,7 @@ public sealed class EvaluationPageTests
     [Test]
     public void The_results_do_not_depend_on_the_number_of_parallel_trials()
     {
-        var experiment = new Gossip.Simulation.Evaluation.Swim.SwimExperiment { Nodes = [8], Crashes = 8 };
+        var experiment = new Gossip.Laboratory.Evaluation.Swim.SwimExperiment { Nodes = [8], Crashes = 8 };
 
         Assert.That(experiment.Run(new TrialRunner(parallelism: 3)).Text, Is.EqualTo(experiment.Run(new TrialRunner(parallelism: 1)).Text));
     }

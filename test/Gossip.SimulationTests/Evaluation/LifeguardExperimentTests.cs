@@ -1,5 +1,5 @@
-using Gossip.Simulation.Evaluation;
-using Gossip.Simulation.Evaluation.Lifeguard;
+using Gossip.Laboratory.Evaluation;
+using Gossip.Laboratory.Evaluation.Lifeguard;
 
 namespace Gossip.SimulationTests.Evaluation;
 

@@ -1,5 +1,5 @@
-using Gossip.Simulation.Evaluation;
-using Gossip.Simulation.Evaluation.Rapid;
+using Gossip.Laboratory.Evaluation;
+using Gossip.Laboratory.Evaluation.Rapid;
 
 namespace Gossip.SimulationTests.Evaluation;
 

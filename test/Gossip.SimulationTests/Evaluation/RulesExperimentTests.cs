@@ -1,5 +1,5 @@
-using Gossip.Simulation.Evaluation;
-using Gossip.Simulation.Evaluation.Rules;
+using Gossip.Laboratory.Evaluation;
+using Gossip.Laboratory.Evaluation.Rules;
 
 namespace Gossip.SimulationTests.Evaluation;
 

@@ -1,5 +1,5 @@
-using Gossip.Simulation.Evaluation;
-using Gossip.Simulation.Evaluation.Swim;
+using Gossip.Laboratory.Evaluation;
+using Gossip.Laboratory.Evaluation.Swim;
 
 namespace Gossip.SimulationTests.Evaluation;
 

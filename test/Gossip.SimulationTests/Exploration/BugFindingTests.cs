@@ -1,4 +1,4 @@
-using Gossip.Simulation.Exploration;
+using Gossip.Laboratory.Exploration;
 using Gossip.Simulation.Exploration.Invariants;
 using Gossip.Wire;
 

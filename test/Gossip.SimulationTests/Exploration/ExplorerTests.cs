@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Gossip.Simulation.Exploration;
+using Gossip.Laboratory.Exploration;
 
 namespace Gossip.SimulationTests.Exploration;
 

@@ -1,4 +1,4 @@
-using Gossip.Simulation.Exploration;
+using Gossip.Laboratory.Exploration;
 
 namespace Gossip.SimulationTests.Exploration;
 

@@ -1,4 +1,4 @@
-using Gossip.Simulation.Production;
+using Gossip.Laboratory.Production;
 
 namespace Gossip.SimulationTests.Production;
 

@@ -1,5 +1,5 @@
+using Gossip.Laboratory.Production;
 using Gossip.Simulation;
-using Gossip.Simulation.Production;
 
 namespace Gossip.SimulationTests.Production;
 

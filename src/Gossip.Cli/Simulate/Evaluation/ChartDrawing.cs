@@ -1,5 +1,5 @@
 using System.Text;
-using Gossip.Simulation.Evaluation;
+using Gossip.Laboratory.Evaluation;
 using OxyPlot;
 using OxyPlot.Axes;
 using OxyPlot.Legends;

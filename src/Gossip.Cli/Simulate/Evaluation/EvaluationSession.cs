@@ -1,5 +1,5 @@
 using System.Globalization;
-using Gossip.Simulation.Evaluation;
+using Gossip.Laboratory.Evaluation;
 
 namespace Gossip.Cli.Simulate.Evaluation;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Gossip.Simulation.Production;
+using Gossip.Laboratory.Production;
 
 namespace Gossip.Cli.Simulate.Production;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Gossip.Simulation.Production;
+using Gossip.Laboratory.Production;
 using Spectre.Console;
 
 namespace Gossip.Cli.Simulate.Production;

@@ -1,0 +1,39 @@
+namespace Gossip.Laboratory.Evaluation.Lifeguard;
+
+/// <summary>The Lifeguard experiment with the default timing of memberlist and this library, and with this library's own rules.</summary>
+internal sealed class LifeguardLanExperiment : Experiment
+{
+    private const int DefaultAlpha = 4;
+
+    /// <inheritdoc />
+    public override string Name => "lifeguard-lan";
+
+    /// <inheritdoc />
+    public override string Description => "the same with the LAN defaults, with memberlist's rules and with this library's rules";
+
+    /// <summary>The simulations to run.</summary>
+    public LifeguardMeasurement Measurement { get; init; } = new() { Concurrent = [8, 32], ThresholdConcurrent = [8, 32] };
+
+    /// <summary>Runs the simulations.</summary>
+    internal IReadOnlyList<LifeguardRow> Measure(TrialRunner runner) =>
+        Measurement.Run(Name, [.. Variant.OfLifeguard(DefaultAlpha), Variant.Memberlist, Variant.All], runner);
+
+    /// <inheritdoc />
+    public override Section Run(TrialRunner runner)
+    {
+        IReadOnlyList<LifeguardRow> rows = Measure(runner);
+        string text = $$"""
+            ## Lifeguard with the LAN defaults
+
+            {{LifeguardText.SetUp(Measurement)}} α = 4, β = 6. "{{Variant.Memberlist.Name}}" are memberlist's version of Lifeguard; "{{Variant.All.Name}}" is this library's default.
+
+            {{LifeguardTables.FalsePositives(rows, besidePublished: false)}}
+            {{LifeguardTables.ByConcurrent(rows, besidePublished: false)}}
+            {lifeguard-lan-false-positives}
+
+            {{LifeguardTables.Latency(rows)}}
+            {{LifeguardTables.Load(rows, besidePublished: false)}}
+            """;
+        return new Section(text, [LifeguardTables.Chart("lifeguard-lan-false-positives", "False positives, LAN defaults", rows)]);
+    }
+}
