@@ -84,6 +84,9 @@ public sealed class Simulator : IDisposable
     /// <summary>The clock, with its events.</summary>
     internal VirtualTimeProvider Clock { get; }
 
+    /// <summary>How long a stalled simulation waits, in real time, for escaped work to come back and be named as the cause.</summary>
+    internal TimeSpan EscapePatience { get; init; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Creates the next source of randomness. Its sequence depends on the seed and on the number of sources created before.</summary>
     /// <returns>A source that can only be used on the simulation's thread.</returns>
     public Random CreateRandom() => new SeededRandom(SeededRandom.DeriveSeed(Seed, _nextRandom++));
@@ -209,7 +212,7 @@ public sealed class Simulator : IDisposable
 
     private SimulationStalledException Stalled()
     {
-        _scheduler.AwaitEscapes();
+        _scheduler.AwaitEscapes(EscapePatience);
         return new SimulationStalledException(
             $"The simulation with seed {Seed} stalled at {Clock.GetUtcNow():O}: its body is not complete, nothing is ready to run and no timer is set. "
             + "It waits for something that will never happen, or for work that escaped to another thread and has not come back.");

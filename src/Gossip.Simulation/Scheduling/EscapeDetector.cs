@@ -3,8 +3,6 @@ namespace Gossip.Simulation.Scheduling;
 /// <summary>Records the first work that came from another thread, so that the driving call can report it.</summary>
 internal sealed class EscapeDetector
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
-
     private readonly TaskCompletionSource _escaped = new();
     private string? _first;
 
@@ -35,10 +33,10 @@ internal sealed class EscapeDetector
         }
     }
 
-    /// <summary>Waits up to half a second of real time for an escape. Only called if the simulation has already failed.</summary>
-    internal void WaitAndThrowIfAny()
+    /// <summary>Waits in real time for an escape. Only called if the simulation has already failed.</summary>
+    internal void WaitAndThrowIfAny(TimeSpan patience)
     {
-        _escaped.Task.Wait(s_patience);
+        _escaped.Task.Wait(patience);
         ThrowIfAny();
     }
 

@@ -110,8 +110,8 @@ internal sealed class SimulationScheduler : TaskScheduler
     /// <summary>Whether the caller is on the thread of the simulation.</summary>
     internal bool OnOwnerThread => Environment.CurrentManagedThreadId == Volatile.Read(ref _ownerThread);
 
-    /// <summary>Waits a short real time for escaped work to come back, so that the cause of a stall is reported.</summary>
-    internal void AwaitEscapes() => _escapes.WaitAndThrowIfAny();
+    /// <summary>Waits in real time for escaped work to come back, so that the cause of a stall is reported.</summary>
+    internal void AwaitEscapes(TimeSpan patience) => _escapes.WaitAndThrowIfAny(patience);
 
     /// <summary>Drops all work, including work queued later.</summary>
     internal void Retire()

@@ -19,7 +19,7 @@ public sealed class BootstrapTests
 
     [TestCase(1000, 10)]
     [TestCase(2000, 15)]
-    [Explicit("Takes many minutes.")]
+    [Category("Exhaustive")]
     public void A_large_cluster_that_joins_together_agrees_within(int nodes, int seconds)
     {
         double taken = SecondsUntilAllAgree(nodes, seed: 1, GossipOptions.Lan());

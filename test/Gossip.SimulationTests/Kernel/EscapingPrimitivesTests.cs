@@ -8,10 +8,11 @@ namespace Gossip.SimulationTests.Kernel;
 public sealed class EscapingPrimitivesTests
 {
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_hang = TimeSpan.FromMinutes(2);
 
     public static IEnumerable<TestCaseData> Escapes()
     {
-        yield return Case("Task.Run", _ => Task.Run(() => Thread.Yield()));
+        yield return Case("Task.Run", simulator => Task.Run(Blocker(simulator)));
         yield return Case("ConfigureAwait(false) on a task", async simulator =>
         {
             await DelayAsync(simulator).ConfigureAwait(false);
@@ -70,14 +71,24 @@ public sealed class EscapingPrimitivesTests
         yield return Case("Stream.ReadExactlyAsync over an asynchronous method", async simulator =>
             await new SlowStream(simulator).ReadExactlyAsync(new byte[2]));
         yield return Case("Stream.CopyToAsync over an asynchronous method", simulator => new SlowStream(simulator).CopyToAsync(Stream.Null));
-        yield return Case("Parallel.ForEachAsync", _ => Parallel.ForEachAsync([1, 2, 3], async (_, _) => await Task.Yield()));
-        yield return Case("await of a real delay", _ => Task.Delay(1));
+        yield return Case("Parallel.ForEachAsync", simulator => Parallel.ForEachAsync([Blocker(simulator)], (block, _) =>
+        {
+            block();
+            return ValueTask.CompletedTask;
+        }));
+        yield return Case("a real timer", async simulator =>
+        {
+            var fired = new TaskCompletionSource();
+            using var real = new Timer(_ => fired.SetResult());
+            using ITimer start = simulator.Time.CreateTimer(_ => real.Change(1, Timeout.Infinite), null, s_second, Timeout.InfiniteTimeSpan);
+            await fired.Task;
+        });
     }
 
     [TestCaseSource(nameof(Escapes))]
     public void An_escape_is_reported(Func<Simulator, Task> escape)
     {
-        using var simulator = new Simulator(1);
+        using var simulator = new Simulator(1) { EscapePatience = s_hang };
         Assert.That(
             () => simulator.RunUntilComplete(() => escape(simulator), TimeSpan.FromHours(1)),
             Throws.InstanceOf<SimulationEscapedException>().With.Message.Contains("escaped the scheduler"));
@@ -86,8 +97,8 @@ public sealed class EscapingPrimitivesTests
     [Test]
     public void An_escape_fails_every_later_call()
     {
-        using var simulator = new Simulator(1);
-        Assert.That(() => simulator.RunUntilComplete(() => Task.Run(() => Thread.Yield())), Throws.InstanceOf<SimulationEscapedException>());
+        using var simulator = new Simulator(1) { EscapePatience = s_hang };
+        Assert.That(() => simulator.RunUntilComplete(() => Task.Run(Blocker(simulator))), Throws.InstanceOf<SimulationEscapedException>());
         Assert.That(() => simulator.Advance(s_second), Throws.InstanceOf<SimulationEscapedException>());
     }
 
@@ -107,6 +118,9 @@ public sealed class EscapingPrimitivesTests
         new TestCaseData<Func<Simulator, Task>>(escape).SetArgDisplayNames(name);
 
     private static async Task DelayAsync(Simulator simulator) => await Task.Delay(s_second, simulator.Time);
+
+    /// <summary>Blocks another thread for a virtual second. Work that is over before it is awaited does not come back, and so does not escape.</summary>
+    private static Action Blocker(Simulator simulator) => Task.Delay(s_second, simulator.Time).Wait;
 
     private static ChannelReader<int> LateChannel(Simulator simulator)
     {

@@ -24,7 +24,7 @@ public sealed class BroadcastDuringJoinTests
 
     [TestCase(28)]
     [TestCase(200)]
-    [Explicit("Takes many minutes.")]
+    [Category("Exhaustive")]
     public void A_thousand_nodes_that_join_delay_broadcasts_by_no_more_than_twice(int members) => Compare(members, 1_000, seed: 1);
 
     private static void Compare(int members, int joining, int seed)

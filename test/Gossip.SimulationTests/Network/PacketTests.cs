@@ -209,6 +209,7 @@ public sealed class PacketTests : NetworkFixture
     }
 
     [Test]
+    [NonParallelizable] // collections that other tests cause may empty the pool of buffers
     public void Carrying_packets_allocates_nothing()
     {
         Carry(1_000);
