@@ -12,8 +12,9 @@ public sealed class BootstrapTests
         Assert.That(SecondsUntilAllAgree(60, seed, GossipOptions.Local()), Is.LessThan(5), $"seed {seed}");
 
     [TestCase(1)]
-    [TestCase(2, Category = "Long")]
-    [TestCase(3, Category = "Long")]
+    [TestCase(2)]
+    [TestCase(3)]
+    [Category("Long")]
     public void Two_hundred_nodes_that_join_together_agree_within_10_seconds(int seed) =>
         Assert.That(SecondsUntilAllAgree(200, seed, GossipOptions.Lan()), Is.LessThan(10), $"seed {seed}");
 
@@ -47,7 +48,8 @@ public sealed class BootstrapTests
     }
 
     [TestCase(20)]
-    [TestCase(100, Category = "Long")]
+    [TestCase(100)]
+    [Category("Long")]
     public void Steady_growth_costs_each_node_two_exchanges_for_each_tenth(int nodes)
     {
         const int Seconds = 60;

@@ -22,7 +22,7 @@ public sealed class HealingTests
     }
 
     [Test]
-    [FewSeeds]
+    [Category("Long")]
     public void Members_that_never_return_do_not_delay_healing([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(4, seed);

@@ -78,9 +78,9 @@ public sealed class LeaveTests
         Assert.That(cluster.Elapsed - started, Is.LessThan(TimeSpan.FromSeconds(0.1)));
     }
 
-    [TestCase(200, 10, 1)]
+    [TestCase(200, 10, 1, Category = "Long")]
     [TestCase(1000, 10, 1, Category = "Long")]
-    [TestCase(1000, 10, 2, Category = "Long")]
+    [TestCase(1000, 10, 2, Category = "Exhaustive")]
     public void All_members_of_a_large_cluster_see_a_leave_within_seconds(int nodes, int seconds, int seed)
     {
         using VirtualCluster cluster = AcquaintedCluster(nodes, seed, out VirtualNode[] all);

@@ -61,7 +61,8 @@ public sealed class LongPauseTests
     }
 
     [TestCase(1)]
-    [TestCase(2, Category = "Long")]
+    [TestCase(2)]
+    [Category("Long")]
     public void A_paused_node_lists_the_cluster_that_replaced_its_own_within_2_minutes(int seed)
     {
         const int Nodes = 20;

@@ -20,6 +20,10 @@ public sealed class MassRestartTests
 
     [Test]
     [Category("Long")]
+    public void A_hundred_nodes_return_within_10_seconds([Values] bool elsewhere) => RestartAll(elsewhere, awaySeconds: 10, seed: 1);
+
+    [Test]
+    [Category("Exhaustive")]
     public void A_hundred_nodes_return_within_10_seconds_after_any_downtime(
         [Values] bool elsewhere, [Values(1, 10, 40)] int awaySeconds, [Values(1, 2)] int seed) => RestartAll(elsewhere, awaySeconds, seed);
 

@@ -16,6 +16,7 @@ public sealed class MuteMemberTests
 
     /// <summary>That happens with one seed in a few hundred.</summary>
     [Test]
+    [Category("Long")]
     public void Running_members_fail_when_refutations_travel_only_by_gossip()
     {
         ProtocolRules gossipOnly = ProtocolRules.All with { AnswerAccusers = false };

@@ -16,9 +16,8 @@ public sealed class ProcessCrashTests
     [TestCase(3, 10)]
     [TestCase(5, 20)]
     [TestCase(10, 20)]
-    [TestCase(100, 2)]
     [TestCase(100, 20, Category = "Long")]
-    [TestCase(1000, 2, Category = "Long")]
+    [TestCase(1000, 2, Category = "Exhaustive")]
     public void All_members_know_within_a_second_that_a_process_has_ended(int nodes, int seeds)
     {
         var times = new List<TimeSpan>();
@@ -127,6 +126,7 @@ public sealed class ProcessCrashTests
     }
 
     [Test]
+    [FewSeeds]
     public void One_member_cannot_take_the_places_of_all_watchers([Values(1, 2, 3)] int seed)
     {
         using VirtualCluster cluster = Agreeing(20, seed: seed);

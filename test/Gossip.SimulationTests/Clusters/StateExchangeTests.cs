@@ -34,6 +34,7 @@ public sealed class StateExchangeTests
     }
 
     [Test]
+    [Category("Long")]
     public void State_of_20_MiB_arrives_whole_in_both_directions()
     {
         StateExchange[] states = [new(Noise(Longest)), new(Noise(Longest - 1))];

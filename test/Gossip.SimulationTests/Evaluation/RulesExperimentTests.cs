@@ -47,9 +47,9 @@ public sealed class RulesExperimentTests
     [Test]
     public void After_a_mass_restart_all_agree_sooner()
     {
-        var experiment = new RulesExperiment { Nodes = 32, Seeds = 10, PatienceSeeds = 1, Variants = [Variant.Memberlist, Variant.All] };
+        RuleScenario restart = RuleScenario.Of(32).Single(scenario => scenario.Name == "mass restart");
 
-        var rows = experiment.Measure(new TrialRunner(parallelism: 2)).Single(result => result.Scenario.Name == "mass restart").Rows;
+        var rows = new RulesExperiment().Measure(new TrialRunner(parallelism: 2), [restart], [Variant.Memberlist, Variant.All], seeds: 10).Single().Rows;
 
         Assert.That(rows[1].Figures.Convergence.Median, Is.LessThan(rows[0].Figures.Convergence.Median!.Value));
         Assert.That(rows[1].Figures.Convergence.Longest, Is.LessThan(rows[0].Figures.Convergence.Longest!.Value));

@@ -15,18 +15,14 @@ public sealed class ExplorerTests
 
     [Test]
     [Category("Long")]
-    public void Five_hundred_seeds_break_nothing() => Explore(Enumerable.Range(1, 500));
+    public void Two_hundred_seeds_break_nothing() => Explore(Enumerable.Range(1, 200));
 
-    /// <summary>GOSSIP_EXPLORE_SEEDS=first..last says which; nothing is explored without it.</summary>
+    /// <summary>GOSSIP_EXPLORE_SEEDS=first..last says which; the first 3,000 without it.</summary>
     [Test]
-    public void Many_seeds_of_the_environment_break_nothing()
+    [Category("Exhaustive")]
+    public void Many_seeds_break_nothing()
     {
-        if (Environment.GetEnvironmentVariable("GOSSIP_EXPLORE_SEEDS") is not { Length: > 0 } range)
-        {
-            Assert.Ignore("GOSSIP_EXPLORE_SEEDS is not set.");
-            return;
-        }
-
+        string range = Environment.GetEnvironmentVariable("GOSSIP_EXPLORE_SEEDS") is { Length: > 0 } given ? given : "1..3000";
         int[] ends = [.. range.Split("..").Select(end => int.Parse(end, CultureInfo.InvariantCulture))];
         Explore(Enumerable.Range(ends[0], ends[^1] - ends[0] + 1));
     }

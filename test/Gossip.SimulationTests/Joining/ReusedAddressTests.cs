@@ -90,6 +90,7 @@ public sealed class ReusedAddressTests
     }
 
     [Test]
+    [Category("Long")]
     public void A_seed_of_a_join_is_found_again_however_long_ago_the_join_was([Values("", "shop")] string label, [Values] bool isName)
     {
         VirtualNode? first = null;

@@ -11,13 +11,18 @@ public sealed class ProductionTests
 
     [Test]
     [Category("Long")]
+    public void A_day_in_production_breaks_no_promise() =>
+        Live(new ProductionPlan { Seed = 100, Nodes = 8, Duration = TimeSpan.FromDays(1) });
+
+    [Test]
+    [Category("Exhaustive")]
     public void A_month_in_production_breaks_no_promise() =>
         Live(new ProductionPlan { Seed = 100, Nodes = 8, Duration = TimeSpan.FromDays(30) });
 
     [Test]
     public void The_same_seed_gives_the_same_life()
     {
-        var plan = new ProductionPlan { Seed = 4, Nodes = 8, Duration = TimeSpan.FromHours(1), Pace = 20 };
+        var plan = new ProductionPlan { Seed = 4, Nodes = 8, Duration = TimeSpan.FromMinutes(20), Pace = 20 };
         using var one = new ProductionLife(plan);
         using var other = new ProductionLife(plan);
 

@@ -60,7 +60,9 @@ internal sealed class RulesExperiment : Experiment
     internal IReadOnlyList<(RuleScenario Scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> Rows)> MeasurePatience(TrialRunner runner) =>
         Measure(runner, RuleScenario.OfPatience(Nodes), [Variant.All, Variant.Adaptive], PatienceSeeds);
 
-    private IReadOnlyList<(RuleScenario Scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> Rows)> Measure(
+    /// <summary>Compares some sets of rules in some scenarios.</summary>
+    /// <returns>The results by scenario and rules.</returns>
+    internal IReadOnlyList<(RuleScenario Scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> Rows)> Measure(
         TrialRunner runner, IReadOnlyList<RuleScenario> scenarios, IReadOnlyList<Variant> variants, int seeds)
     {
         (RuleScenario Scenario, Variant Variant, int Seed)[] trials =

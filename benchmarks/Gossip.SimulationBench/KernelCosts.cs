@@ -3,14 +3,19 @@ using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.Transports;
 
-namespace Gossip.SimulationTests.Speed;
+namespace Gossip.SimulationBench;
 
-/// <summary>What the kernel and the network cost; run by name in a release build.</summary>
-[Explicit("measures")]
-public sealed class SpeedTests
+/// <summary>Measures what the simulator's kernel and network cost.</summary>
+internal static class KernelCosts
 {
-    [Test]
-    public void A_hundred_thousand_periodic_timers()
+    public static void Print()
+    {
+        PeriodicTimers();
+        ActorsThatWaitForTimers();
+        PacketsBetweenNodes(5_000);
+    }
+
+    private static void PeriodicTimers()
     {
         using var simulator = new Simulator(1);
         Random random = simulator.CreateRandom();
@@ -24,8 +29,7 @@ public sealed class SpeedTests
         Measure("timer", 30, seconds => simulator.Advance(TimeSpan.FromSeconds(seconds)), () => fired);
     }
 
-    [Test]
-    public void Actors_that_wait_for_periodic_timers()
+    private static void ActorsThatWaitForTimers()
     {
         using var simulator = new Simulator(1);
         int ticks = 0;
@@ -44,17 +48,16 @@ public sealed class SpeedTests
         Measure("tick of an actor", 30, seconds => simulator.Advance(TimeSpan.FromSeconds(seconds)), () => ticks);
     }
 
-    [TestCase(5_000)]
-    public void Packets_between_many_nodes(int count)
+    private static void PacketsBetweenNodes(int count)
     {
         using var simulator = new Simulator(1);
         LatencyDistribution latency = LatencyDistribution.LogNormal(TimeSpan.FromMilliseconds(1), 0.5);
         var network = new InMemoryNetwork(seed: 1, simulator.Time) { Conditions = new() { Latency = latency, PacketLoss = 0.001 } };
         InMemoryTransport[] nodes = [.. Enumerable.Range(0, count).Select(_ => network.CreateTransport())];
         byte[] payload = new byte[200];
+        simulator.RunUntilComplete(() => Task.WhenAll(nodes.Select(async node => await node.StartAsync(CancellationToken.None))));
         foreach (InMemoryTransport node in nodes)
         {
-            node.StartAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult();
             Random random = simulator.CreateRandom(node.EndPoint.ToString());
             simulator.Time.CreateTimer(
                 _ =>
@@ -91,7 +94,6 @@ public sealed class SpeedTests
         double nanoseconds = Stopwatch.GetElapsedTime(start).TotalNanoseconds;
         int done = count() - before;
         allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
-        TestContext.Out.WriteLine($"{done:N0} x {what}: {nanoseconds / done:F0} ns, {(double)allocated / done:F1} bytes");
-        Assert.That(done, Is.Positive);
+        Console.WriteLine($"{done:N0} x {what}: {nanoseconds / done:F0} ns, {(double)allocated / done:F1} bytes");
     }
 }

@@ -1,0 +1,11 @@
+using System.CommandLine;
+using Gossip.SimulationBench;
+
+var kernel = new Command("kernel", "What a timer, a tick of an actor and a packet cost the simulator.");
+kernel.SetAction(_ => KernelCosts.Print());
+
+var largest = new Option<int>("--largest") { Description = "Leaves out clusters with more nodes than this.", DefaultValueFactory = _ => 1_000 };
+var crashes = new Command("crashes", "How soon members know that a process has ended, in virtual time.") { largest };
+crashes.SetAction(parsed => CrashTimes.Print(parsed.GetValue(largest)));
+
+return new RootCommand("Measurements in the simulator.") { kernel, crashes }.Parse(args).Invoke();
