@@ -7,9 +7,7 @@ using ZiggyCreatures.Caching.Fusion;
 namespace Gossip.Caching.Tests;
 
 /// <summary>What a FusionCache does with its backplane. Both kinds pass the same tests; docs/caching.md names the differences.</summary>
-[TestFixture("Gossip")]
-[TestFixture("Redis")]
-public sealed class FusionCacheTests(string backplane)
+public abstract class FusionCacheTests(string backplane)
 {
     private FusionInstances _instances = null!;
 
@@ -35,7 +33,7 @@ public sealed class FusionCacheTests(string backplane)
         yield return Change("Clear, remove", cache => cache.ClearAsync(allowFailSafe: false));
         yield return Change("Set, synchronously", cache =>
         {
-            cache.Set("price", 2, options => options.SetDuration(TimeSpan.FromMinutes(1)).AllowBackgroundBackplaneOperations = false);
+            cache.Set("price", 2, options => options.SetDuration(FusionInstances.Lifetime).AllowBackgroundBackplaneOperations = false);
             return default;
         });
 
@@ -144,7 +142,13 @@ public sealed class FusionCacheTests(string backplane)
 
     /// <summary>Puts a value into one cache only.</summary>
     private static ValueTask FillAsync(IFusionCache cache, string key, int value) =>
-        cache.SetAsync(key, value, options => options.SetDuration(TimeSpan.FromMinutes(1)).SetSkipBackplaneNotifications(true), ["prices"]);
+        cache.SetAsync(key, value, options => options.SetDuration(FusionInstances.Lifetime).SetSkipBackplaneNotifications(true), ["prices"]);
 
     private static bool Has(IFusionCache cache, string key) => cache.TryGet<int>(key).HasValue;
 }
+
+public sealed class GossipFusionCacheTests() : FusionCacheTests("Gossip");
+
+[Category("Long")]
+[RequiresPeer("redis-server")]
+public sealed class RedisFusionCacheTests() : FusionCacheTests("Redis");

@@ -7,6 +7,9 @@ namespace Gossip.Caching.Tests;
 /// <summary>Instances of a service that have a FusionCache with one kind of backplane.</summary>
 internal abstract class FusionInstances : IAsyncDisposable
 {
+    /// <summary>Longer than a test waits, so that an entry that expires does not pass for one that was removed.</summary>
+    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
+
     public static async Task<FusionInstances> CreateAsync(string backplane) =>
         backplane == "Redis" ? new OverRedis(await RedisServer.StartAsync()) : new OverGossip();
 
@@ -25,7 +28,9 @@ internal abstract class FusionInstances : IAsyncDisposable
 
     protected static IFusionCacheBuilder Add(IServiceCollection services, string name, Action<IFusionCacheBuilder> configure)
     {
-        IFusionCacheBuilder builder = services.AddFusionCache(name).WithOptions(options => options.WaitForInitialBackplaneSubscribe = true);
+        IFusionCacheBuilder builder = services.AddFusionCache(name)
+            .WithOptions(options => options.WaitForInitialBackplaneSubscribe = true)
+            .WithDefaultEntryOptions(options => options.Duration = Lifetime);
         configure(builder);
         return builder;
     }

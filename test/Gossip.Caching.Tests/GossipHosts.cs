@@ -39,9 +39,7 @@ internal sealed class GossipHosts : IAsyncDisposable
                 options.NodeName = name;
                 options.Seeds = ["10.0.0.1"];
                 options.Transport = transport;
-                options.ProbeInterval = TimeSpan.FromMilliseconds(100);
-                options.ProbeTimeout = TimeSpan.FromMilliseconds(50);
-                options.GossipInterval = TimeSpan.FromMilliseconds(10);
+                _ = KeepsMessages ? options.Patient() : options.Watchful();
             })
             .AddMessaging(options => options.MaximumLogBytes = KeepsMessages ? options.MaximumLogBytes : 0);
         configure(builder.Services);
@@ -77,7 +75,7 @@ internal sealed class GossipHosts : IAsyncDisposable
     {
         foreach ((IHost host, _) in Enumerable.Reverse(_hosts))
         {
-            await host.StopAsync();
+            await host.StopAsync().WaitAsync(Patience.Limit);
             await ((IAsyncDisposable)host).DisposeAsync();
         }
     }

@@ -50,7 +50,7 @@ internal sealed class FeedTests
         Member failed = MadeUpNode.Create("shop-2", 2, MemberState.Failed);
         node.Members = MemberSnapshot.Of(node.Members[0], node.Members[2], failed);
         node.Tell(new MemberFailed(failed, _time.GetUtcNow()) { Reason = FailureReason.ProcessEnded });
-        Part[] parts = await AdvanceUntilAsync(visit, seen, parts => parts.Any(part => part.Key.Kind == "events"));
+        Part[] parts = await AdvanceUntilAsync(visit, seen, parts => parts.Count(part => part.Key.Kind is "events" or "members") >= 2);
 
         Assert.That(Text(parts, "members"), Does.Contain("""{"id":1,"name":"shop-2","address":"10.0.0.2:7946","state":"failed","""));
         Assert.That(Text(parts, "events"), Does.Contain("""
@@ -130,7 +130,7 @@ internal sealed class FeedTests
     /// <summary>Lets time pass until the page has been told something. The loops run on other threads, so they need a moment of real time too.</summary>
     private async Task<Part[]> AdvanceUntilAsync(SharedFeed.Visit visit, long seen, Predicate<Part[]> isIt)
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var deadline = new CancellationTokenSource(Patience.Limit);
         while (true)
         {
             (Part[] parts, Task<bool> change) = visit.Board.Since(seen);

@@ -1,3 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
 namespace Gossip.Dashboard.Tests;
 
 /// <summary>The page as a file, and how it is delivered.</summary>
@@ -30,14 +33,15 @@ internal sealed class PageTests
     public async Task An_open_page_does_not_delay_the_shutdown_of_the_application()
     {
         var node = new MadeUpNode(3);
-        await using Site site = await Site.StartAsync(node, isReal: true);
+        await using Site site = await Site.StartAsync(
+            node, isReal: true, services: services => services.Configure<HostOptions>(host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan));
         using var client = new HttpClient();
         using var request = new HttpRequestMessage(HttpMethod.Get, site.Address);
         request.Headers.Accept.ParseAdd("text/event-stream");
         using HttpResponseMessage stream = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         Assert.That(node.Watches, Is.EqualTo(1));
 
-        await site.App.StopAsync().WaitAsync(TimeSpan.FromSeconds(10));
+        await site.App.StopAsync().WaitAsync(Patience.Limit);
 
         Assert.That(node.Watches, Is.Zero);
     }

@@ -10,12 +10,14 @@ using Microsoft.Extensions.Hosting;
 namespace Gossip.DataProtection.Tests;
 
 /// <summary>Instances that protect data for each other. Each has a folder of its own, as on machines of their own.</summary>
+[Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class SharedKeysTests : IAsyncDisposable
 {
     private readonly HostFixture _hosts = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-keys-").FullName;
     private string[] _seeds = [];
+    private TimeProvider _time = TimeProvider.System;
 
     public async ValueTask DisposeAsync()
     {
@@ -26,6 +28,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
     [Test]
     public async Task Data_protected_by_one_instance_is_readable_on_all_others()
     {
+        _time = new SlowTime(); // a starting instance waits only a second for its links
         IDataProtector[] instances = [await StartAsync("a"), await StartAsync("b"), await StartAsync("c")];
         foreach (IDataProtector writer in instances)
         {
@@ -46,6 +49,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
     [Test]
     public async Task A_new_instance_uses_the_existing_keys()
     {
+        _time = new SlowTime(); // a starting instance waits only a second for its links
         await StartAsync("a");
         await StartAsync("b");
         Assert.That(Directory.GetFiles(Path.Combine(_folder, "b")), Has.Length.EqualTo(1));
@@ -63,7 +67,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
 
         IKey made = first.Services.GetRequiredService<IKeyManager>().CreateNewKey(now, now.AddDays(90));
 
-        Assert.That(() => isOutdated.IsCancellationRequested, Is.True.After(5000, 20), "the framework reads the keys again");
+        await Eventually.Async(() => isOutdated.IsCancellationRequested, "the framework reads the keys again");
         Assert.That(keys.GetAllKeys().Select(key => key.KeyId), Does.Contain(made.KeyId));
     }
 
@@ -74,7 +78,8 @@ public sealed class SharedKeysTests : IAsyncDisposable
         (_, IHost second) = await StartHostAsync("b");
         await first.Services.GetRequiredService<Messenger>().PublishAsync("gossip: data protection keys", "not XML");
 
-        Assert.That(() => KeysOf(second), Does.Contain(MakeKey(first)).After(5000, 20));
+        Guid made = MakeKey(first);
+        await Eventually.Async(() => KeysOf(second).Contains(made));
     }
 
     [Test]
@@ -89,7 +94,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
         _seeds = seeds;
         (_, IHost restarted) = await StartHostAsync("b");
 
-        Assert.That(() => KeysOf(restarted), Does.Contain(made).After(5000, 20));
+        await Eventually.Async(() => KeysOf(restarted).Contains(made));
     }
 
     [Test]
@@ -104,7 +109,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
 
         await late.Services.GetRequiredService<Cluster>().JoinAsync(seeds);
 
-        Assert.That(() => Read(reader, cookie), Is.EqualTo("Ada").After(5000, 20));
+        await Eventually.Async(() => Read(reader, cookie) == "Ada");
     }
 
     [Test]
@@ -120,7 +125,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
             string cookie = writer.Protect("Ada");
             foreach (IDataProtector reader in instances)
             {
-                Assert.That(() => Read(reader, cookie), Is.EqualTo("Ada").After(5000, 20));
+                await Eventually.Async(() => Read(reader, cookie) == "Ada");
             }
         }
     }
@@ -144,9 +149,8 @@ public sealed class SharedKeysTests : IAsyncDisposable
         for (int instance = 1; instance <= 5; instance++)
         {
             _seeds = [$"10.0.0.{instance}"];
-            long began = TimeProvider.System.GetTimestamp();
             await StartAsync($"{instance}");
-            Assert.That(TimeProvider.System.GetElapsedTime(began).TotalSeconds, Is.LessThan(4));
+            Assert.That(_hosts.Log.Entries.Select(entry => entry.Text), Has.None.Contains("No other instance was found within"));
         }
     }
 
@@ -210,6 +214,7 @@ public sealed class SharedKeysTests : IAsyncDisposable
         {
             options.Keyring = isEncrypted ? new Keyring(new byte[32]) : null;
             options.Seeds = _seeds;
+            options.TimeProvider = _time;
         }).AddMessaging();
         services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(Path.Combine(_folder, name));
     });

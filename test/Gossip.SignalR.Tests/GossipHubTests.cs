@@ -1,7 +1,9 @@
 using System.Net;
 using Gossip.Hosting;
 using Gossip.Messaging;
+using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -18,10 +20,7 @@ internal abstract class ClusterHubTests : HubTests
         await base.StartServersAsync();
         foreach (HubServer server in new[] { First, Second, Third })
         {
-            while (server.Services.GetRequiredService<Messenger>().LinkCount < 2)
-            {
-                await Task.Delay(5);
-            }
+            await Eventually.Async(() => server.Services.GetRequiredService<Messenger>().LinkCount == 2);
         }
     }
 
@@ -44,13 +43,16 @@ internal abstract class ClusterHubTests : HubTests
 internal sealed class SocketHubTests : ClusterHubTests
 {
     protected override Action<GossipOptions> Options(string name) => options =>
+    {
         (options.NodeName, options.BindEndPoints) = (name, [new IPEndPoint(IPAddress.Loopback, 0)]);
+        options.Patient();
+    };
 }
 
 /// <summary>Gossip.SignalR on a network in memory, where servers can be cut off.</summary>
 internal sealed class GossipHubTests : ClusterHubTests
 {
-    private readonly HostFixture _hosts = new();
+    private readonly HostFixture _hosts = new() { DetectsSilence = true };
 
     [TearDown]
     public override async Task StopServersAsync()
@@ -72,13 +74,15 @@ internal sealed class GossipHubTests : ClusterHubTests
     public async Task A_client_that_connects_while_its_server_stops_is_sent_to_another_one()
     {
         First.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
-        TestClient late = await First.ConnectAsync();
+        await using HubConnection late = new HubConnectionBuilder().WithUrl(First.Address(), HttpTransportType.WebSockets).Build();
         var closed = new TaskCompletionSource();
-        late.Connection.Closed += _ =>
+        late.Closed += _ =>
         {
             closed.TrySetResult();
             return Task.CompletedTask;
         };
+
+        await late.StartAsync().WaitAsync(TestClient.Enough);
 
         await closed.Task.WaitAsync(TestClient.Enough);
     }

@@ -43,10 +43,7 @@ internal sealed class InMemoryHubTests : HubTests
         TestClient client = await Second.ConnectAsync("ada");
         await client.Connection.InvokeAsync("Join", "chess");
         await client.Connection.StopAsync();
-        while (_network.TopicsOf("server 1").Any(topic => !topic.Contains("/server/", StringComparison.Ordinal)))
-        {
-            await Task.Delay(10);
-        }
+        await Eventually.Async(() => _network.TopicsOf("server 1").All(topic => topic.Contains("/server/", StringComparison.Ordinal)));
     }
 
     [Test]

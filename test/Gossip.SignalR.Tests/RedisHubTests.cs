@@ -7,6 +7,7 @@ namespace Gossip.SignalR.Tests;
 /// <summary>
 /// Microsoft.AspNetCore.SignalR.StackExchangeRedis with a Redis server of its own. What it does differently is listed in docs/signalr.md.
 /// </summary>
+[Category("Long")]
 [RequiresPeer("redis-server")]
 internal sealed class RedisHubTests : HubTests
 {

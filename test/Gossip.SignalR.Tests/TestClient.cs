@@ -9,7 +9,7 @@ namespace Gossip.SignalR.Tests;
 internal sealed class TestClient : IAsyncDisposable
 {
     /// <summary>Far more than anything here takes.</summary>
-    public static readonly TimeSpan Enough = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Enough = Patience.Limit;
 
     private readonly Channel<string> _said = Channel.CreateUnbounded<string>();
 

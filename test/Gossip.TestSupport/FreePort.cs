@@ -10,33 +10,57 @@ internal static class FreePort
     private const int First = 20_000;
     private const int Last = 29_999;
 
-    private static int s_next = Random.Shared.Next(First, Last);
+    // Test projects run concurrently. A process owns a block of ports as long as it keeps the block's first port bound.
+    private const int BlockSize = 20;
 
-    /// <summary>A loopback port that nothing uses, over UDP and TCP. Each is handed out once.</summary>
+    private static readonly Queue<int> s_ports = new();
+    private static readonly List<Socket> s_claims = [];
+
+    /// <summary>A loopback port that nothing uses, over UDP and TCP. Each is handed out once, and to no other test process.</summary>
     public static IPEndPoint Next()
     {
-        while (true)
+        lock (s_ports)
         {
-            int port = First + (int)((uint)Interlocked.Increment(ref s_next) % (Last - First + 1));
-            var endPoint = new IPEndPoint(IPAddress.Loopback, port);
-            if (CanBind(endPoint, SocketType.Dgram, ProtocolType.Udp) && CanBind(endPoint, SocketType.Stream, ProtocolType.Tcp))
+            for (int tries = 0; s_ports.Count == 0; tries++)
             {
-                return endPoint;
+                Assert.That(tries, Is.LessThan(Last - First), $"no port from {First} to {Last} is free");
+                Claim(First + (Random.Shared.Next((Last - First + 1) / BlockSize) * BlockSize));
+            }
+
+            return new IPEndPoint(IPAddress.Loopback, s_ports.Dequeue());
+        }
+    }
+
+    private static void Claim(int block)
+    {
+        if (TryBind(block, SocketType.Dgram) is not { } claim)
+        {
+            return;
+        }
+
+        s_claims.Add(claim);
+        for (int port = block + 1; port < block + BlockSize; port++)
+        {
+            using Socket? udp = TryBind(port, SocketType.Dgram), tcp = TryBind(port, SocketType.Stream);
+            if (udp is not null && tcp is not null)
+            {
+                s_ports.Enqueue(port);
             }
         }
     }
 
-    private static bool CanBind(IPEndPoint endPoint, SocketType type, ProtocolType protocol)
+    private static Socket? TryBind(int port, SocketType type)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, type, protocol);
+        var socket = new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified);
         try
         {
-            socket.Bind(endPoint);
-            return true;
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return socket;
         }
         catch (SocketException)
         {
-            return false;
+            socket.Dispose();
+            return null;
         }
     }
 }

@@ -10,12 +10,9 @@ namespace Gossip.Dashboard.Tests.Browser;
 [Category("Long")]
 internal sealed class BrowserTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     /// <summary>In real time, so it runs alone, and again if the machine stood still.</summary>
     [Test]
     [NonParallelizable]
-    [Retry(3)]
     public async Task The_page_shows_within_2_s_that_a_node_was_killed()
     {
         await using Site first = await StartAsync("shop-1");
@@ -24,17 +21,17 @@ internal sealed class BrowserTests
         await using Site third = await StartAsync("shop-3", seed);
         await using Chromium browser = await Chromium.StartAsync(height: 540);
         await browser.OpenAsync(first.Address);
-        await browser.WaitUntilAsync(StateIs("shop-3", "alive"), Patience);
+        await browser.WaitUntilAsync(StateIs("shop-3", "alive"), Patience.Limit);
         // Each of the three has told its round trips to the two others.
-        await browser.WaitUntilAsync("[...reports.values()].filter(report => report.us.filter(time => time > 0).length === 2).length === 3", Patience);
+        await browser.WaitUntilAsync("[...reports.values()].filter(report => report.us.filter(time => time > 0).length === 2).length === 3", Patience.Limit);
 
         long start = Stopwatch.GetTimestamp();
         await third.App.Services.GetRequiredService<Cluster>().ShutdownAsync();
-        await browser.WaitUntilAsync(StateIs("shop-3", "failed"), Patience);
+        await browser.WaitUntilAsync(StateIs("shop-3", "failed"), Patience.Limit);
         TimeSpan taken = Stopwatch.GetElapsedTime(start);
 
-        await browser.WaitUntilAsync("document.getElementById('events').innerText.includes('failed')", Patience);
-        await browser.WaitUntilAsync("document.getElementById('counts').innerText.includes('1 failed')", Patience);
+        await browser.WaitUntilAsync("document.getElementById('events').innerText.includes('failed')", Patience.Limit);
+        await browser.WaitUntilAsync("document.getElementById('counts').innerText.includes('1 failed')", Patience.Limit);
         await browser.AttachPictureAsync("a killed node");
         TestContext.Out.WriteLine($"The page shows the failure after {taken.TotalSeconds:0.00} s.");
         Assert.That(taken, Is.LessThan(TimeSpan.FromSeconds(2)));
@@ -53,8 +50,8 @@ internal sealed class BrowserTests
         await browser.OpenAsync(site.Address);
         node.Tell(new MemberUpdated(attacker, TimeProvider.System.GetUtcNow()));
 
-        await browser.WaitUntilAsync("document.getElementById('events').innerText.includes('onerror')", Patience);
-        await browser.WaitUntilAsync("document.querySelectorAll('#members tr').length === 2", Patience);
+        await browser.WaitUntilAsync("document.getElementById('events').innerText.includes('onerror')", Patience.Limit);
+        await browser.WaitUntilAsync("document.querySelectorAll('#members tr').length === 2", Patience.Limit);
 
         Assert.That(await browser.EvaluateAsync("typeof hacked"), Is.EqualTo("undefined"));
         Assert.That(await browser.EvaluateAsync("document.querySelectorAll('img, script').length"), Is.EqualTo("1"), "the page's own script");
@@ -68,15 +65,15 @@ internal sealed class BrowserTests
         Site site = await Site.StartAsync(node, isReal: true);
         await using Chromium browser = await Chromium.StartAsync();
         await browser.OpenAsync(site.Address);
-        await browser.WaitUntilAsync("document.getElementById('link').innerText === 'live'", Patience);
+        await browser.WaitUntilAsync("document.getElementById('link').innerText === 'live'", Patience.Limit);
         var address = new Uri(site.Address);
 
         await site.DisposeAsync();
-        await browser.WaitUntilAsync("document.getElementById('link').innerText.includes('does not answer')", Patience);
+        await browser.WaitUntilAsync("document.getElementById('link').innerText.includes('does not answer')", Patience.Limit);
         await using Site again = await Site.StartAsync(
             app => app.MapGossip("/cluster", node), isReal: true, address: $"http://{address.Authority}");
 
-        await browser.WaitUntilAsync("document.getElementById('link').innerText === 'live'", Patience);
+        await browser.WaitUntilAsync("document.getElementById('link').innerText === 'live'", Patience.Limit);
     }
 
     private static string StateIs(string member, string state) =>

@@ -17,8 +17,8 @@ internal sealed class LayoutTests
         await using Chromium browser = await Chromium.StartAsync(width, 844, isDark);
         await browser.OpenAsync(site.Address);
 
-        await browser.WaitUntilAsync($"document.querySelectorAll('#members tr').length === {members}", TimeSpan.FromSeconds(60));
-        await browser.WaitUntilAsync($"reports.size >= {Math.Min(members - 1, 100)}", TimeSpan.FromSeconds(60));
+        await browser.WaitUntilAsync($"document.querySelectorAll('#members tr').length === {members}", Patience.Limit);
+        await browser.WaitUntilAsync($"reports.size >= {Math.Min(members - 1, 100)}", Patience.Limit);
 
         await browser.AttachPictureAsync($"{members} members, {width} wide");
         Assert.That(await browser.EvaluateAsync("document.documentElement.scrollWidth <= innerWidth"), Is.EqualTo("true"), "scrolls sideways");

@@ -7,8 +7,6 @@ namespace Gossip.SignalR.Tests.Shop;
 /// <summary>docs/samples/Shop, as its reader runs it: a front and three instances, each in a process of its own.</summary>
 internal sealed partial class ShopProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly Process _front;
     private readonly ConcurrentDictionary<string, int> _instances = new();
     private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,7 +17,7 @@ internal sealed partial class ShopProcess : IAsyncDisposable
 
     public static async Task<ShopProcess> StartAsync()
     {
-        string address = $"http://127.0.0.1:{Random.Shared.Next(20_000, 30_000)}";
+        string address = $"http://{FreePort.Next()}";
         var shop = new ShopProcess(new Process
         {
             StartInfo = new ProcessStartInfo(Program(), ["--urls", address]) { RedirectStandardOutput = true, RedirectStandardInput = true },
@@ -30,7 +28,7 @@ internal sealed partial class ShopProcess : IAsyncDisposable
         shop._front.OutputDataReceived += (_, line) => shop.Read(line.Data ?? "");
         shop._front.Start();
         shop._front.BeginOutputReadLine();
-        await shop._open.Task.WaitAsync(Patience);
+        await shop._open.Task.WaitAsync(Patience.Limit);
         return shop;
     }
 

@@ -10,8 +10,6 @@ namespace Gossip.SignalR.Tests.Shop;
 [Category("Long")]
 internal sealed class ShopTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
     [Test]
     public async Task Visitors_of_different_instances_continue_when_one_is_killed()
     {
@@ -27,20 +25,20 @@ internal sealed class ShopTests
         }
 
         Assert.That(await ServerAsync(bob), Is.Not.EqualTo(server), "the proxy has not spread its visitors");
-        await ada.WaitUntilAsync("document.getElementById('visitors').innerText.includes('Bob')", Patience);
-        await bob.WaitUntilAsync("document.getElementById('visitors').innerText.includes('Ada')", Patience);
+        await ada.WaitUntilAsync("document.getElementById('visitors').innerText.includes('Bob')", Patience.Limit);
+        await bob.WaitUntilAsync("document.getElementById('visitors').innerText.includes('Ada')", Patience.Limit);
 
         await SayAsync(ada, "Hello Bob");
         await HearAsync(bob, "Ada: Hello Bob");
         string price = $"{Random.Shared.Next(100, 900) / 100.0:0.00}";
         await ada.EvaluateAsync($"(() => {{ const coffee = document.querySelector('[data-product=Coffee]'); coffee.value = '{price}'; coffee.onchange(); }})()");
-        await bob.WaitUntilAsync($"document.querySelector('[data-product=Coffee]').value === '{price}'", Patience);
+        await bob.WaitUntilAsync($"document.querySelector('[data-product=Coffee]').value === '{price}'", Patience.Limit);
         await SayAsync(bob, "Hi Ada, I see the new price");
         await HearAsync(ada, "Bob: Hi Ada, I see the new price");
         await ada.AttachPictureAsync("shop");
 
         shop.Kill(server);
-        await ada.WaitUntilAsync($"(document.getElementById('server')?.textContent ?? '{server}') !== '{server}'", Patience);
+        await ada.WaitUntilAsync($"(document.getElementById('server')?.textContent ?? '{server}') !== '{server}'", Patience.Limit);
         await SayAsync(ada, "My server has gone, and I am still here");
         await HearAsync(bob, "My server has gone, and I am still here");
         await SayAsync(bob, "So am I");
@@ -85,7 +83,7 @@ internal sealed class ShopTests
             await clients[0].SendAsync("Say", number.ToString(CultureInfo.InvariantCulture));
         }
 
-        Assert.That(() => heard.Count, Is.EqualTo(Count).After(10).Seconds.PollEvery(50).MilliSeconds);
+        await Eventually.Async(() => heard.Count >= Count);
         Assert.That(heard.Select(text => int.Parse(text, CultureInfo.InvariantCulture)), Is.EqualTo(Enumerable.Range(0, Count)));
         foreach (HubConnection client in clients)
         {
@@ -111,16 +109,16 @@ internal sealed class ShopTests
     private static async Task LogInAsync(Chromium browser, ShopProcess shop, string name)
     {
         await browser.OpenAsync(shop.Address);
-        await browser.WaitUntilAsync("!document.getElementById('login').hidden", Patience);
+        await browser.WaitUntilAsync("!document.getElementById('login').hidden", Patience.Limit);
         await browser.EvaluateAsync($"(() => {{ document.getElementById('name').value = '{name}'; document.getElementById('login').requestSubmit(); }})()");
-        await browser.WaitUntilAsync("document.getElementById('server') !== null", Patience);
+        await browser.WaitUntilAsync("document.getElementById('server') !== null", Patience.Limit);
     }
 
     private static async Task OpenAsync(Chromium browser, ShopProcess shop)
     {
         await browser.OpenAsync("about:blank");
         await browser.OpenAsync(shop.Address);
-        await browser.WaitUntilAsync("document.getElementById('server') !== null", Patience);
+        await browser.WaitUntilAsync("document.getElementById('server') !== null", Patience.Limit);
     }
 
     private static Task<string> ServerAsync(Chromium browser) => browser.EvaluateAsync("document.getElementById('server').textContent");
@@ -129,5 +127,5 @@ internal sealed class ShopTests
         await browser.EvaluateAsync($"(() => {{ document.getElementById('text').value = '{text}'; document.getElementById('say').requestSubmit(); }})()");
 
     private static Task HearAsync(Chromium browser, string text) =>
-        browser.WaitUntilAsync($"document.getElementById('chat').innerText.includes('{text}')", Patience);
+        browser.WaitUntilAsync($"document.getElementById('chat').innerText.includes('{text}')", Patience.Limit);
 }

@@ -23,19 +23,19 @@ internal sealed class HostFixture : IAsyncDisposable
 
     public RecordedLog Log { get; } = new();
 
+    /// <summary>Whether the nodes made from now on notice within seconds that a member is cut off.</summary>
+    public bool DetectsSilence { get; set; }
+
     /// <summary>Where the next node will listen.</summary>
     public IPEndPoint NextEndPoint() => new(new IPAddress([10, 0, 0, (byte)Interlocked.Increment(ref _addresses)]), GossipOptions.DefaultPort);
 
     /// <summary>Options of a quick node on the network in memory.</summary>
-    public GossipOptions Options(string name) => GossipOptions.Local() with
+    public GossipOptions Options(string name)
     {
-        NodeName = name,
-        ProbeInterval = TimeSpan.FromMilliseconds(100),
-        ProbeTimeout = TimeSpan.FromMilliseconds(50),
-        GossipInterval = TimeSpan.FromMilliseconds(10),
-        Limits = new() { JoinRetryMaximumDelay = TimeSpan.FromMilliseconds(50) },
-        Transport = _transports.GetOrAdd(NextEndPoint(), Network.CreateTransport),
-    };
+        var options = new GossipOptions();
+        Quick(name)(options);
+        return options;
+    }
 
     /// <summary>Cuts a node off from all others.</summary>
     public void CutOff(Cluster cluster) => Network.Divide([_transports[cluster.LocalMember.EndPoint]]);
@@ -43,14 +43,10 @@ internal sealed class HostFixture : IAsyncDisposable
     /// <summary>Makes options those of a quick node on the network in memory.</summary>
     public Action<GossipOptions> Quick(string name) => options =>
     {
-        GossipOptions quick = Options(name);
         options.NodeName = name;
-        options.ProbeInterval = quick.ProbeInterval;
-        options.ProbeTimeout = quick.ProbeTimeout;
-        options.SuspicionMultiplier = quick.SuspicionMultiplier;
-        options.GossipInterval = quick.GossipInterval;
-        options.Limits = quick.Limits;
-        options.Transport = quick.Transport;
+        options.Limits = new() { JoinRetryMaximumDelay = TimeSpan.FromMilliseconds(50) };
+        options.Transport = _transports.GetOrAdd(NextEndPoint(), Network.CreateTransport);
+        _ = DetectsSilence ? options.Watchful() : options.Patient();
     };
 
     /// <summary>Starts a node without a host.</summary>

@@ -53,7 +53,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <param name="arguments">Its arguments.</param>
     /// <returns>Its exit code and what it wrote.</returns>
     public static Task<(int ExitCode, string Output, string Errors)> RunAsync(string program, params string[] arguments) =>
-        RunAsync(new ProcessStartInfo(program, arguments), TimeSpan.FromSeconds(30));
+        RunAsync(new ProcessStartInfo(program, arguments), Patience.Limit);
 
     /// <summary>Runs a program to its end.</summary>
     /// <param name="start">What to run, and how.</param>

@@ -9,7 +9,7 @@ namespace Gossip.TestSupport.Processes;
 /// <summary>A page in a headless Chromium, over its debugging protocol.</summary>
 internal sealed class Chromium : IAsyncDisposable
 {
-    private static readonly TimeSpan TimeToStart = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TimeToStart = Patience.Limit;
 
     private readonly Process _process;
     private readonly string _profile;
@@ -33,7 +33,8 @@ internal sealed class Chromium : IAsyncDisposable
             .FirstOrDefault(File.Exists);
         if (program is null)
         {
-            Assert.Ignore("There is no Chromium on the PATH. Install it with: apt-get install chromium");
+            const string Reason = "There is no Chromium on the PATH. Install it with: apt-get install chromium";
+            throw Environment.GetEnvironmentVariable("CI") == "true" ? new AssertionException(Reason) : new IgnoreException(Reason);
         }
 
         string profile = Directory.CreateTempSubdirectory("gossip-browser-").FullName;

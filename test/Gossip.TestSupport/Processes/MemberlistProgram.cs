@@ -9,7 +9,7 @@ namespace Gossip.TestSupport.Processes;
 internal static class MemberlistProgram
 {
     // Without a cache, Go builds its own standard library first.
-    private static readonly TimeSpan s_buildTime = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_buildTime = TimeSpan.FromMinutes(10);
     private static readonly Lazy<Task<string>> s_build = new(BuildAsync);
 
     /// <summary>Builds the program, unless that has been done.</summary>
@@ -31,7 +31,8 @@ internal static class MemberlistProgram
         start.Environment["GO111MODULE"] = "off";
         start.Environment["GOPATH"] = "/usr/share/gocode";
         start.Environment["CGO_ENABLED"] = "0"; // needs no C compiler
-        if (Environment.GetEnvironmentVariable("HOME") is null)
+        start.Environment["GOFLAGS"] = "-buildvcs=false"; // git refuses a clone that belongs to another user
+        if (!await HasCacheAsync())
         {
             start.Environment["GOCACHE"] = Path.Combine(folder, "cache");
         }
@@ -39,5 +40,24 @@ internal static class MemberlistProgram
         (int exitCode, string output, string errors) = await ChildProcess.RunAsync(start, s_buildTime);
         Assert.That(exitCode, Is.Zero, $"go build: {output} {errors}");
         return program;
+    }
+
+    /// <summary>Whether this user has a cache that Go can write to. It makes all builds but the first one fast.</summary>
+    private static async Task<bool> HasCacheAsync()
+    {
+        (_, string cache, _) = await ChildProcess.RunAsync("go", "env", "GOCACHE");
+        try
+        {
+            if (Path.IsPathRooted(cache))
+            {
+                await File.Create(Path.Combine(Directory.CreateDirectory(cache).FullName, Path.GetRandomFileName()), 1, FileOptions.DeleteOnClose).DisposeAsync();
+            }
+
+            return Path.IsPathRooted(cache);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 }
