@@ -75,11 +75,7 @@ public sealed class HealthCheckTests
         await TriedAsync(host);
 
         await Cluster.StartAsync(_hosts.Options("second") with { Label = "mistaken", Transport = _hosts.Network.CreateTransport(second) });
-        using var deadline = new CancellationTokenSource(HostFixture.Enough);
-        while (!host.Cluster().JoinFailures.Any(failure => failure.Error.Message.Contains("label", StringComparison.Ordinal)))
-        {
-            await Task.Delay(5, deadline.Token);
-        }
+        await Eventually.Async(() => host.Cluster().JoinFailures.Any(failure => failure.Error.Message.Contains("label", StringComparison.Ordinal)));
 
         Assert.That((await CheckAsync(host)).Status, Is.EqualTo(HealthStatus.Degraded));
     }
@@ -160,38 +156,31 @@ public sealed class HealthCheckTests
     [Test]
     public async Task A_node_whose_probes_fail_is_degraded()
     {
+        _hosts.DetectsSilence = true;
         Cluster peer = await _hosts.StartPeerAsync("peer");
         Cluster other = await _hosts.StartPeerAsync("other");
         IHost host = await _hosts.StartAsync(services => Add(services, options => options.SuspicionMultiplier = 200, hosting => hosting.DegradedHealthScore = 1));
         await host.Cluster().JoinAsync([$"{peer.LocalMember.EndPoint}", $"{other.LocalMember.EndPoint}"]);
-        Assert.That((await CheckAsync(host)).Status, Is.EqualTo(HealthStatus.Healthy));
-        Task<NodeEvent> suspected = HostFixture.WaitForAsync(host.Cluster(), change => change is MemberSuspected);
+        await Eventually.Async(async () => (await CheckAsync(host)).Status == HealthStatus.Healthy);
 
         _hosts.CutOff(host.Cluster());
-        await suspected;
 
-        HealthReportEntry entry = await CheckAsync(host);
-        Assert.That(entry.Status, Is.EqualTo(HealthStatus.Degraded));
-        Assert.That((int)entry.Data["suspect"], Is.GreaterThanOrEqualTo(1));
-        Assert.That((int)entry.Data["healthScore"], Is.GreaterThanOrEqualTo(1));
+        await Eventually.Async(async () =>
+            await CheckAsync(host) is { Status: HealthStatus.Degraded } entry && (int)entry.Data["suspect"] >= 1 && (int)entry.Data["healthScore"] >= 1);
     }
 
     [Test]
     public async Task A_node_whose_packets_are_blocked_is_degraded()
     {
+        _hosts.DetectsSilence = true;
         Cluster peer = await _hosts.StartPeerAsync("peer");
         IHost host = await _hosts.StartAsync(services => Add(services, options => options.Seeds = [$"{peer.LocalMember.EndPoint}"]));
         await host.Cluster().WaitForJoinAsync().WaitAsync(HostFixture.Enough);
 
         _hosts.Network.Conditions = _hosts.Network.Conditions with { PacketLoss = 1 };
 
-        using var deadline = new CancellationTokenSource(HostFixture.Enough);
-        while ((await CheckAsync(host)).Status != HealthStatus.Degraded)
-        {
-            await Task.Delay(5, deadline.Token);
-        }
-
-        Assert.That((await CheckAsync(host)).Description, Does.EndWith("Open the node's port for both."));
+        await Eventually.Async(async () =>
+            await CheckAsync(host) is { Status: HealthStatus.Degraded } entry && entry.Description!.EndsWith("Open the node's port for both.", StringComparison.Ordinal));
     }
 
     [Test]
@@ -214,11 +203,7 @@ public sealed class HealthCheckTests
     /// <summary>Waits until it has tried its seeds in vain.</summary>
     private static async Task TriedAsync(IHost host)
     {
-        using var deadline = new CancellationTokenSource(HostFixture.Enough);
-        while (host.Cluster().JoinFailures.Count == 0)
-        {
-            await Task.Delay(5, deadline.Token);
-        }
+        await Eventually.Async(() => host.Cluster().JoinFailures.Count > 0);
     }
 
     private void Add(IServiceCollection services, Action<GossipOptions> configure, Action<GossipHostingOptions>? hosting = null)

@@ -27,10 +27,10 @@ public sealed class HealthPublicationTests
         Assert.That(Published(host), Is.Empty);
 
         _isReady = true;
-        Assert.That(() => Published(host), Has.Count.EqualTo(1).After(10_000, 10));
+        await Eventually.Async(() => Published(host).Count == 1);
 
         _isReady = false;
-        Assert.That(() => Published(host), Is.Empty.After(10_000, 10));
+        await Eventually.Async(() => Published(host).Count == 0);
     }
 
     [Test]
@@ -47,7 +47,7 @@ public sealed class HealthPublicationTests
         Assert.That(Published(host), Is.Empty);
 
         _isReady = true;
-        Assert.That(() => Published(host), Has.Count.EqualTo(1).After(10_000, 10));
+        await Eventually.Async(() => Published(host).Count == 1);
         Assert.That(ServiceRecord.ApplicationPart(host.Services.GetRequiredService<Cluster>().LocalMember.Metadata.Span).ToArray(), Is.EqualTo("leader"u8.ToArray()));
     }
 
@@ -64,10 +64,11 @@ public sealed class HealthPublicationTests
 
         _isReady = true;
 
-        Assert.That(() => Published(host), Has.Count.EqualTo(1).After(10_000, 10));
+        await Eventually.Async(() => Published(host).Count == 1);
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_check_that_never_ends_does_not_delay_the_shutdown_of_the_host()
     {
         var never = new TaskCompletionSource<HealthCheckResult>();

@@ -34,6 +34,7 @@ public sealed class ResolutionTests
     [Test]
     public async Task Suspected_members_stay_resolvable_and_failed_ones_are_removed()
     {
+        _hosts.DetectsSilence = true;
         IHost client = await StartClientAsync(options => options.ReportSuspicions = true);
         IHost server = await StartAsync(client, builder => builder.PublishService("orders", 8080));
         IPEndPoint there = server.Cluster().LocalMember.EndPoint;
@@ -183,11 +184,7 @@ public sealed class ResolutionTests
 
         await host.Cluster().UpdateMetadataAsync(new byte[ServiceRecord.MaximumLength]);
 
-        using var deadline = new CancellationTokenSource(HostFixture.Enough);
-        while (!_hosts.Log.Entries.Any(entry => entry.Id == 122))
-        {
-            await Task.Delay(10, deadline.Token);
-        }
+        await Eventually.Async(() => _hosts.Log.Entries.Any(entry => entry.Id == 122));
     }
 
     [Test]

@@ -44,6 +44,11 @@ public sealed class ServerPublicationTests
     [TestCase("127.0.0.1", "http://[::1]:0")]
     public async Task A_server_that_does_not_listen_at_the_address_of_its_node_is_not_published(string node, string url)
     {
+        if (url.Contains("::1", StringComparison.Ordinal))
+        {
+            Loopback6.Require();
+        }
+
         await using WebApplication app = Build(_ => { }, IPAddress.Parse(node), url);
 
         await app.StartAsync();

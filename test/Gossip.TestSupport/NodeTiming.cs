@@ -23,9 +23,9 @@ internal static class NodeTiming
     public static GossipOptions Watchful(this GossipOptions options)
     {
         options.StreamTimeout = Patience.Limit;
-        options.ProbeInterval = TimeSpan.FromMilliseconds(250);
+        options.ProbeInterval = TimeSpan.FromMilliseconds(400);
         options.ProbeTimeout = TimeSpan.FromMilliseconds(200);
-        options.SuspicionMultiplier = 20;
+        options.SuspicionMultiplier = 13;
         options.GossipInterval = TimeSpan.FromMilliseconds(10);
         return options;
     }

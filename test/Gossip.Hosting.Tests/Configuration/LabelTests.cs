@@ -53,6 +53,7 @@ public sealed class LabelTests
 
         Assert.That(() => bank.Cluster().JoinAsync(seed), Throws.TypeOf<JoinFailedException>());
         await alsoShop.Cluster().JoinAsync(seed);
+        await Eventually.Async(() => shop.AliveCount > 1);
         Assert.That(shop.Members.Select(member => member.Name), Is.EquivalentTo(Both));
     }
 

@@ -18,6 +18,7 @@ internal sealed class Deployment(HostFixture hosts) : ISeedProvider
     private static readonly TimeSpan Reaction = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<IHost, IPEndPoint> _serving = new();
+    private readonly IPEndPoint _nowhere = FreePort.Next();
 
     /// <summary>Those that have traffic.</summary>
     public IReadOnlyCollection<IHost> Serving => [.. _serving.Keys];
@@ -32,6 +33,7 @@ internal sealed class Deployment(HostFixture hosts) : ISeedProvider
             {
                 options.NodeName = name;
                 options.BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)];
+                options.Patient();
             }).ConfigureHosting(hosting => hosting.ClusterName = "shop");
             services.AddHealthChecks().AddGossip();
             services.AddLogging(logging => logging.AddFilter("Microsoft", LogLevel.None));
@@ -80,11 +82,11 @@ internal sealed class Deployment(HostFixture hosts) : ISeedProvider
         }
     }
 
-    /// <summary>What DNS knows: the replicas that are ready, or no such name.</summary>
+    /// <summary>The replicas that are ready, as DNS knows them, or a seed that cannot be reached.</summary>
     public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)
     {
         string[] ready = [.. _serving.Values.Select(endPoint => $"{endPoint}")];
-        return new(ready.Length > 0 ? ready : ["shop.invalid"]);
+        return new(ready.Length > 0 ? ready : [$"{_nowhere}"]);
     }
 
     /// <summary>ASP.NET Core answers 200, which means ready, unless the service is unhealthy.</summary>

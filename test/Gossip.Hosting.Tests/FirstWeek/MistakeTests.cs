@@ -38,7 +38,7 @@ public sealed class MistakeTests
         IHost stranger = await StartAsync("stranger", key, label, $"{seed.Cluster().LocalMember.EndPoint}");
 
         Assert.That(await FailureAsync(stranger), Does.Contain(advice).And.Contain("all nodes of a cluster need the same"));
-        Assert.That(_hosts.Log.Entries.Where(entry => entry.Id == 23).Select(entry => entry.Text), Has.Some.Contains(reason));
+        await LoggedAsync(23, reason);
     }
 
     [Test]
@@ -53,7 +53,7 @@ public sealed class MistakeTests
         IHost stranger = await StartAsync("stranger", OtherKey, "shop", $"{seed.Cluster().LocalMember.EndPoint}");
 
         await FailureAsync(stranger);
-        Assert.That(_hosts.Log.Entries.Where(entry => entry.Id == 23).Select(entry => entry.Text), Has.Some.Contains("No key of this node decrypts"));
+        await LoggedAsync(23, "No key of this node decrypts");
     }
 
     [Test]
@@ -218,6 +218,7 @@ public sealed class MistakeTests
             options.Keyring = key is null ? null : new Keyring(key);
             options.Label = label;
             options.Seeds = seeds;
+            options.Patient();
             options.BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)];
         });
     });
@@ -225,11 +226,7 @@ public sealed class MistakeTests
     /// <summary>Why a node is alone, as its health check says.</summary>
     private static async Task<string> FailureAsync(IHost host)
     {
-        using var deadline = new CancellationTokenSource(HostFixture.Enough);
-        while (host.Cluster().JoinFailures.Count == 0)
-        {
-            await Task.Delay(10, deadline.Token);
-        }
+        await Eventually.Async(() => host.Cluster().JoinFailures.Count > 0);
 
         return (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["gossip"].Description!;
     }
@@ -254,10 +251,6 @@ public sealed class MistakeTests
 
     private async Task LoggedAsync(int id, string text)
     {
-        using var deadline = new CancellationTokenSource(HostFixture.Enough);
-        while (!_hosts.Log.Entries.Any(entry => entry.Id == id && entry.Text.Contains(text, StringComparison.Ordinal)))
-        {
-            await Task.Delay(10, deadline.Token);
-        }
+        await Eventually.Async(() => _hosts.Log.Entries.Any(entry => entry.Id == id && entry.Text.Contains(text, StringComparison.Ordinal)));
     }
 }

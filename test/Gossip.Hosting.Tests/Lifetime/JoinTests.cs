@@ -59,6 +59,6 @@ public sealed class JoinTests
     {
         options.NodeName = name;
         options.BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)];
-        options.GossipInterval = TimeSpan.FromMilliseconds(20);
+        options.Patient();
     }
 }

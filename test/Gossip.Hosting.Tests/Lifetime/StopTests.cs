@@ -97,19 +97,19 @@ public sealed class StopTests
     [Test]
     public async Task Several_clusters_drain_at_the_same_time()
     {
-        TimeSpan drain = TimeSpan.FromSeconds(1);
+        var time = new SimultaneousDrains(3);
         IHost host = await _hosts.StartAsync(services =>
         {
             foreach (string name in (string[])["one", "two", "three"])
             {
-                services.AddGossip(name, _hosts.Quick(name)).ConfigureHosting(hosting => hosting.DrainTime = drain);
+                services.AddGossip(name, _hosts.Quick(name))
+                    .Configure(options => options.TimeProvider = time)
+                    .ConfigureHosting(hosting => hosting.DrainTime = SimultaneousDrains.Duration);
             }
         });
-        long started = Stopwatch.GetTimestamp();
+        await host.StopAsync().WaitAsync(HostFixture.Enough);
 
-        await host.StopAsync();
-
-        Assert.That(Stopwatch.GetElapsedTime(started), Is.InRange(drain * 0.9, drain * 2.5));
+        Assert.That(time.Begun, Is.EqualTo(3));
     }
 
     [Test]
@@ -133,7 +133,36 @@ public sealed class StopTests
             configure?.Invoke(services);
         });
         await host.Cluster().JoinAsync([$"{peer.LocalMember.EndPoint}"]);
+        await Eventually.Async(() => peer.AliveCount == 2);
         return (peer, host);
+    }
+
+    /// <summary>Real time, except that drains end as soon as a number of them have begun, and not before.</summary>
+    private sealed class SimultaneousDrains(int count) : TimeProvider
+    {
+        public static readonly TimeSpan Duration = TimeSpan.FromSeconds(543);
+
+        private readonly List<ITimer> _drains = [];
+
+        public int Begun => _drains.Count;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            ITimer timer = base.CreateTimer(callback, state, dueTime, period);
+            lock (_drains)
+            {
+                if (dueTime == Duration)
+                {
+                    _drains.Add(timer);
+                    if (_drains.Count == count)
+                    {
+                        _drains.ForEach(drain => drain.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan));
+                    }
+                }
+            }
+
+            return timer;
+        }
     }
 
     private sealed class DeafHandler : IGossipMessageHandler, IDisposable

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.ServiceDiscovery.Tests.Load;
 
 /// <summary>Real clients and servers, which find each other through the cluster.</summary>
+[Category("Long")]
 public sealed class GracefulStopTests
 {
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(1);

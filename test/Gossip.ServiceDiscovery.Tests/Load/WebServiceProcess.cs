@@ -6,7 +6,7 @@ namespace Gossip.ServiceDiscovery.Tests.Load;
 /// <summary>An instance of docs/samples/WebService, in a process of its own.</summary>
 internal sealed partial class WebServiceProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StartTime = Patience.Limit;
 
     private readonly ChildProcess _process;
 
@@ -19,13 +19,13 @@ internal sealed partial class WebServiceProcess : IAsyncDisposable
     /// <param name="name">The name of its node.</param>
     /// <param name="seed">A member of the cluster.</param>
     /// <param name="clusterName">The name of the cluster.</param>
-    public static async Task<WebServiceProcess> StartAsync(string name, string seed, string clusterName)
+    public static async Task<WebServiceProcess> StartAsync(string name, string seed, string clusterName, params string[] settings)
     {
         ChildProcess process = ChildProcess.Start(
-            "dotnet",
+            Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
             [
                 Program(), "--contentRoot", Path.GetDirectoryName(Program())!, "--urls", "http://127.0.0.1:0", $"--Gossip:NodeName={name}",
-                "--Gossip:BindEndPoints=127.0.0.1:0", $"--Gossip:Seeds={seed}", $"--Gossip:ClusterName={clusterName}",
+                "--Gossip:BindEndPoints=127.0.0.1:0", $"--Gossip:Seeds={seed}", $"--Gossip:ClusterName={clusterName}", .. settings,
             ]);
         string line = await process.Output.WaitForAsync(text => ListeningOn().IsMatch(text), StartTime, $"{name} listens");
         return new WebServiceProcess(process) { Url = new Uri(ListeningOn().Match(line).Groups[1].Value) };

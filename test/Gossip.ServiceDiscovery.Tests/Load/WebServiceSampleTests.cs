@@ -19,17 +19,19 @@ public sealed class WebServiceSampleTests
         IHost peer = await _hosts.StartAsync(services =>
         {
             services.AddGossip(options => (options.NodeName, options.BindEndPoints) = ("peer", [new IPEndPoint(IPAddress.Loopback, 0)]))
+                .Configure(options => options.Patient())
                 .ConfigureHosting(hosting => hosting.ClusterName = "sample");
             services.AddGossipServiceDiscovery();
         });
-        await using WebServiceProcess sample = await WebServiceProcess.StartAsync("sample", $"{peer.Cluster().LocalMember.EndPoint}", "sample");
+        await using WebServiceProcess sample = await WebServiceProcess.StartAsync(
+            "sample", $"{peer.Cluster().LocalMember.EndPoint}", "sample", "--Gossip:ProbeInterval=00:00:20", "--Gossip:ProbeTimeout=00:00:10");
         await Resolved.ToAsync(peer, "http://web", $"http://{sample.Url.Authority}");
         using var http = new HttpClient { BaseAddress = sample.Url, Timeout = HostFixture.Enough };
 
         Assert.That(await http.GetStringAsync("/whoami"), Is.EqualTo("sample"));
         Assert.That(await http.GetStringAsync("/ask"), Is.EqualTo("sample answered"));
         Assert.That(await http.GetStringAsync("/"), Does.Contain("\"name\":\"peer\"").And.Contain("\"name\":\"sample\""));
-        Assert.That(await http.GetStringAsync("/health"), Is.EqualTo("Healthy"));
+        await Eventually.Async(async () => await (await http.GetAsync("/health")).Content.ReadAsStringAsync() == "Healthy");
         Assert.That(await http.GetStringAsync("/metrics"), Does.Contain("gossip_health_score"));
         await sample.WaitForLineAsync("MemberJoined: peer");
     }

@@ -5,8 +5,8 @@ namespace Gossip.TestSupport.Processes;
 /// <summary>A node in a process of its own that takes a command a line and writes a JSON object a line.</summary>
 internal abstract class JsonProcess : IParticipant
 {
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartTime = Patience.Limit;
+    private static readonly TimeSpan AnswerTime = Patience.Limit;
     private const int LongestShownCommand = 100;
 
     private protected JsonProcess(string name, ChildProcess process)

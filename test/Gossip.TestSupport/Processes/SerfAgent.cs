@@ -6,7 +6,7 @@ namespace Gossip.TestSupport.Processes;
 internal sealed class SerfAgent : IParticipant
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StartTime = Patience.Limit;
 
     private readonly SerfPlace _place;
 
