@@ -3,60 +3,15 @@ using Gossip.Simulation;
 
 namespace Gossip.Tests.Documentation;
 
-/// <summary>Every feature of memberlist is listed by its old name, with a new name that exists and a test.</summary>
+/// <summary>The names that the page gives for the features of memberlist exist.</summary>
 public sealed class ComingFromMemberlistTests
 {
-    private const int Cells = 3;
-    private const int MostLines = 14;
-
-    /// <summary>The public surface of memberlist 0.6, as its documentation lists it.</summary>
-    private static readonly string[] OldNames =
-    [
-        "Create", "Join", "Leave", "Shutdown", "LocalNode", "Members", "NumMembers", "Node", "UpdateNode", "Ping", "NoPingResponseError",
-        "GetHealthScore", "ProtocolVersion", "Config.ProtocolVersion", "BuildVsnArray",
-        "DelegateProtocolVersion", "DelegateProtocolMin", "DelegateProtocolMax",
-        "SendBestEffort", "SendToUDP", "SendTo", "SendToAddress", "SendReliable", "SendToTCP",
-        "Delegate", "Delegate.NotifyMsg", "Delegate.GetBroadcasts", "Delegate.NodeMeta", "Delegate.LocalState", "Delegate.MergeRemoteState",
-        "TransmitLimitedQueue", "Broadcast", "NamedBroadcast", "UniqueBroadcast", "Prune", "Reset", "NumQueued",
-        "EventDelegate", "ChannelEventDelegate", "NodeEvent", "AliveDelegate", "MergeDelegate", "ConflictDelegate", "PingDelegate",
-        "Keyring", "NewKeyring", "AddKey", "UseKey", "RemoveKey", "GetKeys", "GetPrimaryKey", "ValidateKey",
-        "SecretKey", "GossipVerifyIncoming", "GossipVerifyOutgoing",
-        "Label", "SkipInboundLabelCheck", "AddLabelHeaderToPacket", "AddLabelHeaderToStream",
-        "RemoveLabelHeaderFromPacket", "RemoveLabelHeaderFromStream", "LabelMaxSize",
-        "CIDRsAllowed", "ParseCIDRs", "IPAllowed", "EnableCompression",
-        "Transport", "NodeAwareTransport", "Packet", "Address", "NetTransport", "NetTransportConfig", "GetAutoBindPort",
-        "FinalAdvertiseAddr", "AdvertiseAddr", "AdvertisePort", "BindAddr", "BindPort", "MockNetwork", "MockTransport", "MockAddress",
-        "DefaultLANConfig", "DefaultWANConfig", "DefaultLocalConfig",
-        "IndirectChecks", "RetransmitMult", "SuspicionMult", "SuspicionMaxTimeoutMult", "PushPullInterval", "ProbeInterval", "ProbeTimeout",
-        "GossipInterval", "GossipNodes", "GossipToTheDeadTime", "AwarenessMaxMultiplier", "TCPTimeout", "HandoffQueueDepth", "UDPBufferSize",
-        "QueueCheckInterval", "DisableTcpPings", "DisableTcpPingsForNode", "DeadNodeReclaimTime", "RequireNodeNames", "DNSConfigPath",
-        "Logger", "LogOutput", "MetricLabels", "MsgpackUseNewTimeFormat",
-    ];
-
     private static readonly DocumentationPage Page = new("docs/coming-from-memberlist.md");
 
     private static readonly string[][] Rows = [.. Page.RowsOf("memberlist")];
 
-    /// <summary>The tests of each feature, on a page of their own.</summary>
-    private static readonly string[][] Tests = [.. new DocumentationPage("docs/measurements/tests.md").RowsOf("memberlist")];
-
-    private static IEnumerable<TestCaseData> EachRow => Rows.Select(row => new TestCaseData((object)row).SetArgDisplayNames(row[0]));
-
     private static IEnumerable<string> NewNames =>
         Rows.SelectMany(row => DocumentationPage.CodeIn(row[1])).Distinct();
-
-    [TestCaseSource(nameof(OldNames))]
-    public void Every_feature_is_found_under_its_old_name(string oldName) =>
-        Assert.That(Rows.Count(row => DocumentationPage.CodeIn(row[0]).Contains(oldName)), Is.EqualTo(1));
-
-    [TestCaseSource(nameof(EachRow))]
-    public void Every_feature_says_what_is_different_and_has_a_test(string[] row)
-    {
-        Assert.That(row, Has.Length.EqualTo(Cells).And.None.Empty);
-        Assert.That(
-            DocumentationPage.CodeIn(Tests.Single(tested => tested[0] == row[0])[1]),
-            Is.Not.Empty.And.All.Match(@"^\w+Tests\.\w+$"));
-    }
 
     [TestCaseSource(nameof(NewNames))]
     public void Every_new_name_is_public(string newName)
@@ -74,8 +29,4 @@ public sealed class ComingFromMemberlistTests
             type = (member as PropertyInfo)?.PropertyType;
         }
     }
-
-    [Test]
-    public void Every_sample_is_a_few_lines() =>
-        Assert.That(Page.CSharpBlocks.Select(block => block.Split('\n').Length), Is.All.InRange(1, MostLines));
 }

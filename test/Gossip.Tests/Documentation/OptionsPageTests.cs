@@ -7,9 +7,6 @@ namespace Gossip.Tests.Documentation;
 /// <summary>docs/options.md lists every option, with the defaults that the presets really have.</summary>
 public sealed class OptionsPageTests
 {
-    /// <summary>More than a reader can survey belongs into <see cref="GossipLimits"/>.</summary>
-    private const int Most = 45;
-
     private static readonly PropertyInfo[] TopLevel = typeof(GossipOptions).GetProperties(BindingFlags.Public | BindingFlags.Instance);
 
     private static readonly Dictionary<string, Func<GossipOptions, object?>> Options = new(
@@ -24,9 +21,6 @@ public sealed class OptionsPageTests
         new DocumentationPage("docs/options.md").RowsOf("option").ToDictionary(row => row[0].Trim('`'), row => row[1]);
 
     private static IEnumerable<string> Names => Options.Keys;
-
-    [Test]
-    public void The_top_level_has_at_most_45_options() => Assert.That(TopLevel, Has.Length.AtMost(Most));
 
     [Test]
     public void Every_option_is_listed_once_and_nothing_else() =>

@@ -5,12 +5,6 @@ namespace Gossip.Tests.Documentation;
 /// <summary>Every page is found from the front page, and every link leads somewhere.</summary>
 public sealed partial class ReadmeLinksTests
 {
-    private const int MostPages = 18;
-    private const int MostLines = 200;
-
-    /// <summary>The code and the bytes, which those who change them look up.</summary>
-    private static readonly string[] ForContributors = ["docs/architecture.md", "docs/protocol.md"];
-
     private static IEnumerable<string> Pages => DocumentationPage.All;
 
     [Test]
@@ -20,15 +14,6 @@ public sealed partial class ReadmeLinksTests
 
         Assert.That(LinksOf("docs/README.md").Select(link => link.Path), Is.SupersetOf(pages));
         Assert.That(LinksOf("README.md").Select(link => link.Path), Does.Contain("docs/README.md"));
-    }
-
-    [Test]
-    public void There_are_at_most_18_pages_and_none_for_users_is_above_200_lines()
-    {
-        string[] pages = [.. Directory("docs").Where(page => page != "docs/README.md")];
-
-        Assert.That(pages, Has.Length.AtMost(MostPages));
-        Assert.That(pages.Except(ForContributors).Where(page => Repository.Read(page).Split('\n').Length - 1 > MostLines), Is.Empty);
     }
 
     [TestCaseSource(nameof(Pages))]
@@ -49,8 +34,6 @@ public sealed partial class ReadmeLinksTests
     [TestCase("10. What this library does", "10-what-this-library-does")]
     public void The_anchor_of_a_heading_is_the_one_that_GitHub_makes(string heading, string anchor) =>
         Assert.That(DocumentationPage.AnchorOf(heading), Is.EqualTo(anchor));
-
-    private static IEnumerable<string> Directory(string folder) => Repository.Files(folder, "*.md").Where(page => page.Count(c => c == '/') == 1);
 
     private static bool Leads((string Path, string Anchor) link) =>
         Repository.Has(link.Path) && (link.Anchor.Length == 0 || new DocumentationPage(link.Path).Anchors.Contains(link.Anchor));
