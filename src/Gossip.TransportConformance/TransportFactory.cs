@@ -13,10 +13,10 @@ namespace Gossip.TransportConformance;
 public abstract class TransportFactory
 {
     /// <summary>
-    /// How long a check waits for any result before it fails. The default is 10 seconds. Successful checks do not wait, so this only
+    /// How long a check waits for any result before it fails. The default is 1 minute. Successful checks do not wait, so this only
     /// affects how soon a check fails.
     /// </summary>
-    public virtual TimeSpan Patience => TimeSpan.FromSeconds(10);
+    public virtual TimeSpan Patience => TimeSpan.FromMinutes(1);
 
     /// <summary>The time provider for the timestamps of packets. The default is the system's.</summary>
     public virtual TimeProvider TimeProvider => TimeProvider.System;

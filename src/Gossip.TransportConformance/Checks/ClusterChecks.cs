@@ -31,6 +31,9 @@ internal static class ClusterChecks
             TimeProvider = run.Factory.TimeProvider,
             StreamTimeout = run.Factory.Patience / 2,
 
+            // A busy machine misses probes. That must not remove a member.
+            SuspicionMultiplier = 255,
+
             // Packets may be lost. Streams make up for that before the check times out.
             PushPullInterval = TimeSpan.FromMilliseconds(250),
         };

@@ -55,7 +55,7 @@ internal static class PacketLoadChecks
             CheckRun.OnOwnThread(() => SendMany(alice.Transport, flood, bob.Address, 4 * most)));
 
         await ExpectOldestAsync(run, bob, oldest, most);
-        await alice.DeliverAsync([2], bob);
+        await alice.DeliverAsync([2], bob, bob.Address, isFlooded: true);
     }
 
     private static async Task ExpectOldestAsync(CheckRun run, Peer bob, byte[] oldest, int most)

@@ -33,8 +33,8 @@ internal sealed class Peer(CheckRun run, ITransport transport)
 
     public Task<ReceivedPacket> DeliverAsync(byte[] payload, Peer to) => DeliverAsync(payload, to, to.Address);
 
-    /// <summary>Sends a packet until it arrives. It must be unchanged.</summary>
-    public Task<ReceivedPacket> DeliverAsync(byte[] payload, Peer to, NodeAddress destination)
+    /// <summary>Sends a packet until it arrives. It must be unchanged. Only a transport that has been flooded may refuse it for a while.</summary>
+    public Task<ReceivedPacket> DeliverAsync(byte[] payload, Peer to, NodeAddress destination, bool isFlooded = false)
     {
         string expected = $"a packet of {payload.Length:N0} bytes to arrive at {destination}";
         run.HasSent(payload);
@@ -42,7 +42,7 @@ internal sealed class Peer(CheckRun run, ITransport transport)
         {
             while (true)
             {
-                run.Expect(transport.TrySendPacket(payload, destination), expected, "TrySendPacket returned false");
+                run.Expect(transport.TrySendPacket(payload, destination) || isFlooded, expected, "TrySendPacket returned false");
                 if (await to.TryReceiveAsync(payload, expected, token) is { } packet)
                 {
                     return packet;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Gossip.Simulation.Network;
 using Gossip.TransportConformance;
 using Gossip.Transports;
 
@@ -27,7 +28,7 @@ public class BrokenTransportTests
     [TestCase(typeof(DeafTransport), "A waiting read can be cancelled", "not happened after")]
     public async Task A_transport_that_breaks_a_rule_fails_its_check(Type transport, string check, string what)
     {
-        await using var factory = new BrokenFactory(transport);
+        await using var factory = new BrokenFactory(transport, hangs: what == "not happened after") { KeepsPorts = true };
 
         TransportConformanceException? failure = Assert.ThrowsAsync<TransportConformanceException>(() => Check(check).RunAsync(factory));
 
@@ -59,19 +60,23 @@ public class BrokenTransportTests
 
     private static TransportCheck Check(string name) => TransportChecks.All.Single(check => check.Name == name);
 
-    private sealed class BrokenFactory(Type transport) : SocketFactory, IAsyncDisposable
+    private sealed class BrokenFactory(Type transport, bool hangs) : SocketFactory, IAsyncDisposable
     {
         private readonly BlockingTransport.Gauge _gauge = new();
         private readonly ConcurrentBag<ITransport> _inner = [];
+        private readonly InMemoryNetwork _lossless = new() { PacketQueueDepth = 1 << 16 };
 
-        // What never happens is noticed after this time; the others do not wait for it.
-        public override TimeSpan Patience => TimeSpan.FromSeconds(2);
+        // A check that is expected to run out of time does so soon. A stall cannot change its result.
+        public override TimeSpan Patience => hangs ? TimeSpan.FromSeconds(1) : base.Patience;
 
         protected override IReadOnlyList<IPEndPoint> BindEndPoints => [new(IPAddress.Loopback, 0)];
 
         public override ITransport TryCreateAt(IReadOnlyList<IPEndPoint> localEndPoints)
         {
-            ITransport inner = base.TryCreateAt(localEndPoints);
+            // The fault of these two only shows if a flood arrives. Sockets lose most of it on a busy machine.
+            ITransport inner = transport == typeof(HoardingTransport) || transport == typeof(ForgettingTransport)
+                ? _lossless.CreateTransport(localEndPoints[0])
+                : base.TryCreateAt(localEndPoints);
             _inner.Add(inner);
             return (ITransport)(transport == typeof(BlockingTransport)
                 ? new BlockingTransport(inner, _gauge)

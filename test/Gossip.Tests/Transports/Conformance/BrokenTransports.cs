@@ -28,11 +28,23 @@ public sealed class KeepingTransport(ITransport inner) : TransportWrapper(inner)
 
     public override bool TrySendPacket(ReadOnlySpan<byte> payload, in NodeAddress destination)
     {
-        payload.CopyTo(_buffer);
-        _length = payload.Length;
+        lock (_buffer)
+        {
+            payload.CopyTo(_buffer);
+            _length = payload.Length;
+        }
+
         NodeAddress later = destination;
-        Task.Delay(20).ContinueWith(_ => Inner.TrySendPacket(_buffer.AsSpan(0, _length), later), TaskScheduler.Default);
+        Task.Delay(20).ContinueWith(_ => SendBuffer(later), TaskScheduler.Default);
         return true;
+    }
+
+    private void SendBuffer(NodeAddress destination)
+    {
+        lock (_buffer)
+        {
+            Inner.TrySendPacket(_buffer.AsSpan(0, _length), destination);
+        }
     }
 }
 
@@ -86,26 +98,25 @@ public sealed class UndyingTransport(ITransport inner) : TransportWrapper(inner)
 /// <summary>Says that packets come from another port.</summary>
 public sealed class ForgingTransport(ITransport inner) : ReceivingWrapper(inner, Channel.CreateBounded<Packet>(1_024))
 {
-    protected override ValueTask HandOnAsync(Packet packet)
+    protected override void HandOn(Packet packet)
     {
         var forged = new IPEndPoint(packet.Source.Address, packet.Source.Port ^ 1);
         Writer.TryWrite(Packet.Rent(packet.Payload.Span, forged, packet.ReceivedTimestamp));
         packet.Return();
-        return ValueTask.CompletedTask;
     }
 }
 
 /// <summary>Keeps every packet for its reader.</summary>
 public sealed class HoardingTransport(ITransport inner) : ReceivingWrapper(inner, Channel.CreateUnbounded<Packet>())
 {
-    protected override ValueTask HandOnAsync(Packet packet) => Writer.WriteAsync(packet);
+    protected override void HandOn(Packet packet) => Writer.TryWrite(packet);
 }
 
 /// <summary>Drops the oldest packets of a slow reader.</summary>
 public sealed class ForgettingTransport(ITransport inner) : ReceivingWrapper(
     inner, Channel.CreateBounded<Packet>(new BoundedChannelOptions(100) { FullMode = BoundedChannelFullMode.DropOldest }))
 {
-    protected override ValueTask HandOnAsync(Packet packet) => Writer.WriteAsync(packet);
+    protected override void HandOn(Packet packet) => Writer.TryWrite(packet);
 }
 
 /// <summary>Writes the second packet over the first, which its reader may still hold.</summary>
@@ -114,7 +125,7 @@ public sealed class OverwritingTransport(ITransport inner) : ReceivingWrapper(in
     private Packet? _first;
     private bool _isDone;
 
-    protected override ValueTask HandOnAsync(Packet packet)
+    protected override void HandOn(Packet packet)
     {
         // Only once: later the buffer would belong to another packet.
         if (!_isDone && _first is { } first)
@@ -124,7 +135,7 @@ public sealed class OverwritingTransport(ITransport inner) : ReceivingWrapper(in
         }
 
         _first ??= packet;
-        return Writer.WriteAsync(packet);
+        Writer.TryWrite(packet);
     }
 }
 

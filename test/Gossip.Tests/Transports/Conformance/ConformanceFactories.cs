@@ -7,7 +7,7 @@ using Gossip.Transports;
 namespace Gossip.Tests.Transports.Conformance;
 
 /// <summary>Sockets that listen as a derived factory says.</summary>
-public abstract class SocketFactory : TransportFactory, IDisposable
+public abstract class SocketFactory : PortFactory, IDisposable
 {
     private readonly Lazy<Socket> _silent = new(SilentListener.Listen);
 
@@ -18,13 +18,10 @@ public abstract class SocketFactory : TransportFactory, IDisposable
 
     public override NodeAddress? SilentAddress => new NodeAddress("silent", (IPEndPoint)_silent.Value.LocalEndPoint!);
 
-    protected abstract IReadOnlyList<IPEndPoint> BindEndPoints { get; }
-
-    public override ITransport Create() => TryCreateAt(BindEndPoints);
-
     public override ITransport TryCreateAt(IReadOnlyList<IPEndPoint> localEndPoints) => new SocketTransport(new SocketTransportOptions
     {
         BindEndPoints = localEndPoints,
+        ReceiveBufferSize = 512 << 10,
         PacketQueueDepth = 1_024,
         ConnectionBacklog = 32,
     });

@@ -1,14 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using Gossip.Tests.Transports.Tls;
-using Gossip.TransportConformance;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
 
 namespace Gossip.Tests.Transports.Conformance;
 
 /// <summary>TLS that listens as a derived factory says; every transport is a node of its own name with a certificate of one authority.</summary>
-public abstract class TlsFactory : TransportFactory, IDisposable
+public abstract class TlsFactory : PortFactory, IDisposable
 {
     private readonly TestAuthority _authority = new();
     private readonly Lazy<Socket> _silent = new(SilentListener.Listen);
@@ -22,14 +21,10 @@ public abstract class TlsFactory : TransportFactory, IDisposable
 
     public override NodeAddress? SilentAddress => new NodeAddress("silent", (IPEndPoint)_silent.Value.LocalEndPoint!);
 
-    protected abstract IReadOnlyList<IPEndPoint> BindEndPoints { get; }
-
-    public override ITransport Create() => TryCreateAt(BindEndPoints);
-
     public override ITransport TryCreateAt(IReadOnlyList<IPEndPoint> localEndPoints)
     {
         string name = $"node-{Interlocked.Increment(ref _count)}";
-        return new TlsTransport(_authority.Options(name) with
+        return new TlsTransport(Unhurried.Tls(_authority.Options(name)) with
         {
             // The check of clusters names its nodes itself.
             PeerIdentity = TlsPeerIdentity.Any,

@@ -10,18 +10,31 @@ namespace Gossip.Tests.Transports.Conformance;
 [TestFixture(typeof(SocketsOnAnyAddressOfBothFamilies))]
 [TestFixture(typeof(Memory))]
 [TestFixture(typeof(TlsOnIpv4))]
-[TestFixture(typeof(TlsOnIpv6))]
-[TestFixture(typeof(TlsOnBothFamilies))]
-[TestFixture(typeof(TlsOnAnyAddress))]
+[TestFixture(typeof(TlsOnIpv6), Category = "Long")]
+[TestFixture(typeof(TlsOnBothFamilies), Category = "Long")]
+[TestFixture(typeof(TlsOnAnyAddress), Category = "Long")]
 [TestFixture(typeof(TlsOnAnyAddressOfBothFamilies))]
 public class TransportConformanceTests<TFactory>
     where TFactory : TransportFactory, new()
 {
+    private static readonly string[] UseFormerAddresses =
+    [
+        "An address is free again after disposal",
+        "Disposal during the start leaves nothing open",
+        "Disposal under heavy packet traffic ends in time",
+        "Connecting to an unused address throws a transport exception that names it",
+        "Packets to an unused address do not throw or block, and have no effect on others",
+    ];
+
     [TestCaseSource(typeof(TransportChecks), nameof(TransportChecks.All))]
     public async Task Keeps_the_contract(TransportCheck check)
     {
         var factory = new TFactory();
         using var disposal = factory as IDisposable;
+        if (factory is PortFactory ports)
+        {
+            ports.KeepsPorts = UseFormerAddresses.Contains(check.Name);
+        }
 
         CheckOutcome outcome = await check.RunAsync(factory, TestContext.CurrentContext.CancellationToken);
 

@@ -34,9 +34,18 @@ public abstract class TransportWrapper(ITransport inner) : ITransport
 /// <summary>A transport that hands on the packets of another in its own way.</summary>
 public abstract class ReceivingWrapper(ITransport inner, Channel<Packet> packets) : TransportWrapper(inner)
 {
+    private readonly Lock _gate = new();
     private Task _pump = Task.CompletedTask;
 
-    public override ChannelReader<Packet> Packets => packets.Reader;
+    /// <summary>Has everything that has arrived, however late the pump gets a thread.</summary>
+    public override ChannelReader<Packet> Packets
+    {
+        get
+        {
+            HandOnArrived();
+            return packets.Reader;
+        }
+    }
 
     protected ChannelWriter<Packet> Writer => packets.Writer;
 
@@ -53,13 +62,24 @@ public abstract class ReceivingWrapper(ITransport inner, Channel<Packet> packets
         packets.Writer.TryComplete();
     }
 
-    protected abstract ValueTask HandOnAsync(Packet packet);
+    protected abstract void HandOn(Packet packet);
 
     private async Task PumpAsync()
     {
-        await foreach (Packet packet in Inner.Packets.ReadAllAsync())
+        while (await Inner.Packets.WaitToReadAsync())
         {
-            await HandOnAsync(packet);
+            HandOnArrived();
+        }
+    }
+
+    private void HandOnArrived()
+    {
+        lock (_gate)
+        {
+            while (Inner.Packets.TryRead(out Packet packet))
+            {
+                HandOn(packet);
+            }
         }
     }
 }
