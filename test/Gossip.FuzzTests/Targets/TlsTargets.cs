@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.FuzzTests.Targets;
 
@@ -21,9 +22,6 @@ internal static class TlsTargets
     private const int ChangeLength = 4;
 
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>Far more than a handshake may take: machines are busy.</summary>
-    private static readonly TimeSpan LongestRun = TimeSpan.FromSeconds(20);
 
     private static readonly TestAuthority Authority = new();
     private static readonly TlsTransportOptions Alice = Authority.Options("alice") with { HandshakeTimeout = HandshakeTimeout };
@@ -69,9 +67,11 @@ internal static class TlsTargets
     /// <summary>A peer that sends these bytes and no more, to a node that listens and to one that dials.</summary>
     private static async Task BytesAsync(byte[] data)
     {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         using Socket listener = RawTlsPeer.Listen();
-        Task<Exception?> dialling = OutcomeAsync(Handshaker(Alice).DialAsync(new("bob", (IPEndPoint)listener.LocalEndPoint!), TlsPreambleKind.Stream, null, CancellationToken.None));
+        Task<Exception?> dialling = OutcomeAsync(Handshaker(Alice, time).DialAsync(new("bob", (IPEndPoint)listener.LocalEndPoint!), TlsPreambleKind.Stream, null, CancellationToken.None));
         using (Socket served = await listener.AcceptAsync())
+        using (Run(time))
         {
             await SendAsync(served, data);
             Promise.Holds(await dialling is TlsFailureException, "A node that dials gets a failure");
@@ -79,8 +79,9 @@ internal static class TlsTargets
 
         (Socket near, Socket far) = await PairAsync(listener);
         using (near)
+        using (Run(time))
         {
-            Task<Exception?> accepting = OutcomeAsync(Handshaker(Bob).AcceptAsync(far, (IPEndPoint)far.RemoteEndPoint!, CancellationToken.None));
+            Task<Exception?> accepting = OutcomeAsync(Handshaker(Bob, time).AcceptAsync(far, (IPEndPoint)far.RemoteEndPoint!, CancellationToken.None));
             await SendAsync(near, data);
             Promise.Holds(await accepting is TlsFailureException, "A node that listens gets a failure");
         }
@@ -90,13 +91,15 @@ internal static class TlsTargets
     /// <returns>What each side has sent.</returns>
     private static async Task<byte[][]> HandshakeAsync(byte[] data)
     {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         using Socket listener = RawTlsPeer.Listen();
-        Task<Exception?> dialling = OutcomeAsync(Handshaker(Alice).DialAsync(new("bob", (IPEndPoint)listener.LocalEndPoint!), TlsPreambleKind.Stream, null, CancellationToken.None));
+        Task<Exception?> dialling = OutcomeAsync(Handshaker(Alice, time).DialAsync(new("bob", (IPEndPoint)listener.LocalEndPoint!), TlsPreambleKind.Stream, null, CancellationToken.None));
         using Socket ofAlice = await listener.AcceptAsync();
         (Socket ofBob, Socket far) = await PairAsync(listener);
         using (ofBob)
+        using (Run(time))
         {
-            Task<Exception?> accepting = OutcomeAsync(Handshaker(Bob).AcceptAsync(far, (IPEndPoint)far.RemoteEndPoint!, CancellationToken.None));
+            Task<Exception?> accepting = OutcomeAsync(Handshaker(Bob, time).AcceptAsync(far, (IPEndPoint)far.RemoteEndPoint!, CancellationToken.None));
             Task<byte[]> there = PassAsync(ofAlice, ofBob, data, direction: 0), back = PassAsync(ofBob, ofAlice, data, direction: 1);
             Promise.Holds(await dialling is null or TlsFailureException, "A node that dials gets a connection or a failure");
             Promise.Holds(await accepting is null or TlsFailureException, "A node that listens gets a connection or a failure");
@@ -189,12 +192,17 @@ internal static class TlsTargets
         }
     }
 
-    private static void InTime(Func<Task> run) => Promise.Holds(Task.Run(run).Wait(LongestRun), "It ends in time");
+    /// <summary>Lets time pass. It stands still until the sockets are connected, because a dial that times out earlier is never accepted.</summary>
+    private static ITimer Run(FakeTimeProvider time) =>
+        TimeProvider.System.CreateTimer(_ => time.Advance(HandshakeTimeout), null, HandshakeTimeout, HandshakeTimeout);
+
+    private static void InTime(Func<Task> run) => Promise.Holds(Task.Run(run).Wait(Patience.Limit), "It ends in time");
 
     private static TlsPeerVerifier Verifier(TlsTransportOptions options) => new(options, Reports(options));
 
-    private static TlsHandshaker Handshaker(TlsTransportOptions options)
+    private static TlsHandshaker Handshaker(TlsTransportOptions options, TimeProvider time)
     {
+        options = options with { TimeProvider = time };
         TlsReports reports = Reports(options);
         return new TlsHandshaker(options, new TlsPeerVerifier(options, reports), reports);
     }
