@@ -6,7 +6,7 @@ namespace Gossip.Tests;
 /// <summary>What a simulation cannot show, because it runs the application's code on its one thread.</summary>
 public sealed class RealThreadTests
 {
-    private static GossipOptions Options => GossipOptions.Local() with { BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
+    private static GossipOptions Options => Unhurried.Node() with { BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
 
     [Test]
     public async Task Overlapping_changes_of_tags_are_made_once_and_in_order()
@@ -31,7 +31,7 @@ public sealed class RealThreadTests
 
         log.Open.Reset();
 
-        await Assert.ThatAsync(() => node.ShutdownAsync().WaitAsync(TimeSpan.FromSeconds(30)), Throws.Nothing);
+        await Assert.ThatAsync(() => node.ShutdownAsync().WaitAsync(Patience.Limit), Throws.Nothing);
     }
 
     private sealed class BlockingLog : ILoggerFactory, ILogger

@@ -11,6 +11,7 @@ namespace Gossip.Tests.Clusters;
 public sealed class ClusterReaderTests
 {
     private static readonly byte[] Key = Keyring.GenerateKey();
+    private static readonly ClusterReaderOptions Patient = new() { Timeout = Patience.Limit };
 
     [Test]
     public async Task A_reader_sees_all_members_and_does_not_become_one(CancellationToken cancellationToken)
@@ -21,7 +22,7 @@ public sealed class ClusterReaderTests
         await second.JoinAsync([$"{first.LocalMember.EndPoint}"], cancellationToken);
         int lines = log.Lines.Count;
 
-        IReadOnlyList<Member> members = await new ClusterReader().ReadAsync($"{first.LocalMember.EndPoint}", cancellationToken);
+        IReadOnlyList<Member> members = await new ClusterReader(Patient).ReadAsync($"{first.LocalMember.EndPoint}", cancellationToken);
 
         Assert.That(members.Select(member => member.Name), Is.EquivalentTo(new[] { "first", "second" }));
         Member seen = members.Single(member => member.Name == "second");
@@ -37,7 +38,7 @@ public sealed class ClusterReaderTests
     public async Task A_reader_with_the_key_and_the_label_sees_an_encrypted_cluster(CancellationToken cancellationToken)
     {
         await using Cluster cluster = await StartAsync("first", options => options with { Keyring = new Keyring(Key), Label = "blue" });
-        var reader = new ClusterReader(new ClusterReaderOptions { Keyring = new Keyring(Key), Label = "blue" });
+        var reader = new ClusterReader(Patient with { Keyring = new Keyring(Key), Label = "blue" });
 
         IReadOnlyList<Member> members = await reader.ReadAsync($"{cluster.LocalMember.EndPoint}", cancellationToken);
 
@@ -59,7 +60,7 @@ public sealed class ClusterReaderTests
         await using Cluster cluster = await StartAsync("first", node => node with { Keyring = new Keyring(Key) });
 
         TransportException? refused = Assert.ThrowsAsync<TransportException>(
-            () => new ClusterReader(options).ReadAsync($"{cluster.LocalMember.EndPoint}", cancellationToken));
+            () => new ClusterReader(options with { Timeout = Patience.Limit }).ReadAsync($"{cluster.LocalMember.EndPoint}", cancellationToken));
 
         Assert.That(refused!.Message, Does.Contain($"{cluster.LocalMember.EndPoint}").And.Contain("key or its label differs").And.Contain(expected));
     }
@@ -67,12 +68,9 @@ public sealed class ClusterReaderTests
     [Test]
     public void A_port_without_a_listener_is_a_clear_error(CancellationToken cancellationToken)
     {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        string address = $"{probe.LocalEndpoint}";
-        probe.Stop();
+        string address = $"{FreePort.Next()}";
 
-        TransportException? refused = Assert.ThrowsAsync<TransportException>(() => new ClusterReader().ReadAsync(address, cancellationToken));
+        TransportException? refused = Assert.ThrowsAsync<TransportException>(() => new ClusterReader(Patient).ReadAsync(address, cancellationToken));
 
         Assert.That(refused!.Message, Is.EqualTo($"Cannot read the members from {address}: Connection refused."));
         Assert.That(refused.IsConnectionRefused);
@@ -83,7 +81,7 @@ public sealed class ClusterReaderTests
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        Task<IReadOnlyList<Member>> reading = new ClusterReader().ReadAsync($"{server.LocalEndpoint}", cancellationToken);
+        Task<IReadOnlyList<Member>> reading = new ClusterReader(Patient).ReadAsync($"{server.LocalEndpoint}", cancellationToken);
         using TcpClient client = await server.AcceptTcpClientAsync(cancellationToken);
         await client.GetStream().WriteAsync("HTTP/1.1 400 Bad Request\r\n"u8.ToArray(), cancellationToken);
 
@@ -108,11 +106,11 @@ public sealed class ClusterReaderTests
     public async Task Only_the_node_with_the_right_name_answers_a_ping(CancellationToken cancellationToken)
     {
         await using Cluster cluster = await StartAsync("first");
-        var reader = new ClusterReader(new ClusterReaderOptions { Timeout = TimeSpan.FromMilliseconds(500) });
+        ClusterReader reader = new(Patient), hasty = new(new ClusterReaderOptions { Timeout = TimeSpan.FromMilliseconds(200) });
         IPEndPoint endPoint = cluster.LocalMember.EndPoint;
 
         Assert.That(await reader.PingAsync(new NodeAddress("first", endPoint), cancellationToken), Is.GreaterThan(TimeSpan.Zero));
-        Assert.ThrowsAsync<NoAnswerException>(() => reader.PingAsync(new NodeAddress("second", endPoint), cancellationToken));
+        Assert.ThrowsAsync<NoAnswerException>(() => hasty.PingAsync(new NodeAddress("second", endPoint), cancellationToken));
     }
 
     [Test]
@@ -127,7 +125,14 @@ public sealed class ClusterReaderTests
 
     private static Task<Cluster> StartAsync(string name, Func<GossipOptions, GossipOptions>? configure = null)
     {
-        GossipOptions options = GossipOptions.Local() with { NodeName = name, BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
+        // No probes, links or push/pulls: only the reader makes the node do anything.
+        GossipOptions options = Unhurried.Node() with
+        {
+            NodeName = name,
+            BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)],
+            ProbeInterval = TimeSpan.Zero,
+            PushPullInterval = TimeSpan.Zero,
+        };
         return Cluster.StartAsync(configure?.Invoke(options) ?? options);
     }
 }

@@ -13,8 +13,6 @@ namespace Gossip.Tests.Clusters;
 /// <summary>What goes wrong in one place costs what was under way there. The node goes on, and where it cannot, its end is always told.</summary>
 public sealed class ContainedFailureTests
 {
-    private static readonly TimeSpan Enough = TimeSpan.FromSeconds(30);
-
     [Test]
     public async Task A_loop_that_fails_is_started_again_after_a_pause()
     {
@@ -34,7 +32,7 @@ public sealed class ContainedFailureTests
             await Task.Delay(Timeout.InfiniteTimeSpan, stopping);
         });
 
-        Assert.That(await failures.Reader.ReadAsync().AsTask().WaitAsync(Enough), Is.EqualTo("loop: once"));
+        Assert.That(await failures.Reader.ReadAsync().AsTask().WaitAsync(Patience.Limit), Is.EqualTo("loop: once"));
         Assert.That(await runs.Reader.ReadAsync(), Is.EqualTo(1));
         Task<int> second = runs.Reader.ReadAsync().AsTask();
         while (!second.IsCompleted)
@@ -44,7 +42,7 @@ public sealed class ContainedFailureTests
         }
 
         Assert.That(await second, Is.EqualTo(2));
-        Assert.That(await host.StopAsync(Enough), Is.Empty);
+        Assert.That(await host.StopAsync(Patience.Limit), Is.Empty);
     }
 
     [Test]
@@ -67,7 +65,7 @@ public sealed class ContainedFailureTests
             },
             isVital: true);
 
-        Assert.That(await host.StopAsync(Enough), Is.Empty);
+        Assert.That(await host.StopAsync(Patience.Limit), Is.Empty);
         Assert.That(failures, Is.Zero);
     }
 
@@ -81,8 +79,8 @@ public sealed class ContainedFailureTests
         await using Cluster careless = await StartAsync("careless", new ThrowingLog());
         await using Cluster other = await StartAsync("other");
 
-        await other.JoinAsync([$"{careless.LocalMember.EndPoint}"]).WaitAsync(Enough);
-        await careless.PingAsync(other.LocalMember.Address).WaitAsync(Enough);
+        await other.JoinAsync([$"{careless.LocalMember.EndPoint}"]).WaitAsync(Patience.Limit);
+        await careless.PingAsync(other.LocalMember.Address).WaitAsync(Patience.Limit);
 
         Assert.That((careless.AliveCount, careless.Completion.IsCompleted), Is.EqualTo((2, false)));
     }
@@ -112,7 +110,7 @@ public sealed class ContainedFailureTests
         await using Cluster seed = await StartAsync("seed");
         await using Cluster node = await StartAsync("node");
 
-        await node.JoinAsync([$"{seed.LocalMember.EndPoint}"]).WaitAsync(Enough);
+        await node.JoinAsync([$"{seed.LocalMember.EndPoint}"]).WaitAsync(Patience.Limit);
 
         Assert.That((node.AliveCount, thrown > 0), Is.EqualTo((2, true)));
     }
@@ -122,7 +120,7 @@ public sealed class ContainedFailureTests
     {
         var request = new AsyncLocal<string?> { Value = "request" };
         var seen = new ConcurrentBag<string?>();
-        await using Cluster node = await Cluster.StartAsync(GossipOptions.Local() with
+        await using Cluster node = await Cluster.StartAsync(Unhurried.Node() with
         {
             NodeName = "node",
             BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)],
@@ -135,7 +133,7 @@ public sealed class ContainedFailureTests
         request.Value = null;
         await using Cluster other = await StartAsync("other");
 
-        await other.JoinAsync([$"{node.LocalMember.EndPoint}"]).WaitAsync(Enough);
+        await other.JoinAsync([$"{node.LocalMember.EndPoint}"]).WaitAsync(Patience.Limit);
 
         Assert.That(seen, Is.Not.Empty.And.All.Null);
     }
@@ -145,14 +143,20 @@ public sealed class ContainedFailureTests
     {
         var transport = new ThrowingTransport(NewSockets());
         var store = new CallbackStore();
-        Cluster node = await Cluster.StartAsync(GossipOptions.Local() with { NodeName = "node", Transport = transport, PeerStore = store });
+        Cluster node = await Cluster.StartAsync(Unhurried.Node() with
+        {
+            NodeName = "node",
+            Transport = transport,
+            PeerStore = store,
+            Limits = new() { LeaveTimeout = TimeSpan.FromSeconds(0.5) }, // the store is cancelled after half of it
+        });
 
-        await store.IsAsked.WaitAsync(Enough);
+        await store.IsAsked.WaitAsync(Patience.Limit);
 
-        Assert.That(async () => await node.ShutdownAsync().WaitAsync(Enough), Throws.Nothing);
+        Assert.That(async () => await node.ShutdownAsync().WaitAsync(Patience.Limit), Throws.Nothing);
 
-        Assert.That(async () => await node.Completion.WaitAsync(Enough), Throws.Nothing);
-        Assert.That(store.HasThrown, Is.True);
+        Assert.That(async () => await node.Completion.WaitAsync(Patience.Limit), Throws.Nothing);
+        await Eventually.Async(() => store.HasThrown);
         await transport.ReallyDisposeAsync();
     }
 
@@ -171,38 +175,37 @@ public sealed class ContainedFailureTests
     public async Task A_node_ends_when_its_transport_is_disposed()
     {
         SocketTransport transport = NewSockets();
-        await using Cluster node = await Cluster.StartAsync(GossipOptions.Local() with { NodeName = "node", Transport = transport });
+        await using Cluster node = await Cluster.StartAsync(Unhurried.Node() with { NodeName = "node", Transport = transport });
 
         await transport.DisposeAsync();
 
-        Assert.That(async () => await node.Completion.WaitAsync(Enough), Throws.TypeOf<InvalidOperationException>());
+        Assert.That(async () => await node.Completion.WaitAsync(Patience.Limit), Throws.TypeOf<InvalidOperationException>());
     }
 
     [Test]
     public async Task A_node_can_leave_and_shut_down_while_its_log_blocks()
     {
         using var log = new BlockingLog();
-        GossipOptions options = GossipOptions.Local() with { Limits = new() { LeaveTimeout = TimeSpan.FromSeconds(1) }, BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
+        GossipOptions options = Unhurried.Node() with { Limits = new() { LeaveTimeout = TimeSpan.FromSeconds(0.2) }, BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
         await using Cluster other = await StartAsync("other");
         Cluster node = await Cluster.StartAsync(options with { NodeName = "node", LoggerFactory = log });
         Task joining = other.JoinAsync([$"{node.LocalMember.EndPoint}"]);
-        await log.Blocked.WaitAsync(Enough);
+        await log.Blocked.WaitAsync(Patience.Limit);
 
-        Assert.That(await node.LeaveAsync().WaitAsync(Enough), Is.False);
-        await node.ShutdownAsync().WaitAsync(Enough);
-        Assert.That(async () => await node.Completion.WaitAsync(Enough), Throws.Nothing);
+        Assert.That(await node.LeaveAsync().WaitAsync(Patience.Limit), Is.False);
+        await node.ShutdownAsync().WaitAsync(Patience.Limit);
+        Assert.That(async () => await node.Completion.WaitAsync(Patience.Limit), Throws.Nothing);
 
-        Assert.That(async () => await joining.WaitAsync(Enough), Throws.InstanceOf<JoinFailedException>());
+        log.Dispose();
+        Assert.That(async () => await joining.WaitAsync(Patience.Limit), Throws.InstanceOf<JoinFailedException>());
     }
 
     private static Task<Cluster> StartAsync(string name, ILoggerFactory? log = null)
     {
-        GossipOptions options = GossipOptions.Local() with
+        GossipOptions options = Unhurried.Node() with
         {
             NodeName = name,
             BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)],
-            ProbeInterval = 2 * Enough,
-            ProbeTimeout = Enough, // a busy machine may take its time to answer
         };
         return Cluster.StartAsync(log is null ? options : options with { LoggerFactory = log });
     }

@@ -15,7 +15,7 @@ public sealed class CrowdTests
         const int Nodes = 150;
         var network = new InMemoryNetwork(seed: 1);
         Cluster[] nodes = await Task.WhenAll(Enumerable.Range(0, Nodes).Select(i => Cluster.StartAsync(
-            GossipOptions.Lan() with
+            Unhurried.Node() with
             {
                 NodeName = $"node-{i}",
                 Metadata = new byte[400],
@@ -29,7 +29,7 @@ public sealed class CrowdTests
         Assert.That(joined.Select(join => join.Contacted), Is.All.EqualTo(1));
         Assert.That(nodes[0].AliveCount, Is.EqualTo(Nodes));
 
-        await Task.WhenAll(nodes.Select(node => node.ShutdownAsync())).WaitAsync(TimeSpan.FromSeconds(10), cancellationToken);
+        await Task.WhenAll(nodes.Select(node => node.ShutdownAsync())).WaitAsync(Patience.Limit, cancellationToken);
         await Task.WhenAll(nodes.Select(node => node.Completion));
     }
 }

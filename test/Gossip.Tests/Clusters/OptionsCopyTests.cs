@@ -14,7 +14,7 @@ public sealed class OptionsCopyTests
         Task gate = Task.Factory.StartNew(() => opened.Wait(), CancellationToken.None, TaskCreationOptions.None, scheduler);
         var tags = new Dictionary<string, string> { ["role"] = "web" };
         var limits = new GossipLimits { PacketBufferSize = 1300 };
-        Task<Cluster> starting = Cluster.StartAsync(GossipOptions.Local() with
+        Task<Cluster> starting = Cluster.StartAsync(Unhurried.Node() with
         {
             Tags = tags,
             Limits = limits,

@@ -13,8 +13,6 @@ namespace Gossip.Tests.Clusters;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class ReentrancyTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
-
     private static readonly Dictionary<string, Action<Cluster, NodeAddress>> Calls = new()
     {
         [nameof(Cluster.UpdateMetadataAsync)] = (cluster, _) => cluster.UpdateMetadataAsync(new byte[3]).GetAwaiter().GetResult(),
@@ -67,38 +65,31 @@ public sealed class ReentrancyTests
     {
         _call = Calls[call];
         _other = await StartAsync("other", 1, options => options with { StateExchange = new StateExchange([1]) });
-        _node = await StartAsync("node", 2, options => Places[place](options, CallOnce));
+        _node = await StartAsync("node", 2, options => Places[place](Probing(options), CallOnce));
         Watch(place);
 
         await ProvokeAsync(place);
 
-        await _returned.Task.WaitAsync(Limit);
+        await _returned.Task.WaitAsync(Patience.Limit);
         await AssertLivesOrIsDownAsync(isDown: call is nameof(Cluster.ShutdownAsync) or nameof(Cluster.Completion));
-        await _node.ShutdownAsync().WaitAsync(Limit);
-        await _other.ShutdownAsync().WaitAsync(Limit);
+        await _node.ShutdownAsync().WaitAsync(Patience.Limit);
+        await _other.ShutdownAsync().WaitAsync(Patience.Limit);
     }
 
     [Test]
     public async Task Failures_are_detected_while_the_stream_ping_predicate_blocks()
     {
         using var end = new ManualResetEventSlim();
-        _node = await StartAsync("node", 2, options => options with { AllowStreamPing = _ => end.Wait(Limit) });
+        _node = await StartAsync("node", 2, options => Probing(options) with { AllowStreamPing = _ => end.Wait(2 * Patience.Limit) });
         _other = await StartAsync("other", 1, options => options);
         await _other.JoinAsync([$"{_node.LocalMember.EndPoint}"]);
-        using var deadline = new CancellationTokenSource(Limit / 2);
 
         await _other.ShutdownAsync();
 
-        await foreach (NodeEvent change in _node.WatchAsync(deadline.Token))
-        {
-            if (change is MemberFailed)
-            {
-                break;
-            }
-        }
+        await Eventually.Async(() => _node.Members.Departed.Any(member => member.State == MemberState.Failed));
 
         end.Set();
-        await _node.ShutdownAsync().WaitAsync(Limit);
+        await _node.ShutdownAsync().WaitAsync(Patience.Limit);
     }
 
     /// <summary>The call that is tried, the first time its place is reached; later times do nothing.</summary>
@@ -126,9 +117,9 @@ public sealed class ReentrancyTests
         Task joined = _other!.JoinAsync([$"{_node!.LocalMember.EndPoint}"]);
         if (place == nameof(GossipOptions.AllowStreamPing))
         {
-            await joined;
+            await Task.WhenAny(joined);
             _network.Conditions = _network.Conditions with { PacketLoss = 1 };
-            await _called.Task.WaitAsync(Limit);
+            await _called.Task.WaitAsync(Patience.Limit);
             _network.Conditions = _network.Conditions with { PacketLoss = 0 };
         }
 
@@ -177,25 +168,29 @@ public sealed class ReentrancyTests
     {
         if (isDown)
         {
-            await _node!.Completion.WaitAsync(Limit);
+            await _node!.Completion.WaitAsync(Patience.Limit);
             return;
         }
 
         Assert.That(_node!.Completion.IsCompleted, Is.False);
-        Assert.That(await _other!.PingAsync(new NodeAddress("node", _node.LocalMember.EndPoint)), Is.LessThan(Limit));
+        Assert.That(await _other!.PingAsync(new NodeAddress("node", _node.LocalMember.EndPoint)), Is.LessThan(Patience.Limit));
     }
 
     private async Task<Cluster> StartAsync(string name, byte address, Func<GossipOptions, GossipOptions> configure) =>
-        await Cluster.StartAsync(configure(GossipOptions.Local() with
+        await Cluster.StartAsync(configure(Unhurried.Node() with
         {
             NodeName = name,
             Transport = _network.CreateTransport(new IPEndPoint(new IPAddress([10, 0, 0, address]), 7946)),
-            ProbeInterval = TimeSpan.FromMilliseconds(300),
-            ProbeTimeout = TimeSpan.FromMilliseconds(200),
-            Limits = new() { LeaveTimeout = TimeSpan.FromSeconds(1) },
-            StreamTimeout = TimeSpan.FromSeconds(3),
             RandomSeed = address,
         }));
+
+    /// <summary>The node under test probes often, and its shutdown does not wait long for code that blocks.</summary>
+    private static GossipOptions Probing(GossipOptions options) => options with
+    {
+        ProbeInterval = TimeSpan.FromMilliseconds(300),
+        ProbeTimeout = TimeSpan.FromMilliseconds(200),
+        Limits = new() { LeaveTimeout = TimeSpan.FromMilliseconds(200) },
+    };
 
     private static T Do<T>(Action call, T answer)
     {

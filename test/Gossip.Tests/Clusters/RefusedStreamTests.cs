@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
+using Gossip.Tests.Transports.Tls;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -10,6 +11,9 @@ namespace Gossip.Tests.Clusters;
 [CancelAfter(60_000)]
 public sealed class RefusedStreamTests
 {
+    /// <summary>How long a node lets a message or a push/pull wait: half of its stream timeout.</summary>
+    private static readonly TimeSpan WaitForRoom = Unhurried.Node().StreamTimeout / 2;
+
     [Test]
     public async Task A_message_that_no_stream_is_free_for_is_not_delivered(CancellationToken cancellationToken)
     {
@@ -26,8 +30,8 @@ public sealed class RefusedStreamTests
     [Test]
     public async Task A_message_that_waits_for_room_at_a_shutdown_is_not_delivered(CancellationToken cancellationToken)
     {
-        Cluster target = await StartAsync("target", options => options with { Limits = new() { InboxDepth = 1 }, StreamTimeout = TimeSpan.FromSeconds(30) });
-        await using Cluster sender = await StartAsync("sender", options => options with { StreamTimeout = TimeSpan.FromSeconds(30) });
+        Cluster target = await StartAsync("target", options => options with { Limits = new() { InboxDepth = 1 } });
+        await using Cluster sender = await StartAsync("sender");
         await sender.SendAsync(target.LocalMember, new byte[1], Delivery.Reliable, cancellationToken);
 
         Task<DeliveryFailedException?> failure = FailureOfAsync(sender, target, new byte[1], cancellationToken);
@@ -39,10 +43,12 @@ public sealed class RefusedStreamTests
     [Test]
     public async Task The_sender_learns_that_the_inbox_is_full(CancellationToken cancellationToken)
     {
-        await using Cluster target = await StartAsync("target", options => options with { Limits = new() { InboxDepth = 1 }, StreamTimeout = TimeSpan.FromSeconds(2) });
+        var clock = new SkippingClock(WaitForRoom);
+        await using Cluster target = await StartAsync("target", options => options with { Limits = new() { InboxDepth = 1 }, TimeProvider = clock });
         await using Cluster sender = await StartAsync("sender");
         await sender.SendAsync(target.LocalMember, new byte[1], Delivery.Reliable, cancellationToken);
 
+        clock.Skip();
         DeliveryFailedException? failure = await FailureOfAsync(sender, target, new byte[1 << 20], cancellationToken);
 
         Assert.That(failure!.Message, Does.Contain("too many messages are waiting to be received"));
@@ -51,14 +57,14 @@ public sealed class RefusedStreamTests
     [Test]
     public async Task A_large_push_pull_that_gets_no_turn_is_refused_with_the_reason(CancellationToken cancellationToken)
     {
-        await using Cluster target = await StartAsync("target", options => options with { Limits = new() { MaximumPushPulls = 1 }, StreamTimeout = TimeSpan.FromSeconds(4) });
-        await using Cluster joiner = await StartAsync("joiner", options => options with
-        {
-            // Told after two seconds, and then no time is left to try again.
-            StreamTimeout = TimeSpan.FromSeconds(2.1),
-            StateExchange = LargeState(),
-        });
+        var clock = new SkippingClock(WaitForRoom);
+        string name = $"target-{Guid.NewGuid():N}";
+        using var measured = new TlsMeasurements(name);
+        await using Cluster target = await StartAsync(name, options => options with { Limits = new() { MaximumPushPulls = 1 }, TimeProvider = clock });
+        await using Cluster joiner = await StartAsync("joiner", options => options with { StateExchange = LargeState(), EnableCompression = false });
         using TcpClient occupant = await ConnectAsync(target, [(byte)MessageType.PushPull], cancellationToken);
+        await Eventually.Async(() => measured["gossip.push_pull.active"] == 1);
+        clock.Skip();
 
         JoinFailedException? failure = await FailureOfJoinAsync(joiner, target, cancellationToken);
 
@@ -85,7 +91,7 @@ public sealed class RefusedStreamTests
 
         await stream.WriteAsync(new byte[20 << 20], cancellationToken);
 
-        using var reader = new MessageStreamReader(new IncomingBytes(stream, new StreamDeadline(TimeSpan.FromSeconds(5), TimeProvider.System)), StreamRole.Dialler, LayerSettings.Plain);
+        using var reader = new MessageStreamReader(new IncomingBytes(stream, new StreamDeadline(Patience.Limit, TimeProvider.System)), StreamRole.Dialler, LayerSettings.Plain);
         Assert.That(await reader.ReadTypeAsync(cancellationToken), Is.EqualTo(MessageType.Error));
         Assert.That(await reader.ReadErrorAsync(cancellationToken), Does.Contain("MessagePack"));
     }
@@ -117,7 +123,7 @@ public sealed class RefusedStreamTests
 
     private static Task<Cluster> StartAsync(string name, Func<GossipOptions, GossipOptions>? configure = null)
     {
-        GossipOptions options = GossipOptions.Lan() with { NodeName = name, BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
+        GossipOptions options = Unhurried.Node() with { NodeName = name, BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
         return Cluster.StartAsync(configure?.Invoke(options) ?? options);
     }
 

@@ -12,8 +12,6 @@ namespace Gossip.Tests.Clusters;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class ReplayTests : IAsyncDisposable
 {
-    private static readonly TimeSpan Enough = TimeSpan.FromSeconds(30);
-
     private readonly byte[] _key = Keyring.GenerateKey();
     private readonly RecordingTransport _recorded = new(NewSockets());
     private readonly List<Cluster> _nodes = [];
@@ -69,7 +67,7 @@ public sealed class ReplayTests : IAsyncDisposable
         Task taking = TakeOneAsync(stranger);
 
         Assert.That(async () => await SendAsync(sender, receiver, "a secret", Delivery.Reliable), Throws.TypeOf<DeliveryFailedException>());
-        await taking.WaitAsync(Enough);
+        await taking.WaitAsync(Patience.Limit);
     }
 
     [Test]
@@ -85,7 +83,7 @@ public sealed class ReplayTests : IAsyncDisposable
 
         _recorded.Detour = null;
         path.Stop();
-        await relaying.WaitAsync(Enough);
+        await relaying.WaitAsync(Patience.Limit);
         await SendAsync(sender, receiver, "the end", Delivery.Reliable);
         Assert.That((await ReceiveAsync(receiver), await ReceiveAsync(receiver)), Is.EqualTo(("pay 100", "the end")));
     }
@@ -104,7 +102,7 @@ public sealed class ReplayTests : IAsyncDisposable
 
         _recorded.Detour = null;
         path.Stop();
-        await relaying.WaitAsync(Enough);
+        await relaying.WaitAsync(Patience.Limit);
         await SendAsync(sender, receiver, "the end", Delivery.Reliable);
         Assert.That(await ReceiveAsync(receiver), Is.EqualTo("the end"));
     }
@@ -112,9 +110,9 @@ public sealed class ReplayTests : IAsyncDisposable
     [Test]
     public async Task Messages_reach_a_node_that_replaced_another()
     {
-        (Cluster sender, Cluster first) = (await StartAsync("sender"), await StartAsync("receiver"));
+        IPEndPoint place = FreePort.Next();
+        (Cluster sender, Cluster first) = (await StartAsync("sender"), await StartAsync("receiver", NewSockets(place)));
         await sender.JoinAsync([$"{first.LocalMember.EndPoint}"]);
-        IPEndPoint place = first.LocalMember.EndPoint;
         await SendAsync(sender, first, "one", Delivery.Reliable);
         await first.DisposeAsync();
 
@@ -129,23 +127,27 @@ public sealed class ReplayTests : IAsyncDisposable
 
     private async Task<Cluster> StartAsync(string name, ITransport? transport = null)
     {
-        Cluster node = await Cluster.StartAsync(GossipOptions.Local() with
+        Cluster node = await Cluster.StartAsync(Unhurried.Node() with
         {
             NodeName = name,
             Transport = transport ?? NewSockets(),
             Keyring = new Keyring(_key),
             Label = "orders",
+
+            // No probes, links or push/pulls: the only connections are those that the test causes.
+            ProbeInterval = TimeSpan.Zero,
+            PushPullInterval = TimeSpan.Zero,
         });
         _nodes.Add(node);
         return node;
     }
 
     private static Task SendAsync(Cluster sender, Cluster receiver, string text, Delivery delivery) =>
-        sender.SendAsync(receiver.LocalMember.Address, Encoding.UTF8.GetBytes(text), delivery).WaitAsync(Enough);
+        sender.SendAsync(receiver.LocalMember.Address, Encoding.UTF8.GetBytes(text), delivery).WaitAsync(Patience.Limit);
 
     private static async Task<string> ReceiveAsync(Cluster node)
     {
-        using var enough = new CancellationTokenSource(Enough);
+        using var enough = new CancellationTokenSource(Patience.Limit);
         await foreach (UserMessage message in node.ReceiveAsync(enough.Token))
         {
             return Encoding.UTF8.GetString(message.Payload.Span);

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Gossip.Joining;
+using Gossip.Tests.Joining;
+using Gossip.Tests.Transports.Conformance;
 using Gossip.Transports;
 
 namespace Gossip.Tests.Clusters;
@@ -26,10 +29,7 @@ public sealed class SocketClusterTests
     [Test]
     public async Task A_node_works_with_IPv6(CancellationToken cancellationToken)
     {
-        if (!Socket.OSSupportsIPv6)
-        {
-            Assert.Ignore("This machine has no IPv6.");
-        }
+        Ipv6Loopback.Require();
 
         await using Cluster first = await StartAsync("first", IPAddress.IPv6Loopback);
         await using Cluster second = await StartAsync("second", IPAddress.IPv6Loopback);
@@ -60,7 +60,7 @@ public sealed class SocketClusterTests
     public async Task A_port_in_use_is_a_clear_error_and_nothing_stays_bound(CancellationToken cancellationToken)
     {
         await using Cluster holder = await StartAsync("holder");
-        int free = FreePort();
+        int free = FreePort.Next().Port;
         GossipOptions options = Options("late") with
         {
             BindEndPoints = [new IPEndPoint(IPAddress.Loopback, free), holder.LocalMember.EndPoint],
@@ -77,8 +77,8 @@ public sealed class SocketClusterTests
     [Test]
     public async Task A_port_is_free_again_as_soon_as_the_node_is_down()
     {
-        Cluster first = await StartAsync("first");
-        IPEndPoint endPoint = first.LocalMember.EndPoint;
+        IPEndPoint endPoint = FreePort.Next();
+        Cluster first = await Cluster.StartAsync(Options("first") with { BindEndPoints = [endPoint] });
         await first.ShutdownAsync();
 
         await using Cluster second = await Cluster.StartAsync(Options("second") with { BindEndPoints = [endPoint] });
@@ -101,11 +101,7 @@ public sealed class SocketClusterTests
             await sender.SendAsync(packet, target.LocalMember.EndPoint, cancellationToken);
         }
 
-        while (drops.Total < packets.Length)
-        {
-            await Task.Yield();
-            cancellationToken.ThrowIfCancellationRequested();
-        }
+        await Eventually.Async(() => drops.Total >= packets.Length);
 
         await other.JoinAsync([$"{target.LocalMember.EndPoint}"], cancellationToken);
         Assert.That(target.Completion.IsCompleted, Is.False);
@@ -129,13 +125,14 @@ public sealed class SocketClusterTests
     public async Task A_host_name_is_resolved_and_an_unknown_one_is_reported(CancellationToken cancellationToken)
     {
         await using Cluster first = await StartAsync("first");
-        await using Cluster second = await StartAsync("second");
+        var names = new SeedResolver(new KnownNames().With("first.internal", "127.0.0.1"), AddressFamilyPreference.Any);
+        await using Cluster second = await Cluster.StartAsync(Options("second") with { ResolveSeed = names.ResolveAsync }, cancellationToken);
         int port = first.LocalMember.EndPoint.Port;
 
-        JoinResult result = await second.JoinAsync([$"localhost:{port}", $"does-not-exist.invalid:{port}"], cancellationToken);
+        JoinResult result = await second.JoinAsync([$"first.internal:{port}", $"does-not-exist.invalid:{port}"], cancellationToken);
 
         Assert.That(result.Contacted, Is.EqualTo(1));
-        Assert.That(result.Failures.Select(failure => failure.Error.Message), Has.Some.Matches("'does-not-exist.invalid' (does not exist|could not be looked up)"));
+        Assert.That(result.Failures.Select(failure => failure.Error.Message), Has.Some.Contains("'does-not-exist.invalid' does not exist"));
     }
 
     [Test]
@@ -160,7 +157,7 @@ public sealed class SocketClusterTests
 
     private static Task<Cluster> StartAsync(string name, IPAddress? address = null) => Cluster.StartAsync(Options(name, address));
 
-    private static GossipOptions Options(string name, IPAddress? address = null) => GossipOptions.Local() with
+    private static GossipOptions Options(string name, IPAddress? address = null) => Unhurried.Node() with
     {
         NodeName = name,
         BindEndPoints = [new IPEndPoint(address ?? IPAddress.Loopback, 0)],
@@ -200,13 +197,6 @@ public sealed class SocketClusterTests
         }
     }
 
-    private static int FreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
-    }
-
     private static byte[] RandomBytes(int count)
     {
         byte[] bytes = new byte[count];
@@ -231,7 +221,7 @@ public sealed class SocketClusterTests
                 action();
             });
             thread.Start();
-            Assert.That(thread.Join(TimeSpan.FromSeconds(30)), "The caller's thread is blocked for good.");
+            Assert.That(thread.Join(Patience.Limit), "The caller's thread is blocked for good.");
         }
 
         public void Dispose() => _posted.Dispose();

@@ -3,17 +3,17 @@ using System.Net.Sockets;
 
 namespace Gossip.Tests.Clusters;
 
-[CancelAfter(30_000)]
+[CancelAfter(60_000)]
 public sealed class StartCancellationTests
 {
     [Test]
     public async Task A_start_that_is_cancelled_on_its_way_leaves_nothing_bound(CancellationToken cancellationToken)
     {
         using var gaveUp = new CancellationTokenSource();
-        int port = FreePort();
+        int port = FreePort.Next().Port;
         var resolving = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task<Cluster> start = Cluster.StartAsync(
-            GossipOptions.Local() with
+            Unhurried.Node() with
             {
                 BindEndPoints = [new IPEndPoint(IPAddress.Loopback, port)],
                 AdvertiseEndPoint = new DnsEndPoint("node.internal", 0),
@@ -37,7 +37,7 @@ public sealed class StartCancellationTests
     [Test]
     public async Task A_node_whose_token_was_cancelled_leaves_even_if_disposed_immediately(CancellationToken cancellationToken)
     {
-        GossipOptions options = GossipOptions.Local() with { BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
+        GossipOptions options = Unhurried.Node() with { BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] };
         await using Cluster other = await Cluster.StartAsync(options with { NodeName = "other" }, cancellationToken);
         using var stop = new CancellationTokenSource();
         Cluster node = await Cluster.StartAsync(options with { NodeName = "node" }, stop.Token);
@@ -59,12 +59,5 @@ public sealed class StartCancellationTests
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-    }
-
-    private static int FreePort()
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
     }
 }

@@ -39,8 +39,8 @@ public sealed class LifecycleRaceTests
         await LiveAsync(peer, seed, 0, count);
 
         await AssertNothingIsLeftAsync(timers, threads, memory, seed);
-        await peer.ShutdownAsync().WaitAsync(Schedule.Limit);
-        await reading.WaitAsync(Schedule.Limit);
+        await peer.ShutdownAsync().WaitAsync(Patience.Limit);
+        await reading.WaitAsync(Patience.Limit);
         TaskScheduler.UnobservedTaskException -= observer;
         Assert.That(_failures, Is.Empty, $"seed {seed}");
         Assert.That(unobserved.Where(text => text.Contains(" at Gossip.", StringComparison.Ordinal)), Is.Empty, $"seed {seed}");
@@ -115,8 +115,8 @@ public sealed class LifecycleRaceTests
         var failures = new List<string>();
         try
         {
-            await node.ShutdownAsync().WaitAsync(Schedule.Limit);
-            await node.Completion.WaitAsync(Schedule.Limit);
+            await node.ShutdownAsync().WaitAsync(Patience.Limit);
+            await node.Completion.WaitAsync(Patience.Limit);
         }
         catch (TimeoutException)
         {
@@ -137,7 +137,7 @@ public sealed class LifecycleRaceTests
 
     private async Task AssertNothingIsLeftAsync(int timers, int threads, long memory, int seed)
     {
-        for (var waited = Stopwatch.StartNew(); waited.Elapsed < TimeSpan.FromSeconds(20) && (Alive() > 0 || Timer.ActiveCount > timers + 10);)
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < Patience.Limit && (Alive() > 0 || Timer.ActiveCount > timers + 10);)
         {
             // Deadlines of conversations with the peer may still be running out.
             await Task.Delay(100);
@@ -161,7 +161,7 @@ public sealed class LifecycleRaceTests
     private static (int Timers, int Threads, long Memory) Measure()
     {
         using var process = Process.GetCurrentProcess();
-        return ((int)Timer.ActiveCount, process.Threads.Count, GC.GetTotalMemory(forceFullCollection: true));
+        return ((int)Timer.ActiveCount, process.Threads.Count - ThreadPool.ThreadCount, GC.GetTotalMemory(forceFullCollection: true));
     }
 
     /// <summary>The same on every run, unlike System.HashCode.</summary>
@@ -177,7 +177,9 @@ public sealed class LifecycleRaceTests
         ProbeTimeout = TimeSpan.FromMilliseconds(50),
         PushPullInterval = TimeSpan.FromMilliseconds(200),
         HealInterval = TimeSpan.FromMilliseconds(200),
-        Limits = new() { LeaveTimeout = TimeSpan.FromSeconds(2) },
+
+        // Longer than a stall, or the shutdown reports its loops. Shorter than a hang, because a node may say goodbye to others that have gone.
+        Limits = new() { LeaveTimeout = Patience.Limit / 4 },
         StreamTimeout = TimeSpan.FromSeconds(3),
         StateExchange = new StateExchange([1]),
         PingObserver = new PingObserver(),

@@ -5,9 +5,6 @@ namespace Gossip.Tests.Concurrency;
 /// <summary>Concurrent calls from many threads, in an order and with pauses that a seed determines.</summary>
 internal static class Schedule
 {
-    /// <summary>Far longer than anything may take, on a busy machine too: what has not ended by then hangs.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     /// <summary>How often to do something: the suite does it a little, a long run as often as the variable says (docs/measurements/fuzzing.md).</summary>
     public static int Count(string variable, int otherwise) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
@@ -23,7 +20,7 @@ internal static class Schedule
         go.SetResult();
         try
         {
-            return [.. (await Task.WhenAll(running.Select(call => call.Task)).WaitAsync(Limit)).OfType<string>()];
+            return [.. (await Task.WhenAll(running.Select(call => call.Task)).WaitAsync(Patience.Limit)).OfType<string>()];
         }
         catch (TimeoutException)
         {
@@ -37,7 +34,7 @@ internal static class Schedule
     {
         try
         {
-            return await call.WaitAsync(Limit / 2);
+            return await call.WaitAsync(Patience.Limit);
         }
         catch (TimeoutException)
         {

@@ -17,23 +17,13 @@ public sealed class SharedUseTests
     private readonly Keyring[] _rings = [.. Enumerable.Range(0, NodeCount).Select(_ => new Keyring(Key(0)))];
     private readonly List<Cluster> _nodes = [];
 
-    [SetUp]
-    public async Task StartAll()
-    {
-        for (int i = 0; i < NodeCount; i++)
-        {
-            _nodes.Add(await Cluster.StartAsync(Options(i)));
-        }
-
-        await Task.WhenAll(_nodes.Skip(1).Select(node => node.JoinAsync([$"{_nodes[0].LocalMember.EndPoint}"])));
-    }
-
     [TearDown]
-    public async Task EndAll() => await Task.WhenAll(_nodes.Select(node => node.ShutdownAsync())).WaitAsync(Schedule.Limit);
+    public async Task EndAll() => await Task.WhenAll(_nodes.Select(node => node.ShutdownAsync())).WaitAsync(Patience.Limit);
 
     [Test]
     public async Task Nodes_used_by_many_threads_agree_afterwards([Values(1, 2)] int seed)
     {
+        await StartAllAsync(Unhurried.ProbingNode() with { Limits = new() });
         int count = Schedule.Count("GOSSIP_CALLS", 300);
         var random = new Random(seed);
 
@@ -41,15 +31,16 @@ public sealed class SharedUseTests
             [.. Enumerable.Range(0, Workers).Select(worker => ($"worker {worker}", Worker(new Random(random.Next()), count)))], random);
 
         Assert.That(failures, Is.Empty, $"seed {seed}");
-        await Task.WhenAll(_nodes.Select((node, i) => node.UpdateMetadataAsync(new byte[] { (byte)i, 77 }))).WaitAsync(Schedule.Limit);
+        await Task.WhenAll(_nodes.Select((node, i) => node.UpdateMetadataAsync(new byte[] { (byte)i, 77 }))).WaitAsync(Patience.Limit);
         await AgreeAsync(seed);
-        bool[] heard = await Task.WhenAll(_nodes.Select(node => node.LeaveAsync())).WaitAsync(Schedule.Limit);
+        bool[] heard = await Task.WhenAll(_nodes.Select(node => node.LeaveAsync())).WaitAsync(Patience.Limit);
         Assert.That(heard, Has.Length.EqualTo(NodeCount));
     }
 
     [Test]
     public async Task Concurrent_changes_of_the_metadata_do_not_undo_each_other()
     {
+        await StartAllAsync(Unhurried.Node());
         using var bothHaveRead = new Barrier(2);
         int calls = 0;
         Task ChangeAsync(byte part) => Task.Run(() => _nodes[0].ChangeMetadataAsync(before =>
@@ -63,7 +54,7 @@ public sealed class SharedUseTests
             return (byte[])[.. before.Span, part];
         }));
 
-        await Task.WhenAll(ChangeAsync(1), ChangeAsync(2)).WaitAsync(Schedule.Limit);
+        await Task.WhenAll(ChangeAsync(1), ChangeAsync(2)).WaitAsync(Patience.Limit);
 
         Assert.That(_nodes[0].LocalMember.Metadata.ToArray(), Is.EquivalentTo((byte[])[1, 2]));
     }
@@ -71,6 +62,7 @@ public sealed class SharedUseTests
     [Test]
     public async Task Changing_keys_loses_no_reliable_message([Values(1, 2)] int seed)
     {
+        await StartAllAsync(Unhurried.Node());
         int rotations = Schedule.Count("GOSSIP_KEY_CHANGES", 40);
         using var end = new CancellationTokenSource();
         int[] received = new int[NodeCount];
@@ -89,15 +81,25 @@ public sealed class SharedUseTests
             Parallel.ForEach(_rings, ring => ring.Use(next));
             // What was sealed before is still on its way. A sender that fails ends the wait, and says why.
             Task twiceMore = Task.WhenAll(senders.Select(sender => sender.SentTwiceMoreAsync()));
-            await await Task.WhenAny([twiceMore, .. sending]).WaitAsync(Schedule.Limit);
+            await await Task.WhenAny([twiceMore, .. sending]).WaitAsync(Patience.Limit);
             Parallel.ForEach(_rings, ring => ring.Remove(before));
         }
 
         await end.CancelAsync();
-        await Task.WhenAll(sending).WaitAsync(Schedule.Limit);
-        await Task.WhenAll(_nodes.Select(node => node.ShutdownAsync())).WaitAsync(Schedule.Limit);
-        await Task.WhenAll(readers).WaitAsync(Schedule.Limit);
+        await Task.WhenAll(sending).WaitAsync(Patience.Limit);
+        await Task.WhenAll(_nodes.Select(node => node.ShutdownAsync())).WaitAsync(Patience.Limit);
+        await Task.WhenAll(readers).WaitAsync(Patience.Limit);
         Assert.That(received.Sum(), Is.EqualTo(senders.Sum(sender => sender.Sent)), $"seed {seed}");
+    }
+
+    private async Task StartAllAsync(GossipOptions preset)
+    {
+        for (int i = 0; i < NodeCount; i++)
+        {
+            _nodes.Add(await Cluster.StartAsync(Options(preset, i)));
+        }
+
+        await Task.WhenAll(_nodes.Skip(1).Select(node => node.JoinAsync([$"{_nodes[0].LocalMember.EndPoint}"])));
     }
 
     private Func<Task<string?>> Worker(Random random, int count) => async () =>
@@ -120,7 +122,7 @@ public sealed class SharedUseTests
 
     private async Task AgreeAsync(int seed)
     {
-        using var limit = new CancellationTokenSource(Schedule.Limit);
+        using var limit = new CancellationTokenSource(Patience.Limit);
         while (!_nodes.All(node => node.AliveCount == NodeCount && _nodes.All(other => Knows(node, other.LocalMember))))
         {
             Assert.That(limit.IsCancellationRequested, Is.False, $"seed {seed}: {string.Join(" | ", _nodes.Select(node => string.Join(", ", node.Members)))}");
@@ -141,15 +143,12 @@ public sealed class SharedUseTests
 
     private static byte[] Key(int number) => [.. BitConverter.GetBytes(number), .. new byte[28]];
 
-    private GossipOptions Options(int number) => GossipOptions.Local() with
+    private GossipOptions Options(GossipOptions preset, int number) => preset with
     {
         NodeName = $"node-{number}",
         Transport = _network.CreateTransport(new IPEndPoint(new IPAddress([10, 0, 0, (byte)(1 + number)]), 7946)),
         Keyring = _rings[number],
         GossipInterval = TimeSpan.FromMilliseconds(20),
-        Limits = new() { LeaveTimeout = TimeSpan.FromSeconds(5) },
-        // What a busy machine does not run for a second is slow, not lost.
-        StreamTimeout = TimeSpan.FromSeconds(20),
         RandomSeed = number,
     };
 

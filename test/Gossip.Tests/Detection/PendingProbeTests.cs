@@ -261,7 +261,7 @@ public sealed class PendingProbeTests : IDisposable
             }
         });
 
-        await Task.WhenAll(acks, clock, owner).WaitAsync(TimeSpan.FromSeconds(60));
+        await Task.WhenAll(acks, clock, owner).WaitAsync(Patience.Limit);
         Assert.That(answered, Is.GreaterThan(0), "an ack before the limit must be seen at least once");
     }
 
@@ -285,7 +285,7 @@ public sealed class PendingProbeTests : IDisposable
                 probe.Cancel();
             });
 
-            await Task.WhenAll(ack, cancel, waiting).WaitAsync(TimeSpan.FromSeconds(60));
+            await Task.WhenAll(ack, cancel, waiting).WaitAsync(Patience.Limit);
         }
     }
 }

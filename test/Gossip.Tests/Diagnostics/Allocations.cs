@@ -12,12 +12,30 @@ internal static class Allocations
             action();
         }
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < 100; i++)
+        return Least(() =>
         {
-            action();
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 100; i++)
+            {
+                action();
+            }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        });
+    }
+
+    /// <summary>
+    /// The least of a few measurements. Code that allocates does so in each of them. The runtime does so now and then: when it recompiles
+    /// code, or refills a pool that a collection has emptied.
+    /// </summary>
+    public static long Least(Func<long> measure)
+    {
+        long least = long.MaxValue;
+        for (int round = 0; round < 5 && least > 0; round++)
+        {
+            least = Math.Min(least, measure());
         }
 
-        return GC.GetAllocatedBytesForCurrentThread() - before;
+        return least;
     }
 }

@@ -17,7 +17,7 @@ public sealed class EventWaitingTests
 
         _cluster.Join("b");
 
-        Assert.That(await waiting.WaitAsync(TimeSpan.FromSeconds(30)), Is.True);
+        Assert.That(await waiting.WaitAsync(Patience.Limit), Is.True);
         Assert.That(Read(watch), Is.EqualTo(["joined b"]));
     }
 
@@ -27,7 +27,7 @@ public sealed class EventWaitingTests
         EventSubscription watch = await Caught();
         _cluster.Join("b");
 
-        Assert.That(await watch.WaitAsync(CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromSeconds(30)), Is.True);
+        Assert.That(await watch.WaitAsync(CancellationToken.None).AsTask().WaitAsync(Patience.Limit), Is.True);
     }
 
     [Test]
@@ -76,7 +76,7 @@ public sealed class EventWaitingTests
 
         _cluster.Hub.Complete(error: null);
 
-        Assert.That(await waiting.WaitAsync(TimeSpan.FromSeconds(30)), Is.False);
+        Assert.That(await waiting.WaitAsync(Patience.Limit), Is.False);
     }
 
     [Test]
@@ -118,7 +118,7 @@ public sealed class EventWaitingTests
         {
             read.AddRange(Read(watch));
         }
-        while (await watch.WaitAsync(CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromSeconds(30)));
+        while (await watch.WaitAsync(CancellationToken.None).AsTask().WaitAsync(Patience.Limit));
         return read;
     }
 

@@ -42,7 +42,7 @@ public sealed class AdvertisedHostTests
     [Test]
     public void A_node_whose_host_has_no_address_does_not_start_and_leaves_its_port_free()
     {
-        int port = FreePort();
+        int port = FreePort.Next().Port;
 
         Assert.That(
             () => Cluster.StartAsync(Options(new KnownNames(), port)),
@@ -52,14 +52,7 @@ public sealed class AdvertisedHostTests
         Assert.That(() => socket.Bind(new IPEndPoint(IPAddress.Loopback, port)), Throws.Nothing);
     }
 
-    private static int FreePort()
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
-    }
-
-    private static GossipOptions Options(KnownNames names, int port) => GossipOptions.Local() with
+    private static GossipOptions Options(KnownNames names, int port) => Unhurried.Node() with
     {
         NodeName = "a",
         BindEndPoints = [new IPEndPoint(IPAddress.Loopback, port)],

@@ -34,7 +34,9 @@ public sealed class OverloadRetryTests
     private async Task<int> AttemptsAsync(Func<Exception> failure)
     {
         int attempts = 0;
-        var retry = new OverloadRetry(GossipOptions.Lan() with { TimeProvider = _time }, new Random(1));
+
+        // The clock runs on while the attempts wait for a thread, so it must not limit them.
+        var retry = new OverloadRetry(GossipOptions.Lan() with { TimeProvider = _time, StreamTimeout = TimeSpan.MaxValue }, new Random(1));
         Task trying = retry.RunAsync(
             () =>
             {

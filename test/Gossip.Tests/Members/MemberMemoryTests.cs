@@ -7,19 +7,17 @@ using Gossip.Events;
 using Gossip.Joining;
 using Gossip.Members;
 using Gossip.Scheduling;
+using Gossip.Tests.Diagnostics;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gossip.Tests.Members;
 
 /// <summary>What it takes to remember a member, with all that the node keeps for it once the news has been passed on.</summary>
-[NonParallelizable]
-[Category("Long")] // needs a process of its own: the garbage of other tests would be measured too
 public sealed class MemberMemoryTests
 {
     private const int Members = 10_000;
 
-    /// <summary>It is 348 to 359: what else the process does in the meantime is measured too.</summary>
     private const int BytesEach = 400;
 
     private readonly GossipOptions _options = GossipOptions.Lan();
@@ -47,11 +45,11 @@ public sealed class MemberMemoryTests
     public void Ten_thousand_members_take_at_most_400_bytes_each()
     {
         Hear(0, 100);
-        long before = GC.GetTotalMemory(forceFullCollection: true);
+        long before = HeapSize.Of(this);
 
         Hear(100, 100 + Members);
 
-        long each = (GC.GetTotalMemory(forceFullCollection: true) - before) / Members;
+        long each = (HeapSize.Of(this) - before) / Members;
         TestContext.Out.WriteLine($"{each} bytes");
         Assert.That(each, Is.InRange(100, BytesEach));
         Assert.That(_table.Snapshot, Has.Count.EqualTo(100 + Members));

@@ -75,8 +75,8 @@ public sealed class MemberTableModelTests
     private static void AssertAgree(MemberTable table, Dictionary<string, Member> model, string where)
     {
         table.Publish();
-        Assert.That(table.Snapshot, Is.EquivalentTo(model.Values.Where(member => member.IsLive)), where);
-        Assert.That(table.Snapshot.Departed, Is.EquivalentTo(model.Values.Where(member => !member.IsLive)), where);
+        Assert.That(ByName(table.Snapshot), Is.EqualTo(ByName(model.Values.Where(member => member.IsLive))), where);
+        Assert.That(ByName(table.Snapshot.Departed), Is.EqualTo(ByName(model.Values.Where(member => !member.IsLive))), where);
         Assert.That((table.Count, table.LiveCount), Is.EqualTo((model.Count, model.Values.Count(member => member.IsLive))), where);
         foreach ((string name, Member member) in model)
         {
@@ -87,4 +87,6 @@ public sealed class MemberTableModelTests
 
         Assert.That(table.TryFind("nobody", out _) || table.TryFind("nobody"u8, out _), Is.False, where);
     }
+
+    private static Member[] ByName(IEnumerable<Member> members) => [.. members.OrderBy(member => member.Name, StringComparer.Ordinal)];
 }

@@ -53,7 +53,7 @@ public sealed class MembershipActorTests
         }
 
         mailbox.Post(new MembershipCommand.Leave(done));
-        await done.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        await done.Task.WaitAsync(Patience.Limit);
         stop.Cancel();
         Assert.That(async () => await running, Throws.InstanceOf<OperationCanceledException>());
     }

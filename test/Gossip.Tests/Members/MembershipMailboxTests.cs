@@ -68,7 +68,7 @@ public sealed class MembershipMailboxTests
 
         Post(kind);
 
-        Assert.That(waiting.Wait(TimeSpan.FromSeconds(30)), Is.True);
+        Assert.That(waiting.Wait(Patience.Limit), Is.True);
     }
 
     [Test]
@@ -131,7 +131,7 @@ public sealed class MembershipMailboxTests
         uint[] next = new uint[names.Length];
         while (taken < names.Length * Each)
         {
-            await _mailbox.WaitAsync(CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromSeconds(60));
+            await _mailbox.WaitAsync(CancellationToken.None).AsTask().WaitAsync(Patience.Limit);
             while (_mailbox.TryTakeCommand(out MembershipCommand? command))
             {
                 var suspect = (MembershipCommand.SuspectUnresponsive)command!;

@@ -21,7 +21,7 @@ public sealed class MessageInboxTests
     }
 
     [Test]
-    public void Taking_a_message_makes_room_for_a_waiting_sender()
+    public async Task Taking_a_message_makes_room_for_a_waiting_sender()
     {
         var inbox = new MessageInbox(maximumCount: 1, maximumBytes: 100);
         inbox.TryPost(Message(1));
@@ -30,7 +30,7 @@ public sealed class MessageInboxTests
 
         Assert.That(inbox.TryTake()!.Payload.Length, Is.EqualTo(1));
 
-        Assert.That(() => waiting.IsCompletedSuccessfully, Is.True.After(10_000, 1));
+        await waiting.WaitAsync(Patience.Limit);
         Assert.That(inbox.TryTake()!.Payload.Length, Is.EqualTo(2));
         Assert.That(inbox.TryTake(), Is.Null);
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using Gossip.Detection;
 using Gossip.Security;
+using Gossip.Tests.Diagnostics;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -134,8 +135,11 @@ public sealed class RestAllocationTests : IAsyncDisposable
             Array.ForEach(_nodes, node => node.Receive());
             Array.ForEach(_nodes, start);
             Repeat(round, prepare);
-            packets = PacketsReceived;
-            bytes = Repeat(round, prepare);
+            bytes = Allocations.Least(() =>
+            {
+                packets = PacketsReceived;
+                return Repeat(round, prepare);
+            });
         });
         return (bytes, PacketsReceived - packets);
     }

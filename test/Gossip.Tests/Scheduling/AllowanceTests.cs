@@ -114,10 +114,10 @@ public sealed class AllowanceTests
         Task second = allowance.TakeAsync(new(1, IsMember: false, Source(1)), CancellationToken.None).AsTask();
 
         Assert.That(second.IsCompleted, Is.False, "it has its part");
-        await allowance.TakeAsync(new(60, IsMember: false, Source(2)), CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+        await allowance.TakeAsync(new(60, IsMember: false, Source(2)), CancellationToken.None).AsTask().WaitAsync(Patience.Limit);
 
         allowance.Return(first);
-        await second.WaitAsync(TimeSpan.FromSeconds(30));
+        await second.WaitAsync(Patience.Limit);
     }
 
     private static IPAddress Source(int number) => new([192, 0, 2, (byte)number]);
@@ -127,7 +127,7 @@ public sealed class AllowanceTests
 
     private static async Task<bool> EndedAsync(Task task)
     {
-        await task.WaitAsync(TimeSpan.FromSeconds(10));
+        await task.WaitAsync(Patience.Limit);
         return true;
     }
 }

@@ -7,7 +7,6 @@ namespace Gossip.Tests.Scheduling;
 public sealed class ApplicationCallsTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Enough = TimeSpan.FromSeconds(30);
 
     private readonly FakeTimeProvider _time = new();
 
@@ -19,14 +18,14 @@ public sealed class ApplicationCallsTests
         Task<int> call = HangAsync(calls);
         _time.Advance(Timeout);
 
-        Assert.That(async () => await call.WaitAsync(Enough), Throws.InstanceOf<TimeoutException>().With.Message.EqualTo("It took longer than 10 s."));
+        Assert.That(async () => await call.WaitAsync(Patience.Limit), Throws.InstanceOf<TimeoutException>().With.Message.EqualTo("It took longer than 10 s."));
         Assert.That(await calls.RunAsync(_ => ValueTask.FromResult(1), Timeout, CancellationToken.None), Is.EqualTo(1));
     }
 
     [Test]
     public async Task A_callback_that_blocks_delays_no_caller()
     {
-        var calls = new ApplicationCalls(TimeProvider.System, mostOverdue: 1);
+        var calls = new ApplicationCalls(_time, mostOverdue: 1);
         using var end = new ManualResetEventSlim();
 
         Task<int> call = calls.RunAsync(
@@ -35,11 +34,14 @@ public sealed class ApplicationCallsTests
                 token.Register(end.Wait);
                 return new ValueTask<int>(new TaskCompletionSource<int>().Task);
             },
-            TimeSpan.FromMilliseconds(20),
+            Timeout,
             CancellationToken.None);
 
-        Assert.That(async () => await call.WaitAsync(Enough), Throws.InstanceOf<TimeoutException>().With.Message.StartsWith("It took longer"));
+        Task timer = Task.Run(() => _time.Advance(Timeout));
+
+        Assert.That(async () => await call.WaitAsync(Patience.Limit), Throws.InstanceOf<TimeoutException>().With.Message.StartsWith("It took longer"));
         end.Set();
+        await timer;
     }
 
     [TestCase(false, 5)]
@@ -61,7 +63,7 @@ public sealed class ApplicationCallsTests
                     Timeout,
                     CancellationToken.None);
                 _time.Advance(Timeout);
-                await call.WaitAsync(Enough);
+                await call.WaitAsync(Patience.Limit);
             }
             catch (TimeoutException)
             {

@@ -5,8 +5,6 @@ namespace Gossip.Tests.Scheduling;
 /// <summary>Code of the application can register callbacks on the tokens it is given.</summary>
 public sealed class DeadlineTests
 {
-    private static readonly TimeSpan Enough = TimeSpan.FromSeconds(30);
-
     [Test]
     public async Task A_callback_that_blocks_does_not_delay_the_shutdown_of_the_node()
     {
@@ -20,21 +18,24 @@ public sealed class DeadlineTests
             end.Wait();
         });
 
-        await Task.Run(node.Cancel).WaitAsync(Enough);
+        await Task.Run(node.Cancel).WaitAsync(Patience.Limit);
 
-        await called.Task.WaitAsync(Enough);
+        await called.Task.WaitAsync(Patience.Limit);
         end.Set();
     }
 
     [Test]
     public async Task An_exception_in_a_callback_ends_nothing()
     {
-        using var deadline = new Deadline(TimeSpan.FromMilliseconds(1), TimeProvider.System, CancellationToken.None);
+        var clock = new SkippingClock(Patience.Limit);
+        using var deadline = new Deadline(Patience.Limit, clock, CancellationToken.None);
         var called = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         deadline.Token.Register(called.SetResult);
         deadline.Token.Register(() => throw new InvalidOperationException("the application"));
 
-        await called.Task.WaitAsync(Enough);
+        clock.Skip();
+
+        await called.Task.WaitAsync(Patience.Limit);
 
         Assert.That(deadline.Token.IsCancellationRequested);
     }

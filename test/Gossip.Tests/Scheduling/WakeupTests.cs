@@ -32,7 +32,7 @@ public sealed class WakeupTests
         Wakeup first = new(), second = new();
         first.Set();
 
-        Assert.That(() => Task.WhenAll(PassAsync(first, second), PassAsync(second, first)).WaitAsync(TimeSpan.FromMinutes(1)), Throws.Nothing);
+        Assert.That(() => Task.WhenAll(PassAsync(first, second), PassAsync(second, first)).WaitAsync(Patience.Limit), Throws.Nothing);
 
         static async Task PassAsync(Wakeup own, Wakeup other)
         {

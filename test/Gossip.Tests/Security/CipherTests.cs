@@ -37,7 +37,7 @@ public sealed class CipherTests
                 }
 
                 Assert.That(cipher.TryOpen(nonce, text, tag, label, opened), Is.EqualTo(!isChanged));
-                Assert.That(opened, Is.EqualTo(isChanged ? new byte[message.Length] : message));
+                Assert.That(Convert.ToHexString(opened), Is.EqualTo(Convert.ToHexString(isChanged ? new byte[message.Length] : message)));
             }
         }
         finally

@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Tests.Diagnostics;
 using Gossip.Transports;
 
 namespace Gossip.Tests.Transports;
@@ -37,12 +38,8 @@ public class EndPointCacheTests
     {
         var sources = new SourceEndPoints();
         SocketAddress address = SenderNumber(1).Serialize();
-        sources.Find(address);
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        sources.Find(address);
-
-        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
+        Assert.That(Allocations.OfHundred(() => sources.Find(address)), Is.Zero);
     }
 
     private static IPEndPoint SenderNumber(int number) => new(new IPAddress([10, 0, (byte)(number >> 8), (byte)number]), 7946);

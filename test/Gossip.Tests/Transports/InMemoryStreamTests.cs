@@ -122,9 +122,11 @@ public class InMemoryStreamTests : TransportFixture
     [Test]
     public async Task A_connection_attempt_across_a_partition_waits_until_healed()
     {
+        // The clock runs on while the attempt waits for a thread, so it must not limit it.
+        _network.ConnectTimeout = TimeSpan.FromDays(10);
         Partition partition = _network.Divide([_bob]);
         Task<Stream> attempt = _alice.ConnectAsync(AddressOf(_bob), Deadline).AsTask();
-        _clock.Advance(_network.ConnectTimeout / 2);
+        _clock.Advance(TimeSpan.FromSeconds(10));
         bool early = attempt.IsCompleted;
 
         partition.Dispose();

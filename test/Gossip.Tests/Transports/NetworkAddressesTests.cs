@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Tests.Diagnostics;
 using Gossip.Transports;
 
 namespace Gossip.Tests.Transports;
@@ -47,12 +48,8 @@ public class NetworkAddressesTests
     public void Matching_allocates_nothing()
     {
         byte[] bytes = Ipv6.Address.GetAddressBytes();
-        NetworkAddresses.Matches(Ipv6, bytes, 7946);
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        NetworkAddresses.Matches(Ipv6, bytes, 7946);
-
-        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
+        Assert.That(Allocations.OfHundred(() => NetworkAddresses.Matches(Ipv6, bytes, 7946)), Is.Zero);
     }
 
     [Test]

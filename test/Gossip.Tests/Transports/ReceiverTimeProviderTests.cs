@@ -1,3 +1,4 @@
+using Gossip.Tests.Diagnostics;
 using Gossip.Transports;
 using Microsoft.Extensions.Time.Testing;
 
@@ -170,18 +171,14 @@ public sealed class ReceiverTimeProviderTests
     {
         _time.Enter();
         using ITimer timer = NewTimer(Milliseconds(1));
-        Round();
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < 100; i++)
-        {
-            Round();
-        }
+        int rounds = 0;
 
-        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
-        Assert.That(_fired, Is.EqualTo(101));
+        Assert.That(Allocations.OfHundred(Round), Is.Zero);
+        Assert.That(_fired, Is.EqualTo(rounds));
 
         void Round()
         {
+            rounds++;
             timer.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
             _time.UntilNext();
             _time.Fire();

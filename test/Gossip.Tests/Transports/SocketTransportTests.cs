@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Gossip.Tests.Diagnostics;
 using Gossip.Tests.Transports.Conformance;
 using Gossip.Transports;
 
@@ -54,7 +55,7 @@ public class SocketTransportTests : TransportFixture
     [Test]
     public async Task Fixed_and_free_ports_may_be_mixed()
     {
-        int port = await UnusedPortAsync();
+        int port = FreePort.Next().Port;
 
         SocketTransport alice = await StartAsync(Loopback, new IPEndPoint(IPAddress.Loopback, port));
 
@@ -149,7 +150,7 @@ public class SocketTransportTests : TransportFixture
     [Test]
     public async Task A_failed_start_names_the_endpoint_and_leaves_no_port_bound()
     {
-        int free = await UnusedPortAsync();
+        int free = FreePort.Next().Port;
         IPEndPoint taken = (await StartAsync(Loopback)).LocalEndPoints[0];
         await using SocketTransport failing = Create(new IPEndPoint(IPAddress.Loopback, free), taken);
 
@@ -163,7 +164,7 @@ public class SocketTransportTests : TransportFixture
     [Test]
     public async Task A_port_taken_for_packets_only_fails_the_start()
     {
-        var endPoint = new IPEndPoint(IPAddress.Loopback, await UnusedPortAsync());
+        var endPoint = new IPEndPoint(IPAddress.Loopback, FreePort.Next().Port);
         using Socket taken = Bind(SocketType.Dgram, endPoint.Port);
         await using SocketTransport failing = Create(endPoint);
 
@@ -184,12 +185,8 @@ public class SocketTransportTests : TransportFixture
     {
         SocketTransport alice = await StartAsync(Loopback), bob = await StartAsync(Loopback);
         NodeAddress address = AddressOf(bob);
-        SendMany(alice, address, 1_000);
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        SendMany(alice, address, 1_000);
-
-        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
+        Assert.That(Allocations.OfHundred(() => alice.TrySendPacket("packet"u8, address)), Is.Zero);
     }
 
     [Test]
@@ -218,21 +215,6 @@ public class SocketTransportTests : TransportFixture
     private static SocketTransport Create(params IPEndPoint[] endPoints) => new(new SocketTransportOptions { BindEndPoints = endPoints });
 
     private Task<SocketTransport> StartAsync(params IPEndPoint[] endPoints) => StartAsync(Create(endPoints));
-
-    private async Task<int> UnusedPortAsync()
-    {
-        await using SocketTransport transport = Create(Loopback);
-        await transport.StartAsync(Deadline);
-        return transport.LocalEndPoints[0].Port;
-    }
-
-    private static void SendMany(ITransport transport, NodeAddress address, int count)
-    {
-        for (int index = 0; index < count; index++)
-        {
-            transport.TrySendPacket("packet"u8, address);
-        }
-    }
 
     private static Socket Bind(SocketType type, int port)
     {

@@ -14,7 +14,7 @@ public abstract class TransportFixture
     protected CancellationToken Deadline => _deadline.Token;
 
     [SetUp]
-    public void StartDeadline() => _deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+    public void StartDeadline() => _deadline = new CancellationTokenSource(Patience.Limit);
 
     [TearDown]
     public async Task DisposeTransports()

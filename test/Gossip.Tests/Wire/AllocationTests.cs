@@ -1,5 +1,6 @@
 using System.Buffers;
 using Gossip.Security;
+using Gossip.Tests.Diagnostics;
 using Gossip.Wire;
 
 namespace Gossip.Tests.Wire;
@@ -110,26 +111,5 @@ public sealed class AllocationTests
         return writer.Finish(layers);
     }
 
-    private static void AssertAllocatesNothing(Action action)
-    {
-        for (int i = 0; i < 200; i++)
-        {
-            action();
-        }
-
-        // The runtime sometimes allocates on this thread when it recompiles code: the best of a few rounds counts.
-        long least = long.MaxValue;
-        for (int round = 0; round < 5 && least > 0; round++)
-        {
-            long before = GC.GetAllocatedBytesForCurrentThread();
-            for (int i = 0; i < 100; i++)
-            {
-                action();
-            }
-
-            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
-        }
-
-        Assert.That(least, Is.Zero);
-    }
+    private static void AssertAllocatesNothing(Action action) => Assert.That(Allocations.OfHundred(action), Is.Zero);
 }

@@ -214,9 +214,9 @@ public sealed class LayeredStreamTests
     }
 
     private static MessageStreamReader Reader(byte[] bytes, LayerSettings settings, StreamRole role, int bytesPerRead) =>
-        new(new IncomingBytes(new TrickleStream(bytes, bytesPerRead), new StreamDeadline(StepTimeout, TimeProvider.System)), role, settings);
+        new(new IncomingBytes(new TrickleStream(bytes, bytesPerRead), new StreamDeadline(StepTimeout, new FakeTimeProvider())), role, settings);
 
-    private static MessageStreamWriter Writer(LayerSettings settings, StreamRole role) => new(StepTimeout, TimeProvider.System, role, settings);
+    private static MessageStreamWriter Writer(LayerSettings settings, StreamRole role) => new(StepTimeout, new FakeTimeProvider(), role, settings);
 
     private static NUnit.Framework.Constraints.ContainsConstraint Refused(string said) =>
         Throws.InstanceOf<WireException>().With.Message.Contain(said);

@@ -228,10 +228,10 @@ public sealed class MessageStreamTests
     }
 
     private static MessageStreamReader Reader(byte[] bytes, int bytesPerRead = int.MaxValue) =>
-        new(new IncomingBytes(new TrickleStream(bytes, bytesPerRead), new StreamDeadline(StepTimeout, TimeProvider.System)), StreamRole.Listener, LayerSettings.Plain);
+        new(new IncomingBytes(new TrickleStream(bytes, bytesPerRead), new StreamDeadline(StepTimeout, new FakeTimeProvider())), StreamRole.Listener, LayerSettings.Plain);
 
     private static MessageStreamWriter Writer() =>
-        new(StepTimeout, TimeProvider.System, StreamRole.Dialler, LayerSettings.Plain);
+        new(StepTimeout, new FakeTimeProvider(), StreamRole.Dialler, LayerSettings.Plain);
 
     private static byte[] Compress(byte[] message)
     {
@@ -255,7 +255,7 @@ public sealed class MessageStreamTests
 
     private static async Task ReadAnyAsync(Stream stream, TimeProvider? time = null)
     {
-        using var reader = new MessageStreamReader(new IncomingBytes(stream, new StreamDeadline(StepTimeout, time ?? TimeProvider.System)), StreamRole.Listener, LayerSettings.Plain);
+        using var reader = new MessageStreamReader(new IncomingBytes(stream, new StreamDeadline(StepTimeout, time ?? new FakeTimeProvider())), StreamRole.Listener, LayerSettings.Plain);
         switch (await reader.ReadTypeAsync(default))
         {
             case MessageType.PushPull:

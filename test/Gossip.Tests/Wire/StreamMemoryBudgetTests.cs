@@ -27,7 +27,7 @@ public sealed class StreamMemoryBudgetTests
 
         first.Dispose();
 
-        await reading.WaitAsync(TimeSpan.FromSeconds(10));
+        await reading.WaitAsync(Patience.Limit);
         second.Dispose();
         Assert.That(budget.Reserved, Is.Zero);
     }
@@ -43,7 +43,7 @@ public sealed class StreamMemoryBudgetTests
 
         _time.Advance(TimeSpan.FromSeconds(9));
 
-        Assert.That(async () => await reading.WaitAsync(TimeSpan.FromSeconds(10)), Throws.TypeOf<WireException>().With.Message.EndsWith(ErrorMessage.TooMuchMemory));
+        Assert.That(async () => await reading.WaitAsync(Patience.Limit), Throws.TypeOf<WireException>().With.Message.EndsWith(ErrorMessage.TooMuchMemory));
     }
 
     [Test]
@@ -100,7 +100,7 @@ public sealed class StreamMemoryBudgetTests
 
         Task reading = reader.ReadTypeAsync(CancellationToken.None).AsTask();
 
-        Assert.That(async () => await reading.WaitAsync(TimeSpan.FromSeconds(10)), Throws.TypeOf<WireException>().With.Message.Contains("LZW"));
+        Assert.That(async () => await reading.WaitAsync(Patience.Limit), Throws.TypeOf<WireException>().With.Message.Contains("LZW"));
         Assert.That(budget.Arriving.Taken, Is.EqualTo(2 * (length - 1)));
     }
 

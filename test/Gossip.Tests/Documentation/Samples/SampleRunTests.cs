@@ -37,7 +37,7 @@ public sealed class SampleRunTests : IAsyncDisposable
         Task watch = LifecycleSamples.WatchAsync(web1, lines.Add, cancellationToken);
 
         await web2.LeaveAsync(cancellationToken);
-        await UntilAsync(() => !web1.Members.Any(member => member.Name == "web-2"), cancellationToken);
+        await Eventually.Async(() => !web1.Members.Any(member => member.Name == "web-2"));
         await web1.ShutdownAsync();
         await watch;
 
@@ -53,7 +53,7 @@ public sealed class SampleRunTests : IAsyncDisposable
 
         await web1.SendAsync(web2.LocalMember, new byte[12], Delivery.BestEffort, cancellationToken);
         await web1.SendAsync(web2.LocalMember, new byte[100_000], Delivery.Reliable, cancellationToken);
-        await UntilAsync(() => received.Count == 2, cancellationToken);
+        await Eventually.Async(() => received.Count == 2);
         await web2.ShutdownAsync();
         await reading;
 
@@ -66,9 +66,15 @@ public sealed class SampleRunTests : IAsyncDisposable
     {
         await StartAsync("seed", 5);
 
-        Assert.That(
-            await MessageSamples.BroadcastAsync(Options(1), cancellationToken),
-            Is.EqualTo((BroadcastOutcome.Replaced, BroadcastOutcome.Sent)));
+        // On the node's own scheduler, so that it cannot gossip between the two calls.
+        TaskScheduler scheduler = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+        (BroadcastOutcome, BroadcastOutcome) outcomes = await Task.Factory.StartNew(
+            () => MessageSamples.BroadcastAsync(Options(1) with { Scheduler = scheduler }, cancellationToken),
+            cancellationToken,
+            TaskCreationOptions.None,
+            scheduler).Unwrap();
+
+        Assert.That(outcomes, Is.EqualTo((BroadcastOutcome.Replaced, BroadcastOutcome.Sent)));
     }
 
     [Test]
@@ -97,13 +103,13 @@ public sealed class SampleRunTests : IAsyncDisposable
             Assert.ThrowsAsync<JoinFailedException>(() => test.JoinAsync(["10.0.0.5"], cancellationToken))!.Message,
             Does.Contain("this is the production cluster"));
 
-        await UntilAsync(() => _started[0].Members.Any(member => member.Name == "same"), cancellationToken);
+        await Eventually.Async(() => _started[0].Members.Any(member => member.Name == "same"));
         Assert.That(_started[0].Members.Select(member => member.Name), Is.EquivalentTo(new[] { "seed", "same" }));
     }
 
     [Test]
     public async Task A_cluster_lives_in_memory(CancellationToken cancellationToken) =>
-        Assert.That(await NetworkSamples.InMemoryAsync(GossipOptions.Local(), cancellationToken));
+        Assert.That(await NetworkSamples.InMemoryAsync(Unhurried.Node(), cancellationToken));
 
     [Test]
     public void A_key_is_rotated() => Assert.That(SecuritySamples.Rotate(Keyring.GenerateKey()), Has.Length.EqualTo(32));
@@ -176,7 +182,7 @@ public sealed class SampleRunTests : IAsyncDisposable
         var lines = new List<string>();
 
         Task watch = JoiningSamples.WatchAsync(alone, lines.Add, cancellationToken);
-        await UntilAsync(() => lines.Count > 0, cancellationToken);
+        await Eventually.Async(() => lines.Count > 0);
         await alone.ShutdownAsync();
         await watch;
 
@@ -209,7 +215,7 @@ public sealed class SampleRunTests : IAsyncDisposable
         Cluster first = await StartAsync("web-1", 1);
         Cluster second = await StartAsync("web-2", 2);
         await second.JoinAsync(["10.0.0.1"], cancellationToken);
-        await UntilAsync(() => first.AliveCount == 2, cancellationToken);
+        await Eventually.Async(() => first.AliveCount == 2);
         return (first, second);
     }
 
@@ -221,18 +227,8 @@ public sealed class SampleRunTests : IAsyncDisposable
         return cluster;
     }
 
-    private GossipOptions Options(byte address) => GossipOptions.Local() with
+    private GossipOptions Options(byte address) => Unhurried.Node() with
     {
         Transport = _network.CreateTransport(new IPEndPoint(new IPAddress([10, 0, 0, address]), GossipOptions.DefaultPort)),
     };
-
-    /// <summary>Waits for something that the nodes do, without sleeping.</summary>
-    private static async Task UntilAsync(Func<bool> condition, CancellationToken cancellationToken)
-    {
-        while (!condition())
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
-    }
 }

@@ -13,6 +13,9 @@ internal sealed class ListServer : IDisposable
 
     public ListServer()
     {
+        // A proxy that the environment names could not reach this server.
+        HttpClient.DefaultProxy = new WebProxy();
+
         // The platform keeps lists on disk, by their address.
         Address = $"http://{(IPEndPoint)_listener.LocalEndPoint!}/{Guid.NewGuid()}";
         _ = ServeAsync();

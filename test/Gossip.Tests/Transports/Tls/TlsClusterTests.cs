@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Gossip.Transports.Tls;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Transports.Tls;
 
@@ -75,24 +76,34 @@ public sealed class TlsClusterTests
     [Test]
     public async Task A_node_refused_for_too_many_handshakes_joins_a_moment_later(CancellationToken cancellationToken)
     {
-        var transport = new TlsTransport(_authority.Options("seed") with { MaximumHandshakes = 2 });
-        Cluster seed = await StartAsync(transport, GossipOptions.Lan() with { NodeName = "seed" });
-        Cluster joiner = await StartAsync(new TlsTransport(_authority.Options("joiner")), GossipOptions.Lan() with { NodeName = "joiner" });
+        string name = $"seed-{Guid.NewGuid():N}";
+        using var measured = new TlsMeasurements(name);
+        var transport = new TlsTransport(Unhurried.Tls(_authority.Options(name)) with { MaximumHandshakes = 2 });
+        Cluster seed = await StartAsync(transport, Unhurried.Node() with { NodeName = name });
+
+        // The joiner's time stands still until there is room, so that it does not use up its attempts before.
+        var time = new FakeTimeProvider();
+        Cluster joiner = await StartAsync(
+            new TlsTransport(Unhurried.Tls(_authority.Options("joiner"))),
+            Unhurried.Node() with { NodeName = "joiner", TimeProvider = time });
         using var occupant = new TcpClient();
         await occupant.ConnectAsync(seed.LocalMember.EndPoint, cancellationToken);
 
         Task<JoinResult> joining = joiner.JoinAsync([$"{seed.LocalMember.EndPoint}"], cancellationToken);
-        while (transport.Statistics.ConnectionsRefused == 0)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(5), cancellationToken);
-        }
-
+        await Eventually.Async(() => transport.Statistics.ConnectionsRefused > 0);
         occupant.Close();
+        await Eventually.Async(() => measured["gossip.tls.handshake.failures hung_up"] == 1);
+        await Eventually.Async(() =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(50));
+            return joining.IsCompleted;
+        });
 
         Assert.That((await joining).Contacted, Is.EqualTo(1));
     }
 
     [Test]
+    [Category("Long")] // waits for a suspicion that outlasts any stall
     public async Task Members_with_renewed_certificates_stay_and_with_expired_ones_fail(CancellationToken cancellationToken)
     {
         using var folder = new CertificateFolder();
@@ -130,7 +141,7 @@ public sealed class TlsClusterTests
     }
 
     private Task<Cluster> StartAsync(TlsTransportOptions transport) =>
-        StartAsync(new TlsTransport(transport), GossipOptions.Local() with { NodeName = transport.NodeName });
+        StartAsync(new TlsTransport(Unhurried.Tls(transport)), Unhurried.ProbingNode() with { NodeName = transport.NodeName });
 
     private async Task<Cluster> StartAsync(TlsTransport transport, GossipOptions options)
     {

@@ -8,6 +8,7 @@ using System.Security.Cryptography.X509Certificates;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Transports.Tls;
 
@@ -39,20 +40,23 @@ public sealed class TlsFaultTests : TlsFixture
     public async Task Packets_reach_a_peer_again_after_a_stranger_answered_at_its_address()
     {
         using X509Certificate2 malformed = Malformed("bob", MalformedExtensions[0]);
-        var place = new IPEndPoint(IPAddress.Loopback, 0);
-        TlsTransport alice = await StartAsync(Options("alice") with { RetryDelay = TimeSpan.Zero });
-        using (Socket listener = RawTlsPeer.Listen())
+        IPEndPoint place = FreePort.Next();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        TlsTransport alice = await StartAsync(Options("alice") with { TimeProvider = time, SendQueueDepth = 65_536 });
+        using (var listener = new TcpListener(place))
         {
-            place = (IPEndPoint)listener.LocalEndPoint!;
-            Task serving = ShowAsync(listener, malformed);
+            listener.Start();
+            Task serving = ShowAsync(listener.Server, malformed);
             alice.TrySendPacket([1], new NodeAddress("bob", place));
             await serving;
         }
 
+        // The queue has room, so a packet is refused only once the attempt has failed.
+        await EventuallyAsync(() => !alice.TrySendPacket([1], new NodeAddress("bob", place)));
         TlsTransport bob = await StartAsync(Options("bob") with { BindEndPoints = [place] });
+        time.Advance(TimeSpan.FromSeconds(2));
 
-        // A packet that is queued before the first attempt has failed is lost with it.
-        await EventuallyAsync(() => alice.TrySendPacket([2], AddressOf("bob", bob)) && bob.Statistics.PacketsReceived > 0);
+        await DeliverAsync(alice, bob, AddressOf("bob", bob), [2]);
     }
 
     [Test]

@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Gossip.Tests.Clusters;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Transports.Tls;
 
@@ -26,8 +27,9 @@ public abstract class TlsFixture : TransportFixture
         Log.Dispose();
     }
 
+    /// <summary>Time stands still, so that no timeout passes unless the test advances it.</summary>
     private protected TlsTransportOptions Options(string name, X509Certificate2? certificate = null) =>
-        Authority.Options(name, certificate ?? Authority.Issue(name)) with { LoggerFactory = Log };
+        Authority.Options(name, certificate ?? Authority.Issue(name)) with { LoggerFactory = Log, TimeProvider = new FakeTimeProvider(DateTimeOffset.UtcNow) };
 
     private protected Task<TlsTransport> StartAsync(string name, X509Certificate2? certificate = null) => StartAsync(Options(name, certificate));
 

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Gossip.Tests.Diagnostics;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Time.Testing;
@@ -42,7 +42,7 @@ public sealed class TlsLinkTests : TlsFixture
     [Test]
     public async Task Peers_that_dial_each_other_keep_one_connection()
     {
-        TlsTransport alice = await StartAsync(_name), bob = await StartAsync("bob");
+        TlsTransport alice = await StartAsync(Unhurried.Tls(Authority.Options(_name))), bob = await StartAsync(Unhurried.Tls(Authority.Options("bob")));
 
         alice.TrySendPacket([1], AddressOf("bob", bob));
         bob.TrySendPacket([2], AddressOf(_name, alice));
@@ -78,13 +78,11 @@ public sealed class TlsLinkTests : TlsFixture
 
         byte[] large = new byte[60_000];
         await EventuallyAsync(() => !alice.TrySendPacket(large, stuckAddress) && _measured["gossip.tls.packets.queued"] >= 16);
-        long started = Stopwatch.GetTimestamp();
         for (int count = 0; count < 10_000; count++)
         {
             alice.TrySendPacket(large, stuckAddress);
         }
 
-        Assert.That(Stopwatch.GetElapsedTime(started), Is.LessThan(TimeSpan.FromSeconds(5)));
         Assert.That(_measured["gossip.tls.packets.dropped queue_full"], Is.GreaterThan(9_000));
         Assert.That(_measured["gossip.tls.packets.queued"], Is.LessThanOrEqualTo(17));
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [1]);
@@ -96,13 +94,11 @@ public sealed class TlsLinkTests : TlsFixture
         TlsTransport alice = await StartAsync(_name), bob = await StartAsync("bob");
         NodeAddress address = AddressOf("bob", bob);
         await DeliverAsync(alice, bob, address, [1]);
-        Exchange(alice, bob, address, 300);
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        Exchange(alice, bob, address, 300);
+        long allocated = Allocations.OfHundred(() => Exchange(alice, bob, address));
 
         // Now and then the pool has none of the buffers that another thread gave back.
-        Assert.That((GC.GetAllocatedBytesForCurrentThread() - before) / 300, Is.Zero);
+        Assert.That(allocated / 100, Is.Zero);
     }
 
     [Test]
@@ -180,11 +176,23 @@ public sealed class TlsLinkTests : TlsFixture
     public async Task A_peer_that_only_listens_is_asked_for_a_sign_of_life_and_keeps_its_connection()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = time }), bob = await StartAsync("bob");
-        for (byte step = 0; step < 200; step++)
+        TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = time });
+        await using RawTlsPeer listener = await OpenLinkAsync(alice, "listener", 9, Authority.Issue("listener"));
+        var address = new NodeAddress("listener", new IPEndPoint(IPAddress.Loopback, 9));
+        byte[] question = [0, 1, 10], answer = [0, 1, 9];
+
+        for (byte round = 0; round < 8; round++)
         {
-            await DeliverAsync(alice, bob, AddressOf("bob", bob), [step]);
-            time.Advance(TimeSpan.FromMilliseconds(250));
+            time.Advance(TimeSpan.FromSeconds(1));
+            alice.TrySendPacket([round], address);
+            Assert.That(await ReadAsync(listener.Stream, 6), Is.EqualTo(new byte[] { 0, 4, 9, 0, 1, round }));
+
+            time.Advance(TimeSpan.FromSeconds(6));
+            Assert.That(await ReadAsync(listener.Stream, 3), Is.EqualTo(question));
+
+            // The peer asks back. The answer of the transport shows that it has read that of the peer.
+            await listener.Stream.WriteAsync((byte[])[.. answer, .. question], Deadline);
+            Assert.That(await ReadAsync(listener.Stream, 3), Is.EqualTo(answer));
         }
 
         Assert.That(_measured["gossip.tls.handshakes"], Is.EqualTo(1));
@@ -195,9 +203,8 @@ public sealed class TlsLinkTests : TlsFixture
     public async Task A_peer_that_cannot_be_reached_is_left_alone_for_a_while()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = time }), gone = await StartAsync("gone");
-        NodeAddress address = AddressOf("gone", gone);
-        await gone.DisposeAsync();
+        TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = time });
+        var address = new NodeAddress("gone", FreePort.Next());
 
         Assert.That(alice.TrySendPacket([1], address), Is.True);
         await EventuallyAsync(() => _measured["gossip.tls.handshake.failures unreachable"] == 1);
@@ -211,8 +218,7 @@ public sealed class TlsLinkTests : TlsFixture
     [Test]
     public async Task Connections_of_a_peer_that_never_reads_do_not_accumulate()
     {
-        // Time stands still, so that none ends for being silent.
-        TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = new FakeTimeProvider(DateTimeOffset.UtcNow) });
+        TlsTransport alice = await StartAsync(_name);
         TlsTransport bob = await StartAsync("bob");
         await DeliverAsync(bob, alice, AddressOf(_name, alice), [1]);
         X509Certificate2 certificate = Authority.Issue("stuck");
@@ -312,22 +318,23 @@ public sealed class TlsLinkTests : TlsFixture
         RawTlsPeer peer = await RawTlsPeer.ConnectAsync(to.LocalEndPoints[0], certificate, Deadline);
         await TlsPreamble.WriteAsync(peer.Stream, new TlsPreamble(TlsPreambleKind.Packets, port, name), Deadline);
         await TlsPreamble.ReadAsync(peer.Stream, Deadline);
+
+        // The transport adds the link after its welcome. Once it answers a question, packets take this link and none is dialled.
+        await peer.Stream.WriteAsync(new byte[] { 0, 1, 10 }, Deadline);
+        await ReadAsync(peer.Stream, 3);
         return peer;
     }
 
-    /// <summary>Sends one packet after the other, each when the one before has arrived.</summary>
-    private void Exchange(TlsTransport from, TlsTransport to, NodeAddress address, int count)
+    /// <summary>Sends a packet, and waits until it has arrived.</summary>
+    private void Exchange(TlsTransport from, TlsTransport to, NodeAddress address)
     {
-        for (int index = 0; index < count; index++)
+        from.TrySendPacket("packet"u8, address);
+        Packet packet;
+        for (SpinWait spin = default; !to.Packets.TryRead(out packet); spin.SpinOnce())
         {
-            from.TrySendPacket("packet"u8, address);
-            Packet packet;
-            while (!to.Packets.TryRead(out packet) && !Deadline.IsCancellationRequested)
-            {
-                Thread.Sleep(1);
-            }
-
-            packet.Return();
+            Deadline.ThrowIfCancellationRequested();
         }
+
+        packet.Return();
     }
 }

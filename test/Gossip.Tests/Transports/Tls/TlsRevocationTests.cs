@@ -88,7 +88,7 @@ public sealed class TlsRevocationTests : TlsFixture
         using var server = new ListServer();
         X509Certificate2 revoked = Authority.IssueWithListAt("bob", server.Address), good = Authority.IssueWithListAt("carol", server.Address);
         server.Answer = Authority.RevocationList(revoked);
-        TlsTransport alice = await StartAsync(Options("alice") with { RevocationMode = X509RevocationMode.Online });
+        TlsTransport alice = await StartAsync(Asking("alice"));
         TlsTransport bob = await StartAsync("bob", revoked), carol = await StartAsync("carol", good);
 
         Assert.That(await RefusalAsync(alice, AddressOf("carol", carol)), Is.EqualTo("no refusal"));
@@ -100,16 +100,15 @@ public sealed class TlsRevocationTests : TlsFixture
     public async Task Certificates_are_refused_when_the_authority_does_not_answer_in_time()
     {
         using var server = new ListServer();
-        TlsTransport alice = await StartAsync(
-            Options("alice") with { RevocationMode = X509RevocationMode.Online, HandshakeTimeout = TimeSpan.FromSeconds(2) });
+        var clock = new SkippingClock(Patience.Limit / 2);
+        TlsTransport alice = await StartAsync(Asking("alice") with { TimeProvider = clock });
         TlsTransport[] peers = await Task.WhenAll(Enumerable.Range(0, 8).Select(number =>
             StartAsync($"peer-{number}", Authority.IssueWithListAt($"peer-{number}", $"{server.Address}{number}"))));
-        long started = System.Diagnostics.Stopwatch.GetTimestamp();
+        Task<string[]> refusals = Task.WhenAll(peers.Select(peer => RefusalAsync(peer, AddressOf("alice", alice))));
+        await EventuallyAsync(() => server.Questions > 0);
+        clock.Skip();
 
-        string[] refusals = await Task.WhenAll(peers.Select((peer, number) => RefusalAsync(peer, AddressOf("alice", alice))));
-
-        Assert.That(refusals, Has.All.Contains("the revocation status of its certificate"));
-        Assert.That(System.Diagnostics.Stopwatch.GetElapsedTime(started), Is.LessThan(TimeSpan.FromSeconds(4)));
+        Assert.That(await refusals, Has.All.Contains("the revocation status of its certificate is unknown: there was no answer in time"));
         Assert.That(server.Questions, Is.GreaterThan(0).And.LessThanOrEqualTo(8));
     }
 
@@ -118,7 +117,7 @@ public sealed class TlsRevocationTests : TlsFixture
     {
         using var server = new ListServer();
         using var strangers = new TestAuthority("Strangers");
-        TlsTransport alice = await StartAsync(Options("alice") with { RevocationMode = X509RevocationMode.Online });
+        TlsTransport alice = await StartAsync(Asking("alice"));
         TlsTransport stranger = await StartAsync("stranger", strangers.IssueWithListAt("stranger", server.Address));
 
         Assert.That(await RefusalAsync(stranger, AddressOf("alice", alice)), Does.Contain("which is not trusted"));
@@ -165,4 +164,7 @@ public sealed class TlsRevocationTests : TlsFixture
             Assert.That(() => RevocationLists.Read(damaged, [Authority.Certificate]), Throws.TypeOf<CryptographicException>(), $"round {round}");
         }
     }
+
+    /// <summary>A node that asks authorities. The platform limits a download by the system's clock, to half of the handshake timeout.</summary>
+    private TlsTransportOptions Asking(string name) => Unhurried.Tls(Options(name)) with { RevocationMode = X509RevocationMode.Online };
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Transports.Tls;
 
@@ -67,16 +68,25 @@ public sealed class TlsStreamTests : TlsFixture
     [Test]
     public async Task Silent_strangers_are_disconnected_and_do_not_block_others()
     {
-        TlsTransport bob = await StartAsync(Options("bob") with { MaximumHandshakes = 16, HandshakeTimeout = TimeSpan.FromSeconds(1) });
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        TlsTransport bob = await StartAsync(Options("bob") with { MaximumHandshakes = 16, HandshakeTimeout = TimeSpan.FromSeconds(1), TimeProvider = time });
         TlsTransport alice = await StartAsync("alice");
         Socket[] strangers = [.. Enumerable.Range(0, 64).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp))];
         try
         {
-            await Task.WhenAll(strangers.Select(stranger => EndAsync(stranger, bob.LocalEndPoints[0])));
+            Task ended = Task.WhenAll(strangers.Select(stranger => EndAsync(stranger, bob.LocalEndPoints[0])));
 
-            Assert.That(bob.Statistics.ConnectionsRefused, Is.GreaterThan(0));
-            Assert.That(await RefusalAsync(alice, AddressOf("bob", bob)), Is.EqualTo("no refusal"));
-            Assert.That(Log.Lines, Has.Some.Contains("it did not identify itself within 1 s"));
+            // Half of the places are for strangers, and half of those for one address.
+            await EventuallyAsync(() => bob.Statistics.ConnectionsRefused == 64 - 4);
+            await EventuallyAsync(() =>
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                return ended.IsCompleted && Log.Lines.Any(line => line.Contains("it did not identify itself within 1 s"));
+            });
+            await ended;
+
+            // A place is given back just after its connection is closed.
+            await Eventually.Async(async () => await RefusalAsync(alice, AddressOf("bob", bob)) == "no refusal");
         }
         finally
         {
@@ -87,7 +97,7 @@ public sealed class TlsStreamTests : TlsFixture
     [Test]
     public async Task Silent_strangers_do_not_keep_a_known_peer_out()
     {
-        TlsTransport bob = await StartAsync(Options("bob") with { MaximumHandshakes = 8, HandshakeTimeout = TimeSpan.FromMinutes(1) });
+        TlsTransport bob = await StartAsync(Options("bob") with { MaximumHandshakes = 8 });
         TlsTransport alice = await StartAsync("alice");
         Assert.That(await RefusalAsync(alice, AddressOf("bob", bob)), Is.EqualTo("no refusal"));
         var strangers = new List<Socket>();
