@@ -20,7 +20,7 @@ public sealed class AgentJoinTests
         await using CommandRun agent = Start("a", "--join", $"127.0.0.1:{port}", "--retry-join");
         await EventAsync(agent, "started");
 
-        await using CommandRun late = new(["agent", "--name", "late", "--bind", $"127.0.0.1:{port}", "--preset", "local", "--json"]);
+        await using CommandRun late = new(["agent", "--name", "late", "--bind", $"127.0.0.1:{port}", "--preset", "wan", "--json"]);
 
         await UntilJoinedAsync(agent);
         Assert.That(agent.Output, Does.Not.Contain("join-result"));
@@ -90,7 +90,7 @@ public sealed class AgentJoinTests
     }
 
     private CommandRun StartRemembering(string name, int port, params string[] more) =>
-        new(["agent", "--name", name, "--bind", $"127.0.0.1:{port}", "--preset", "local", "--json", "--peers-file", Path.Combine(_folder, name), .. more]);
+        new(["agent", "--name", name, "--bind", $"127.0.0.1:{port}", "--preset", "wan", "--json", "--peers-file", Path.Combine(_folder, name), .. more]);
 
     private static async Task UntilJoinedAsync(CommandRun agent) => await agent.LineAsync("{\"event\":\"join-state\",\"state\":\"joined\"");
 }

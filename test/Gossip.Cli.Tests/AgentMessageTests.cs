@@ -52,7 +52,7 @@ public sealed class AgentMessageTests
     {
         await using CommandRun first = Start("first");
         string seed = Text(await EventAsync(first, "started"), "address")!;
-        await using var second = new CommandRun("agent", "--name", "second", "--bind", "127.0.0.2:0", "--preset", "local", "--json", "--join", seed);
+        await using var second = new CommandRun("agent", "--name", "second", "--bind", "127.0.0.2:0", "--preset", "wan", "--json", "--join", seed);
         await first.LineAsync("\"joined\",\"name\":\"second\"");
         await second.LineAsync("\"joined\",\"name\":\"first\"");
 
@@ -117,7 +117,7 @@ public sealed class AgentMessageTests
         JsonElement pong = await EventAsync(_a, "pong");
 
         Assert.That(Text(pong, "name"), Is.EqualTo("b"));
-        Assert.That(pong.GetProperty("rtt").GetInt64(), Is.InRange(1, 1_000_000));
+        Assert.That(pong.GetProperty("rtt").GetInt64(), Is.InRange(1, Patience.Limit.TotalMicroseconds));
     }
 
     [Test]

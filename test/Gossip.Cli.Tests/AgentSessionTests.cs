@@ -151,7 +151,7 @@ public sealed class AgentSessionTests
     [Test]
     public async Task Output_is_readable_text_without_json()
     {
-        await using var agent = new CommandRun("agent", "--name", "a", "--bind", "127.0.0.1:0", "--preset", "local");
+        await using var agent = new CommandRun("agent", "--name", "a", "--bind", "127.0.0.1:0", "--preset", "wan");
 
         Assert.That(await agent.LineAsync("listens on"), Does.Contain("a listens on 127.0.0.1:"));
         Assert.That(await agent.LineAsync("joined"), Does.Contain("a 127.0.0.1:"));

@@ -14,6 +14,7 @@ public sealed class AgentTopicTests
         await using (a)
         await using (b)
         {
+            await UntilLinkedAsync(a, b);
             b.Type("subscribe news");
             b.Type("health"); // answered once the subscription is known
             await EventAsync(b, "health");
@@ -36,15 +37,7 @@ public sealed class AgentTopicTests
         await using (b)
         {
             a.Type("set colour light green");
-            string? value = null;
-            for (int i = 0; i < 100 && value is null; i++)
-            {
-                b.Type("get colour");
-                value = (await EventAsync(b, "value")).TryGetProperty("value", out JsonElement found) ? found.GetString() : null;
-                await Task.Delay(20);
-            }
-
-            Assert.That(value, Is.EqualTo("light green"));
+            await UntilValueAsync(b, "colour", "light green");
         }
     }
 
@@ -56,6 +49,7 @@ public sealed class AgentTopicTests
         await using (a)
         await using (b)
         {
+            await UntilLinkedAsync(a, b);
             a.Type($"rotate-key {newKey}");
             string after = $"{(await EventAsync(a, "keys")).GetProperty("keys")}";
             b.Type("keys");
@@ -74,9 +68,9 @@ public sealed class AgentTopicTests
         await using CommandRun b = Start("b", "--key", oldKey, "--join", address);
         await a.LineAsync("\"joined\",\"name\":\"b\"");
 
-        CommandRun run = await CommandRun.ToTheEndAsync("keys", "rotate", address, "--key", oldKey);
+        await using var run = new CommandRun(new SlowTime(), "keys", "rotate", address, "--key", oldKey); // it waits only a second for its links
 
-        Assert.That(await run.ExitCode, Is.Zero, run.Error);
+        Assert.That(await run.EndAsync(), Is.Zero, run.Error);
         Assert.That(run.Error, Does.Contain("every member uses the new key"));
         a.Type("keys");
         b.Type("keys");
@@ -87,12 +81,31 @@ public sealed class AgentTopicTests
     }
 
     [Test]
-    public async Task The_command_keys_rotate_fails_where_no_member_is([Values("127.0.0.1", "localhost", "[::1]")] string address)
+    public async Task The_command_keys_rotate_fails_where_no_member_is([Values("127.0.0.1", "localhost", "[::1]")] string host)
     {
-        CommandRun run = await CommandRun.ToTheEndAsync("keys", "rotate", address, "--key", Convert.ToBase64String(new byte[32]));
+        int port = FreePort.Next().Port;
+
+        CommandRun run = await CommandRun.ToTheEndAsync("keys", "rotate", $"{host}:{port}", "--key", Convert.ToBase64String(new byte[32]));
 
         Assert.That(await run.ExitCode, Is.Not.Zero);
         Assert.That(run.Output, Is.Empty, "no key that nothing uses");
-        Assert.That(run.Error, Does.Contain("7946"));
+        Assert.That(run.Error, Does.Contain($"{port}"));
     }
+
+    [Test]
+    public void The_command_keys_rotate_uses_the_default_port_if_none_is_given([Values("127.0.0.1", "localhost", "[::1]")] string host) =>
+        Assert.That(Keys.KeyRotationSession.WithPort(host), Is.EqualTo($"{host}:7946"));
+
+    /// <summary>A value that has arrived shows that the messengers of both are connected.</summary>
+    private static Task UntilLinkedAsync(CommandRun a, CommandRun b)
+    {
+        a.Type("set linked yes");
+        return UntilValueAsync(b, "linked", "yes");
+    }
+
+    private static Task UntilValueAsync(CommandRun agent, string key, string value) => Eventually.Async(async () =>
+    {
+        agent.Type($"get {key}");
+        return (await EventAsync(agent, "value")).TryGetProperty("value", out JsonElement found) && found.GetString() == value;
+    });
 }

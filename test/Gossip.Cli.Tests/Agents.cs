@@ -7,7 +7,7 @@ internal static class Agents
 {
     /// <summary>Starts an agent.</summary>
     public static CommandRun Start(string name, params string[] more) =>
-        new(["agent", "--name", name, "--bind", "127.0.0.1:0", "--preset", "local", "--json", .. more]);
+        new(["agent", "--name", name, "--bind", "127.0.0.1:0", "--preset", "wan", "--json", .. more]);
 
     /// <summary>Starts an agent that joins another.</summary>
     public static async Task<CommandRun> JoinAsync(string name, CommandRun seed, params string[] more) =>

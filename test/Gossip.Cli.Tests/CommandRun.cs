@@ -5,14 +5,17 @@ namespace Gossip.Cli.Tests;
 /// <summary>One run of the command in this process: its lines can be awaited, its input typed.</summary>
 internal sealed class CommandRun : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
     private readonly TypedInput _input = new();
     private readonly LineCollector _output = new();
     private readonly LineCollector _error = new();
 
-    public CommandRun(params string[] args) =>
-        ExitCode = Task.Run(() => GossipCommand.RunAsync(args, new CommandStreams(_input, _output, _error), Stop, TimeProvider.System));
+    public CommandRun(params string[] args)
+        : this(TimeProvider.System, args)
+    {
+    }
+
+    public CommandRun(TimeProvider time, params string[] args) =>
+        ExitCode = Task.Run(() => GossipCommand.RunAsync(args, new CommandStreams(_input, _output, _error), Stop, time));
 
     public StopRequests Stop { get; } = new();
 
@@ -27,7 +30,7 @@ internal sealed class CommandRun : IAsyncDisposable
     public static async Task<CommandRun> ToTheEndAsync(params string[] args)
     {
         var run = new CommandRun(args);
-        await run.ExitCode.WaitAsync(Patience);
+        await run.ExitCode.WaitAsync(5 * Patience.Limit); // some simulate for seconds
         return run;
     }
 
@@ -36,15 +39,15 @@ internal sealed class CommandRun : IAsyncDisposable
     public void EndInput() => _input.End();
 
     /// <summary>Reads lines until one contains the text, and returns it.</summary>
-    public Task<string> LineAsync(string containing) => _output.LineAsync(containing).WaitAsync(Patience);
+    public Task<string> LineAsync(string containing) => _output.LineAsync(containing).WaitAsync(Patience.Limit);
 
-    public Task<int> EndAsync() => ExitCode.WaitAsync(Patience);
+    public Task<int> EndAsync() => ExitCode.WaitAsync(Patience.Limit);
 
     public async ValueTask DisposeAsync()
     {
         Stop.RequestShutdown();
         _input.End();
-        await ExitCode.WaitAsync(Patience);
+        await ExitCode.WaitAsync(Patience.Limit);
         Stop.Dispose();
         await _output.DisposeAsync();
         await _error.DisposeAsync();

@@ -5,6 +5,7 @@ public sealed class DemoTests
 {
     [Test]
     [CancelAfter(60_000)]
+    [Category("Long")]
     public async Task The_demonstration_ends_within_a_minute_and_prints_plain_lines(CancellationToken cancellationToken)
     {
         await using var run = new CommandRun("demo");

@@ -109,17 +109,19 @@ public sealed class MembersTests
     [Test]
     public async Task A_node_that_does_not_answer_prints_one_line_and_exits_with_1()
     {
-        CommandRun run = await CommandRun.ToTheEndAsync("members", "127.0.0.1:1");
+        string closed = $"{FreePort.Next()}";
+
+        CommandRun run = await CommandRun.ToTheEndAsync("members", closed);
 
         Assert.That(await run.ExitCode, Is.EqualTo(1));
-        Assert.That(run.ErrorLines, Is.EqualTo(new[] { "gossip members: Cannot read the members from 127.0.0.1:1: Connection refused." }));
+        Assert.That(run.ErrorLines, Is.EqualTo(new[] { $"gossip members: Cannot read the members from {closed}: Connection refused." }));
         Assert.That(run.Output, Is.Empty);
     }
 
     [Test]
     public async Task Top_without_a_terminal_says_so()
     {
-        CommandRun run = await CommandRun.ToTheEndAsync("top", "127.0.0.1:1");
+        CommandRun run = await CommandRun.ToTheEndAsync("top", $"{FreePort.Next()}");
 
         Assert.That(await run.ExitCode, Is.EqualTo(1));
         Assert.That(run.Error, Does.Contain("needs a terminal"));

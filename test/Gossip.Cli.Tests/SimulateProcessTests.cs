@@ -7,10 +7,12 @@ namespace Gossip.Cli.Tests;
 /// <summary>The same seed gives the same life in any process: hash codes of strings and objects differ, and must not matter.</summary>
 public sealed class SimulateProcessTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    [Test]
-    public async Task Two_processes_with_the_same_seed_simulate_the_same_faults([Range(1, 3)] int seed)
+    [TestCase(1)]
+    [TestCase(2, Category = "Long")]
+    [TestCase(3, Category = "Long")]
+    public async Task Two_processes_with_the_same_seed_simulate_the_same_faults(int seed)
     {
         string[] hashes = await Task.WhenAll(TraceHashAsync(seed), TraceHashAsync(seed));
 

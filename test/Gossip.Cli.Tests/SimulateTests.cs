@@ -98,7 +98,7 @@ public sealed class SimulateTests
     [Test]
     public async Task The_page_is_self_contained_and_has_every_plot()
     {
-        string file = Path.Combine(TestContext.CurrentContext.WorkDirectory, "simulate-page.html");
+        string file = Path.Combine(TemporaryFolder.Create("page"), "simulate-page.html");
 
         CommandRun run = await CommandRun.ToTheEndAsync([.. Small, "--scenario", "crash", "--html", file]);
 

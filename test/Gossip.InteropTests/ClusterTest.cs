@@ -9,12 +9,18 @@ namespace Gossip.InteropTests;
 internal abstract class ClusterTest
 {
     /// <summary>How long news may take on a busy machine where no rule gives a tighter bound.</summary>
-    protected static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
+    protected static readonly TimeSpan Soon = Patience.Limit;
 
     private readonly ConcurrentStack<IParticipant> _participants = new();
 
     /// <summary>A node's name that no other test uses, so that its metrics are told apart from those of others.</summary>
     private protected static string UniqueName => $"node-{TestContext.CurrentContext.Test.ID}";
+
+    /// <summary>
+    /// Participants of long tests and of the tests of probes run with the timing for a LAN, which is what those are about. In all other tests
+    /// their timeouts are so long that a machine that stalls for seconds changes no outcome.
+    /// </summary>
+    private bool IsPatient => this is not Go.ProbeTests && !TestContext.CurrentContext.Test.AllCategories().Contains("Long");
 
     /// <summary>Ends all that the test has started.</summary>
     [TearDown]
@@ -46,26 +52,26 @@ internal abstract class ClusterTest
     /// <param name="name">Its name.</param>
     /// <param name="tags">Its tags, each <c>key=value</c>.</param>
     private protected Task<SerfAgent> StartSerfAsync(string name, params string[] tags) =>
-        SerfAgent.StartAsync(name, tags.Select(tag => $"-tag={tag}"), _participants.Push);
+        SerfAgent.StartAsync(name, [.. IfPatient("-profile=wan"), .. tags.Select(tag => $"-tag={tag}")], _participants.Push);
 
     /// <summary>Starts a Serf agent that encrypts.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="key">The key, 32 bytes in Base64.</param>
     private protected Task<SerfAgent> StartEncryptedSerfAsync(string name, string key) =>
-        SerfAgent.StartAsync(name, [$"-encrypt={key}"], _participants.Push);
+        SerfAgent.StartAsync(name, [.. IfPatient("-profile=wan"), $"-encrypt={key}"], _participants.Push);
 
     /// <summary>Starts a node built on memberlist.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="options">Further options.</param>
     private protected Task<MemberlistPeer> StartPeerAsync(string name, params string[] options) =>
-        MemberlistPeer.StartAsync(name, options, _participants.Push);
+        MemberlistPeer.StartAsync(name, [.. IfPatient("--patient"), .. options], _participants.Push);
 
     /// <summary>Starts an Alertmanager.</summary>
     /// <param name="peers">Members to join through.</param>
     private protected Task<AlertmanagerServer> StartAlertmanagerAsync(params IParticipant[] peers)
     {
         IPEndPoint endPoint = FreePort.Next();
-        return AlertmanagerServer.StartAsync(peers, endPoint, endPoint, _participants.Push);
+        return AlertmanagerServer.StartAsync(peers, endPoint, endPoint, IfPatient(AlertmanagerServer.Patient), _participants.Push);
     }
 
     /// <summary>Starts an Alertmanager that advertises an address without a listener.</summary>
@@ -75,7 +81,7 @@ internal abstract class ClusterTest
     {
         IPEndPoint endPoint = FreePort.Next(), told = FreePort.Next();
         transport.Lead(told, endPoint);
-        return AlertmanagerServer.StartAsync([node], endPoint, told, _participants.Push);
+        return AlertmanagerServer.StartAsync([node], endPoint, told, IfPatient(AlertmanagerServer.Patient), _participants.Push);
     }
 
     /// <summary>Starts a machine whose configuration is known.</summary>
@@ -91,7 +97,7 @@ internal abstract class ClusterTest
     /// <param name="name">Its name.</param>
     /// <param name="options">Further options.</param>
     private protected Task<GossipAgent> StartAgentAsync(string name, params string[] options) =>
-        GossipAgent.StartAsync(name, options, _participants.Push);
+        GossipAgent.StartAsync(name, [.. IfPatient("--preset", "wan"), .. options], _participants.Push);
 
     /// <summary>Starts agents that are one cluster and know it.</summary>
     /// <param name="count">The number of agents.</param>
@@ -138,7 +144,7 @@ internal abstract class ClusterTest
     /// <param name="configure">Changes its options.</param>
     private protected async Task<GossipNode> StartNodeAsync(string name, Func<GossipOptions, GossipOptions> configure)
     {
-        GossipNode node = await GossipNode.StartAsync(name, configure);
+        GossipNode node = await GossipNode.StartAsync(name, options => configure(IsPatient ? options.Patient() : options));
         _participants.Push(node);
         return node;
     }
@@ -171,4 +177,6 @@ internal abstract class ClusterTest
         await Eventually.Async(() => node.SeesAlive(serf.Name), Soon, $"{node.Name} sees {serf.Name} alive");
         await Eventually.Async(() => serf.SeesAliveAsync(node.Name), Soon, $"{serf.Name} sees {node.Name} alive");
     }
+
+    private string[] IfPatient(params string[] options) => IsPatient ? options : [];
 }

@@ -10,7 +10,7 @@ namespace Gossip.InteropTests;
 internal sealed class MessageFlow
 {
     private static readonly Delivery[] s_ways = [Delivery.Reliable, Delivery.BestEffort];
-    private static readonly TimeSpan s_arrival = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_arrival = Patience.Limit;
 
     private readonly GossipNode _node;
     private readonly MemberlistPeer _peer;

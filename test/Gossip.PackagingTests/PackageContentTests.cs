@@ -4,6 +4,7 @@ using System.Xml.Linq;
 namespace Gossip.PackagingTests;
 
 /// <summary>The content of the packages.</summary>
+[Category("Long")]
 public sealed class PackageContentTests
 {
     private const string Tool = "Gossip.Cli";

@@ -8,6 +8,7 @@ public sealed class ToolTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Test]
+    [Category("Long")]
     public async Task The_tool_installs_from_a_local_feed_and_runs()
     {
         string feed = await LocalFeed.FolderAsync();

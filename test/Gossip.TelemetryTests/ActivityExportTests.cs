@@ -12,8 +12,8 @@ internal sealed class ActivityExportTests : TelemetryTest
     {
         var exported = new List<Activity>();
         using TracerProvider traces = Sdk.CreateTracerProviderBuilder().AddSource("Gossip").AddInMemoryExporter(exported).Build();
-        Cluster first = await StartAsync();
-        Cluster second = await StartAsync();
+        Cluster first = await StartAsync(options => options.Patient());
+        Cluster second = await StartAsync(options => options.Patient());
 
         await second.JoinAsync([$"{first.LocalMember.EndPoint}"]);
         await second.LeaveAsync();

@@ -44,7 +44,7 @@ internal sealed partial class GrafanaTests : TelemetryTest
     [Test]
     public async Task A_node_exports_exactly_what_the_page_lists()
     {
-        int port = FreePort();
+        int port = FreePort.Next().Port;
         using MeterProvider metrics = Sdk.CreateMeterProviderBuilder().AddMeter("Gossip").AddPrometheusHttpListener(options => options.Port = port).Build();
         Cluster first = await StartAsync(), second = await StartAsync();
         await second.JoinAsync([$"{first.LocalMember.EndPoint}"]);
@@ -60,7 +60,7 @@ internal sealed partial class GrafanaTests : TelemetryTest
     {
         string name = $"{Guid.NewGuid()}";
         using var meter = new Meter(new MeterOptions(name) { Tags = [new("gossip.node", "a")] });
-        int port = FreePort();
+        int port = FreePort.Next().Port;
         using MeterProvider metrics = Sdk.CreateMeterProviderBuilder().AddMeter(name).AddPrometheusHttpListener(options => options.Port = port).Build();
         foreach (string[] row in new DocumentationPage("docs/telemetry.md").RowsOf("instrument"))
         {

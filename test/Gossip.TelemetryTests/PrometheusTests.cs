@@ -11,7 +11,7 @@ internal sealed class PrometheusTests : TelemetryTest
     [Test]
     public async Task Prometheus_scrapes_joins_messages_and_dropped_packets()
     {
-        int port = FreePort();
+        int port = FreePort.Next().Port;
 
         #region Metrics for Prometheus
         using MeterProvider metrics = Sdk.CreateMeterProviderBuilder()
@@ -29,7 +29,8 @@ internal sealed class PrometheusTests : TelemetryTest
         Scrape scrape = await EventuallyAsync(
             () => ScrapeAsync(port),
             seen => Probes(seen, first) > 2 && Probes(seen, second) > 2 && Dropped(seen, first) == 3
-                && seen["gossip_reachability", Of(first), ("gossip_state", "reachable")] == 1,
+                && seen["gossip_reachability", Of(first), ("gossip_state", "reachable")] == 1
+                && Alive(seen, first) == 2 && seen["gossip_queue_length", Of(first), ("gossip_queue", "inbox")] > 0,
             seen => seen.Text);
 
         Assert.That(scrape["gossip_members", Of(first), ("gossip_state", "alive")], Is.EqualTo(2));
@@ -55,7 +56,7 @@ internal sealed class PrometheusTests : TelemetryTest
     [Test]
     public async Task A_node_that_has_shut_down_is_no_longer_measured()
     {
-        int port = FreePort();
+        int port = FreePort.Next().Port;
         using MeterProvider metrics = Sdk.CreateMeterProviderBuilder().AddMeter("Gossip").AddPrometheusHttpListener(options => options.Port = port).Build();
         Cluster node = await StartAsync();
         await EventuallyAsync(() => ScrapeAsync(port), seen => Alive(seen, node) == 1, seen => seen.Text);

@@ -1,13 +1,12 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 
 namespace Gossip.TelemetryTests;
 
 /// <summary>Nodes on loopback under names that no other test uses.</summary>
 internal abstract class TelemetryTest
 {
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Soon = Patience.Limit;
 
     private readonly List<Cluster> _nodes = [];
 
@@ -24,9 +23,10 @@ internal abstract class TelemetryTest
 
     protected async Task<Cluster> StartAsync(Func<GossipOptions, GossipOptions>? configure = null)
     {
-        GossipOptions options = GossipOptions.Local() with
+        GossipOptions options = new GossipOptions().Watchful() with
         {
             NodeName = $"{Guid.NewGuid():n}",
+            Limits = new() { LeaveTimeout = Patience.Limit },
             BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)],
         };
         Cluster node = await Cluster.StartAsync(configure?.Invoke(options) ?? options);
@@ -60,13 +60,5 @@ internal abstract class TelemetryTest
     {
         using var client = new HttpClient();
         return new Scrape(await client.GetStringAsync(new Uri(string.Create(CultureInfo.InvariantCulture, $"http://localhost:{port}/metrics"))));
-    }
-
-    /// <summary>A TCP port of loopback that was free a moment ago.</summary>
-    protected static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

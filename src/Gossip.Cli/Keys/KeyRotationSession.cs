@@ -74,7 +74,7 @@ internal sealed class KeyRotationSession(CommandStreams streams, StopRequests st
     }
 
     /// <summary>Adds the usual port. Without one, the node would look for members at its own port, which the system has chosen.</summary>
-    private static string WithPort(string member)
+    internal static string WithPort(string member)
     {
         (string host, string? port) = EndPointText.Split(member);
         return port is not null || host.StartsWith('_') ? member

@@ -32,6 +32,7 @@ internal sealed class MembershipTests : AlertmanagerTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_killed_agent_is_dropped_only_after_a_suspicion()
     {
         AlertmanagerServer alertmanager = await StartAlertmanagerAsync();
@@ -45,6 +46,7 @@ internal sealed class MembershipTests : AlertmanagerTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task An_agent_that_leaves_is_dropped_within_two_seconds()
     {
         AlertmanagerServer alertmanager = await StartAlertmanagerAsync();
@@ -57,6 +59,7 @@ internal sealed class MembershipTests : AlertmanagerTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task An_Alertmanager_that_is_killed_has_failed_and_one_that_is_terminated_has_left()
     {
         GossipNode node = await StartPlainNodeAsync();

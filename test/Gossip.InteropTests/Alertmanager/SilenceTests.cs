@@ -11,7 +11,7 @@ internal sealed class SilenceTests : AlertmanagerTest
 {
     private const int ManySilences = 150;
     private const int LongComment = 10_000;
-    private static readonly TimeSpan s_fullExchange = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_fullExchange = Patience.Limit;
 
     [Test]
     public async Task Two_Alertmanagers_find_each_other_through_a_node_and_share_silences()
@@ -32,6 +32,7 @@ internal sealed class SilenceTests : AlertmanagerTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task Push_pulls_with_more_than_a_megabyte_of_silences_succeed()
     {
         AlertmanagerServer first = await StartAlertmanagerAsync();

@@ -36,7 +36,7 @@ internal sealed class AgentEndTests : ClusterTest
     [Test]
     public async Task The_command_quit_ends_the_agent_without_a_goodbye()
     {
-        (GossipAgent agent, GossipNode other) = await StartAgentWithNodeAsync();
+        (GossipAgent agent, GossipNode other) = await StartAgentWithNodeAsync(options => options.Watchful());
 
         await agent.Process.WriteLineAsync("quit");
 
@@ -87,9 +87,9 @@ internal sealed class AgentEndTests : ClusterTest
         Assert.That(agent.Events.ToList(), Has.None.Property(nameof(AgentEvent.Kind)).EqualTo("error"));
     }
 
-    private async Task<(GossipAgent Agent, GossipNode Other)> StartAgentWithNodeAsync()
+    private async Task<(GossipAgent Agent, GossipNode Other)> StartAgentWithNodeAsync(Func<GossipOptions, GossipOptions>? configure = null)
     {
-        GossipNode other = await StartNodeAsync("other");
+        GossipNode other = await StartNodeAsync("other", configure ?? (options => options));
         GossipAgent agent = await StartAgentAsync("agent", "--join", other.Address);
         await other.WaitForAsync<MemberJoined>(agent.Name, Soon);
         await agent.WaitForAsync("joined", other.Name, Soon);

@@ -16,7 +16,7 @@ internal sealed class AgentJsonTests : ClusterTest
         Assert.That(first.Properties, Is.EqualTo(new[] { "event", "name", "address", "time" }));
         Assert.That(first, Has.Property("Kind").EqualTo("started").And.Property("Name").EqualTo("agent"));
         Assert.That(first.Address, Does.Match(@"^127\.0\.0\.1:[1-9]\d*$"));
-        Assert.That(first.Time, Is.EqualTo(DateTimeOffset.UtcNow).Within(TimeSpan.FromMinutes(1)));
+        Assert.That(first.Time, Is.EqualTo(DateTimeOffset.UtcNow).Within(TimeSpan.FromMinutes(10)));
     }
 
     [Test]

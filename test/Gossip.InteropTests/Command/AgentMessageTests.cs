@@ -49,6 +49,7 @@ internal sealed class AgentMessageTests : ClusterTest
 
     /// <summary>Gossip sometimes misses a node, hence several broadcasts. Sent together, they would share their packets.</summary>
     [Test]
+    [Category("Long")]
     public async Task Relayed_broadcasts_are_reported_once()
     {
         string[] texts = ["one", "two", "three", "four", "five"];
@@ -68,6 +69,7 @@ internal sealed class AgentMessageTests : ClusterTest
 
     [Test]
     [NonParallelizable] // The ping has 500 ms, while the agent still compiles its code.
+    [Category("Long")]
     public async Task A_ping_is_answered_with_the_round_trip_and_health_with_a_score()
     {
         (GossipAgent first, GossipAgent second) = await StartTwoAgentsAsync([], []);
@@ -103,7 +105,7 @@ internal sealed class AgentMessageTests : ClusterTest
         AgentEvent result = await newcomer.Events.WaitForAsync(e => e.Kind == "join-result", Soon, "the join ends");
 
         Assert.That(result.Json.GetProperty("contacted").GetInt32(), Is.EqualTo(contacted));
-        Assert.That(await agent.SeesAliveAsync(newcomer.Name), Is.EqualTo(contacted > 0));
+        await Eventually.Async(async () => await agent.SeesAliveAsync(newcomer.Name) == (contacted > 0));
     }
 
     /// <summary>Five agents: each gossips to three of the four others at a time.</summary>

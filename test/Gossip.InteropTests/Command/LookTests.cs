@@ -87,7 +87,8 @@ internal sealed class LookTests : ClusterTest
     {
         (int exitCode, string output, string errors) = await GossipProgram.RunAsync(["members", node.Address, "--json", .. KeyOption(isEncrypted)]);
         Assert.That((exitCode, errors), Is.EqualTo((0, "")));
-        var reader = new ClusterReader(new ClusterReaderOptions { Keyring = isEncrypted ? new Keyring(Convert.FromBase64String(_key)) : null });
+        var reader = new ClusterReader(
+            new ClusterReaderOptions { Keyring = isEncrypted ? new Keyring(Convert.FromBase64String(_key)) : null, Timeout = Soon });
         foreach (Member member in await reader.ReadAsync(node.Address))
         {
             for (int i = 0; i < 10; i++)

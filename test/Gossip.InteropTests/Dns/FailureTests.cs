@@ -62,6 +62,7 @@ internal sealed class FailureTests : NameServerTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_join_that_waits_for_a_name_server_can_be_cancelled()
     {
         using Socket silent = BindSilent();

@@ -15,7 +15,7 @@ internal sealed class HostTests : NameServerTest
     [TestCase(AddressFamilyPreference.PreferIPv6, 1)]
     public async Task A_name_with_several_addresses_uses_the_preferred_family(AddressFamilyPreference preference, int contacted)
     {
-        RequireIpv6();
+        Loopback6.Require();
         int port = FreePort.Next().Port;
         await StartNodeAtAsync("127.0.0.2", port);
         await StartNodeAtAsync("127.0.0.3", port);

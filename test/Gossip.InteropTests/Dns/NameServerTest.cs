@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Gossip.InteropTests.Processes;
 
 namespace Gossip.InteropTests.Dns;
@@ -17,20 +16,6 @@ internal abstract class NameServerTest : ClusterTest
             options = options with { NameServers = [server.EndPoint] };
             return configure?.Invoke(options) ?? options;
         });
-
-    /// <summary>Ignores a test where there is no IPv6, not even on loopback.</summary>
-    private protected static void RequireIpv6()
-    {
-        try
-        {
-            using var socket = new Socket(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp);
-            socket.Bind(new IPEndPoint(IPAddress.IPv6Loopback, 0));
-        }
-        catch (SocketException exception)
-        {
-            Assert.Ignore($"This machine has no IPv6: {exception.Message}");
-        }
-    }
 
     /// <summary>Starts a node at a certain address.</summary>
     /// <param name="address">Its address, on loopback.</param>

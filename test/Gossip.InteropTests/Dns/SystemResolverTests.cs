@@ -5,6 +5,7 @@ namespace Gossip.InteropTests.Dns;
 
 /// <summary>Joins through names as the system's configuration says, on a machine whose configuration is the test's.</summary>
 [RequiresPeer("dnsmasq", Package = "dnsmasq-base")]
+[Category("Long")]
 internal sealed class SystemResolverTests : ClusterTest
 {
     [TestCase("known-to-dns:7000")]

@@ -6,7 +6,7 @@ internal sealed class ConvergenceTests : MemberlistTest
 {
     // Gossip may miss a member here and there; a push/pull closes the gap, and with this interval a dozen of them have their turn.
     private static readonly TimeSpan s_pushPullInterval = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan s_convergence = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan s_convergence = Patience.Limit;
 
     /// <summary>Each joins through another one, now of the one make, now of the other.</summary>
     [Test]

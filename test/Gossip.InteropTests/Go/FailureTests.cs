@@ -2,6 +2,7 @@ using Gossip.InteropTests.Processes;
 
 namespace Gossip.InteropTests.Go;
 
+[Category("Long")]
 internal sealed class FailureTests : MemberlistTest
 {
     [Test]

@@ -5,10 +5,11 @@ namespace Gossip.InteropTests.Go;
 
 /// <summary>The longest messages there are. One after the other: they keep the machine busy for seconds, in which others would miss their pings.</summary>
 [NonParallelizable]
+[Category("Long")]
 internal sealed class LargeMessageTests : MemberlistTest
 {
     private const int Megabyte = 1 << 20;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_patience = Patience.Limit;
 
     /// <summary>A memberlist that compresses makes noise half as long again, and sends it so.</summary>
     [Test]

@@ -19,6 +19,7 @@ internal sealed class LeaveTests : MemberlistTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_memberlist_peer_sees_a_node_leave_within_two_seconds()
     {
         (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync();

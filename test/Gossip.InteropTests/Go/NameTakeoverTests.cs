@@ -3,6 +3,7 @@ using Gossip.InteropTests.Processes;
 namespace Gossip.InteropTests.Go;
 
 /// <summary>A member starts again under its name at a new address.</summary>
+[Category("Long")]
 internal sealed class NameTakeoverTests : MemberlistTest
 {
     private static readonly TimeSpan AFewSeconds = TimeSpan.FromSeconds(8);

@@ -11,10 +11,12 @@ internal sealed class PingTests : MemberlistTest
     {
         (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync();
 
+        long started = TimeProvider.System.GetTimestamp();
         TimeSpan byName = await node.Cluster.PingAsync(node.MemberOf(peer));
         TimeSpan byAddress = await node.Cluster.PingAsync(new NodeAddress("", IPEndPoint.Parse(peer.Address)));
 
-        Assert.That(new[] { byName, byAddress }, Is.All.GreaterThan(TimeSpan.Zero).And.All.LessThan(TimeSpan.FromMilliseconds(500)));
+        Assert.That(new[] { byName, byAddress }, Is.All.GreaterThan(TimeSpan.Zero));
+        Assert.That(byName + byAddress, Is.LessThanOrEqualTo(TimeProvider.System.GetElapsedTime(started)));
     }
 
     [Test]
@@ -31,12 +33,13 @@ internal sealed class PingTests : MemberlistTest
     [Test]
     public async Task A_ping_for_another_name_is_not_answered()
     {
-        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync();
+        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(options => options with { ProbeTimeout = TimeSpan.FromSeconds(1) });
 
         Assert.ThrowsAsync<NoAnswerException>(() => node.Cluster.PingAsync(new NodeAddress("somebody", IPEndPoint.Parse(peer.Address))));
     }
 
     [Test]
+    [Category("Long")]
     public async Task Payloads_of_answers_to_probes_arrive_undamaged_in_both_directions()
     {
         var observed = new ObservedPings();

@@ -7,7 +7,7 @@ namespace Gossip.InteropTests.Go;
 internal sealed class StateTests : MemberlistTest
 {
     private const int Large = 5_000_000;
-    private static readonly TimeSpan s_exchange = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_exchange = Patience.Limit;
     private static readonly byte[] s_compressible = [.. Enumerable.Range(0, Large).Select(i => (byte)(i / 1000))];
 
     private readonly RecordedState _state = new();
@@ -16,9 +16,9 @@ internal sealed class StateTests : MemberlistTest
     {
         yield return Case("text", Text("state of the node"), Text("state of the peer"), encrypts: false, compresses: true);
         yield return Case("encrypted text", Text("state of the node"), Text("state of the peer"), encrypts: true, compresses: false);
-        yield return Case("5 MB of noise, encrypted", RandomBytes.Create(Large, 2), RandomBytes.Create(Large, 3), encrypts: true, compresses: true);
-        yield return Case("5 MB of noise, not compressed", RandomBytes.Create(Large, 4), RandomBytes.Create(Large, 5), encrypts: false, compresses: false);
-        yield return Case("5 MB that compress, encrypted", s_compressible, [2, .. s_compressible], encrypts: true, compresses: true);
+        yield return Case("5 MB of noise, encrypted", RandomBytes.Create(Large, 2), RandomBytes.Create(Large, 3), encrypts: true, compresses: true).SetCategory("Long");
+        yield return Case("5 MB of noise, not compressed", RandomBytes.Create(Large, 4), RandomBytes.Create(Large, 5), encrypts: false, compresses: false).SetCategory("Long");
+        yield return Case("5 MB that compress, encrypted", s_compressible, [2, .. s_compressible], encrypts: true, compresses: true).SetCategory("Long");
     }
 
     private static TestCaseData Case(string name, byte[] ours, byte[] theirs, bool encrypts, bool compresses) =>

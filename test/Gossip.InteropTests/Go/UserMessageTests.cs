@@ -81,6 +81,9 @@ internal sealed class UserMessageTests : MemberlistTest
         for (int i = 0; i < 500; i++)
         {
             await peer.Process.WriteLineAsync($"send {node.Name} {i}");
+
+            // A socket holds about 250 packets for a node that does not get the processor.
+            await Eventually.Async(() => node.Messages.Count > i - 100);
         }
 
         await Eventually.Async(() => node.Messages.Count == 500, Soon, "every message is received");

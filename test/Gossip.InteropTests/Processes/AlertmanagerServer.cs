@@ -14,16 +14,19 @@ internal sealed class AlertmanagerServer : IParticipant
           - name: nobody
         """;
 
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(30);
+    /// <summary>Options with which it times out only after many seconds.</summary>
+    public static readonly string[] Patient = ["--cluster.probe-interval=20s", "--cluster.probe-timeout=10s", "--cluster.tcp-timeout=60s"];
+
+    private static readonly TimeSpan StartTime = Patience.Limit;
 
     private readonly IPEndPoint _told;
     private readonly HttpClient _http;
 
-    private AlertmanagerServer(IEnumerable<IParticipant> peers, IPEndPoint endPoint, IPEndPoint told)
+    private AlertmanagerServer(IEnumerable<IParticipant> peers, IPEndPoint endPoint, IPEndPoint told, string[] options)
     {
         _told = told;
         IPEndPoint web = FreePort.Next();
-        _http = new HttpClient { BaseAddress = new Uri($"http://{web}/api/v2/"), Timeout = TimeSpan.FromSeconds(20) };
+        _http = new HttpClient { BaseAddress = new Uri($"http://{web}/api/v2/"), Timeout = Patience.Limit };
         string folder = TemporaryFolder.Create("alertmanager");
         string configuration = Path.Combine(folder, "alertmanager.yml");
         File.WriteAllText(configuration, Configuration);
@@ -32,6 +35,7 @@ internal sealed class AlertmanagerServer : IParticipant
             [
                 $"--config.file={configuration}", $"--storage.path={folder}", $"--web.listen-address={web}",
                 $"--cluster.listen-address={endPoint}", $"--cluster.advertise-address={_told}", "--cluster.pushpull-interval=5s", "--log.level=debug",
+                .. options,
                 .. peers.Select(peer => $"--cluster.peer={peer.Address}"),
             ]);
     }
@@ -52,12 +56,13 @@ internal sealed class AlertmanagerServer : IParticipant
     /// <param name="peers">Members to join through.</param>
     /// <param name="endPoint">Where it listens.</param>
     /// <param name="told">Where it tells others that it listens.</param>
+    /// <param name="options">Further options of its command line.</param>
     /// <param name="participants">Receives the process, even if it does not start.</param>
     /// <returns>The Alertmanager once it answers.</returns>
     public static async Task<AlertmanagerServer> StartAsync(
-        IEnumerable<IParticipant> peers, IPEndPoint endPoint, IPEndPoint told, Action<IParticipant> participants)
+        IEnumerable<IParticipant> peers, IPEndPoint endPoint, IPEndPoint told, string[] options, Action<IParticipant> participants)
     {
-        var server = new AlertmanagerServer(peers, endPoint, told);
+        var server = new AlertmanagerServer(peers, endPoint, told, options);
         participants(server);
         await Eventually.Async(server.IsReadyAsync, StartTime, "the Alertmanager answers");
         return server;

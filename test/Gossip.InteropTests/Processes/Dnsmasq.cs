@@ -6,7 +6,7 @@ namespace Gossip.InteropTests.Processes;
 /// <summary>A name server on loopback that knows one domain, in a process of its own: Debian's dnsmasq.</summary>
 internal sealed class Dnsmasq : IParticipant
 {
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StartTime = Patience.Limit;
 
     private readonly string _hostsFile = Path.Combine(TemporaryFolder.Create("dnsmasq"), "hosts");
     private readonly ChildProcess _process;

@@ -31,7 +31,7 @@ internal sealed class IsolatedMachine : IParticipant
         """;
 
     private static readonly string[] Namespaces = ["--user", "--map-root-user", "--mount", "--net", "--pid", "--fork", "--kill-child"];
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartTime = Patience.Limit;
 
     private readonly ChildProcess _process;
 

@@ -3,6 +3,7 @@ using Gossip.InteropTests.Processes;
 namespace Gossip.InteropTests.Serf;
 
 [RequiresPeer("serf")]
+[Category("Long")]
 internal sealed class ConvergenceTests : ClusterTest
 {
     // Gossip alone leaves a gap in more than half of such beginnings: each of eight members passes on news four times, so a member

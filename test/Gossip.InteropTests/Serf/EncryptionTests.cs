@@ -51,6 +51,7 @@ internal sealed class EncryptionTests : ClusterTest
 
     /// <summary>Serf changes the keys of its own agents; on the node they are changed by hand.</summary>
     [Test]
+    [Category("Long")]
     public async Task A_key_rotation_with_Serf_loses_no_member()
     {
         byte[] oldKey = Convert.FromBase64String(_key), newKey = Keyring.GenerateKey();

@@ -4,6 +4,7 @@ using Gossip.InteropTests.Processes;
 namespace Gossip.InteropTests.Serf;
 
 [RequiresPeer("serf")]
+[Category("Long")]
 internal sealed class FailureTests : ClusterTest
 {
     [Test]

@@ -45,6 +45,11 @@ internal sealed class HostilePacketTests : ClusterTest
             byte[] packet = new byte[random.Next(1, 1400)];
             random.NextBytes(packet);
             await SendAsync(packet, node);
+            if (i % 25 == 0)
+            {
+                // The answer queues behind the packets, so that the node's socket never overflows.
+                await node.Cluster.PingAsync(node.MemberOf(serf));
+            }
         }
 
         await drops.WaitForAsync(900, Soon);

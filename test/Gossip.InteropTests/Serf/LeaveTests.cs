@@ -21,6 +21,7 @@ internal sealed class LeaveTests : ClusterTest
 
     /// <summary>Serf shows it as failed: left takes an intent message of Serf's own layer.</summary>
     [Test]
+    [Category("Long")]
     public async Task A_node_that_leaves_is_not_alive_for_Serf_within_two_seconds()
     {
         (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync();
@@ -32,6 +33,7 @@ internal sealed class LeaveTests : ClusterTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task An_agent_that_is_terminated_is_not_alive_for_Serf_within_two_seconds()
     {
         (GossipAgent agent, SerfAgent serf) = await StartAgentWithSerfAsync();

@@ -8,6 +8,7 @@ namespace Gossip.InteropTests.Serf;
 /// Nothing happens, for long: 20 s, or what the environment variable GOSSIP_INTEROP_STAY says, as in <c>00:05:00</c>.
 /// </summary>
 [RequiresPeer("serf")]
+[Category("Long")]
 internal sealed class StayTests : ClusterTest
 {
     private static readonly TimeSpan s_stay = TimeSpan.Parse(

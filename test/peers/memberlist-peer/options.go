@@ -30,6 +30,7 @@ type options struct {
 	noStreamPings    bool
 	observePings     bool
 	refuseMerge      string
+	patient          bool
 }
 
 func parseOptions(arguments []string) (*options, error) {
@@ -51,6 +52,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.BoolVar(&o.noStreamPings, "no-stream-pings", false, "try no stream when a ping by packet fails")
 	flags.BoolVar(&o.observePings, "observe-pings", false, "tell of each answered probe, and put a payload into answers")
 	flags.StringVar(&o.refuseMerge, "refuse-merge", "", "refuse every other cluster in a join, for this `REASON`")
+	flags.BoolVar(&o.patient, "patient", false, "gossip quickly, and time out only after many seconds")
 	if err := flags.Parse(arguments); err != nil {
 		return nil, err
 	}
@@ -79,6 +81,10 @@ func (o *options) config(app *application) (*memberlist.Config, error) {
 	c.DisableTcpPings = o.noStreamPings
 	c.PushPullInterval = o.pushPullInterval
 	c.Delegate, c.Events, c.Merge, c.Conflict = app, app, app, app
+	if o.patient {
+		c.ProbeInterval, c.ProbeTimeout, c.TCPTimeout = 20*time.Second, 10*time.Second, time.Minute
+		c.GossipInterval = 20 * time.Millisecond
+	}
 	if o.observePings {
 		c.Ping = app
 	}
