@@ -181,4 +181,9 @@ public enum BroadcastOutcome
 
     /// <summary>There was no other member to send it to.</summary>
     NoMembers,
+
+    // Declared after the present name, so that ToString returns that one.
+    /// <summary>The former name of <see cref="NoMembers"/>.</summary>
+    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    NobodyThere = NoMembers,
 }

@@ -18,7 +18,7 @@ namespace Gossip;
 /// All nodes of a cluster should use the same intervals and multipliers. Each node computes its timeouts from its own options, and a node
 /// that is much more patient or impatient than the others disagrees with them.
 /// </remarks>
-public sealed record GossipOptions
+public sealed partial record GossipOptions
 {
     /// <summary>The port on which memberlist, and programs based on it, listen by default.</summary>
     public const int DefaultPort = 7946;

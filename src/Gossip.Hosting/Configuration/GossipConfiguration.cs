@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Gossip.Hosting.Compatibility;
 using Microsoft.Extensions.Configuration;
 
 namespace Gossip.Hosting.Configuration;
@@ -68,6 +69,7 @@ internal static class GossipConfiguration
     /// <param name="faults">The list to which a sentence is added for each value that cannot be read. Such an option does not change.</param>
     public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipOptions options, List<string> faults)
     {
+        FormerKeys.Bind(section, sources, options, faults);
         foreach (IConfigurationSection child in section.GetChildren())
         {
             if (Options.TryGetValue(child.Key, out Action<GossipOptions, SectionReader>? read))

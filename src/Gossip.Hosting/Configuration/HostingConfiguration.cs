@@ -1,3 +1,4 @@
+using Gossip.Hosting.Compatibility;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -51,6 +52,7 @@ internal static class HostingConfiguration
         from child in section.GetChildren()
         where !Names.Contains(child.Key, StringComparer.OrdinalIgnoreCase)
               && !GossipConfiguration.Names.Contains(child.Key, StringComparer.OrdinalIgnoreCase)
+              && !FormerKeys.Contains(child.Key)
               && !Foreign.Contains(child.Key, StringComparer.OrdinalIgnoreCase)
               && !clusters.Contains(child.Path, StringComparer.OrdinalIgnoreCase)
         select $"{child.Path} is not an option of a cluster" + (LimitsConfiguration.Options.ContainsKey(child.Key) ? $", but {nameof(GossipOptions.Limits)}:{child.Key} is" : "");

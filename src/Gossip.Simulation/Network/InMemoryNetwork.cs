@@ -12,7 +12,7 @@ namespace Gossip.Simulation.Network;
 /// In real time, its members can be called from any thread. With the time provider of a <see cref="Simulator"/>, it can only be used on the
 /// simulation's thread, and the same seed produces the same run, packet by packet.
 /// </remarks>
-public sealed class InMemoryNetwork
+public sealed partial class InMemoryNetwork
 {
     /// <summary>The first dynamic port (RFC 6335).</summary>
     private const int FirstDynamicPort = 49_152;

@@ -21,9 +21,6 @@ internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMem
     /// <summary>The number of them to join through: the others become known through these.</summary>
     private const int Enough = 3;
 
-    /// <summary>The longest first wait between two attempts.</summary>
-    private static readonly TimeSpan s_firstRetry = TimeSpan.FromSeconds(1);
-
     /// <summary>How often watched providers are asked between attempts.</summary>
     private static readonly TimeSpan s_lookInterval = TimeSpan.FromSeconds(1);
 
@@ -40,7 +37,7 @@ internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMem
     private static readonly TimeSpan s_settling = TimeSpan.FromMilliseconds(100);
 
     private readonly Random _random = node.NewRandom();
-    private readonly JoinBackoff _backoff = new(s_firstRetry, node.Options.Limits.JoinRetryMaximumDelay, node.NewRandom());
+    private readonly JoinBackoff _backoff = new(node.Options.JoinRetryDelay, node.Options.Limits.JoinRetryMaximumDelay, node.NewRandom());
 
     /// <summary>Whether the last attempt had an address to try.</summary>
     private bool _hasTried;

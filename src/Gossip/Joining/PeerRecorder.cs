@@ -12,7 +12,7 @@ namespace Gossip.Joining;
 /// </summary>
 internal sealed class PeerRecorder(NodeContext node, AbsentMembers absent, EventHub events)
 {
-    /// <summary>The shortest time between two saves of a changed membership.</summary>
+    /// <summary>The shortest time between two saves of a changed membership, by default.</summary>
     public static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>How often unchanged peers are saved again with the current time.</summary>
@@ -59,7 +59,7 @@ internal sealed class PeerRecorder(NodeContext node, AbsentMembers absent, Event
             while (!isLoaded && node.Table.Snapshot.Count == 1)
             {
                 // After a power failure the store may come up later than this node, and be all that leads to the others.
-                await node.Time.DelayAsync(SaveInterval, cancellationToken);
+                await node.Time.DelayAsync(node.Options.PeerSaveInterval, cancellationToken);
                 isLoaded = await LoadAsync(store);
             }
 
@@ -111,7 +111,7 @@ internal sealed class PeerRecorder(NodeContext node, AbsentMembers absent, Event
 
             (bool isRefresh, RememberedPeer[] before) = (Now >= refresh, _saved);
             bool isSaved = await SaveAsync(store, isRefresh);
-            earliest = After(SaveInterval);
+            earliest = After(node.Options.PeerSaveInterval);
             refresh = isSaved && (isRefresh || _saved != before) ? After(RefreshInterval) : refresh;
             timer.Set(isSaved ? refresh : earliest);
         }

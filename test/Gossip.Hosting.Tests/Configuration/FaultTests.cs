@@ -27,7 +27,7 @@ public sealed class FaultTests
             ("Gossip:NodeName:First", "nested"),
             ("Gossip:GosipNodes", "3"),
             ("Gossip:Limits:MaximumMember", "3"),
-            ("Gossip:InboxDepth", "3"),
+            ("Gossip:RestartTime", "00:00:03"),
             ("Gossip:DegradedHealthScore", "99"),
             ("Gossip:DrainTime", "01:00:00"),
             ("Gossip:Seeds", "two words"),
@@ -39,7 +39,7 @@ public sealed class FaultTests
             "Gossip:BindEndPoints:0 is 'localhost'", "Gossip:AllowedNetworks:0 is '10.0.0.0/99'", "Gossip:ApplicationProtocol is '2,5'",
             "Gossip:Preset is 'Moon'", "Gossip:AddressFamilyPreference is '7'", "Gossip:MetricTags is 'zone'", "Gossip:NodeName is a section",
             "Gossip:GosipNodes is not an option of a cluster", "Gossip:Limits:MaximumMember is not an option of a cluster",
-            "Gossip:InboxDepth is not an option of a cluster, but Limits:InboxDepth is", "Limits.MaximumStreams is 0, allowed is 1 to 65535",
+            "Gossip:RestartTime is not an option of a cluster, but Limits:RestartTime is", "Limits.MaximumStreams is 0, allowed is 1 to 65535",
             "DegradedHealthScore is 99", "DrainTime is 01:00:00", "Seeds is 'two words'", "IndirectChecks is 999",
             "Keys:0 refers to the environment variable GOSSIP_TEST_NO_SUCH_VARIABLE",
         ];

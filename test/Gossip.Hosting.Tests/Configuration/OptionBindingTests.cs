@@ -151,7 +151,8 @@ public sealed class OptionBindingTests
     }
 
     private static IEnumerable<PropertyInfo> ValuesOf(Type options) =>
-        options.GetProperties().Where(property => property.SetMethod is { IsPublic: true } && !Objects.Contains(property.Name));
+        options.GetProperties().Where(property => property.SetMethod is { IsPublic: true } && !Objects.Contains(property.Name)
+            && !property.IsDefined(typeof(System.ComponentModel.EditorBrowsableAttribute)));
 
     private static GossipOptions Bound(string json = Json)
     {

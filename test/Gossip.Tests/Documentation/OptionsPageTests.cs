@@ -7,7 +7,8 @@ namespace Gossip.Tests.Documentation;
 /// <summary>docs/options.md lists every option, with the defaults that the presets really have.</summary>
 public sealed class OptionsPageTests
 {
-    private static readonly PropertyInfo[] TopLevel = typeof(GossipOptions).GetProperties(BindingFlags.Public | BindingFlags.Instance);
+    private static readonly PropertyInfo[] TopLevel =
+        [.. typeof(GossipOptions).GetProperties().Where(option => !option.IsDefined(typeof(System.ComponentModel.EditorBrowsableAttribute)))];
 
     private static readonly Dictionary<string, Func<GossipOptions, object?>> Options = new(
     [
