@@ -3,7 +3,8 @@ namespace Gossip.TestSupport;
 /// <summary>The tree these tests were built from: its documentation, and the source of its tests.</summary>
 internal static class Repository
 {
-    private static readonly string Root = FindRoot();
+    /// <summary>The full path of the tree.</summary>
+    public static readonly string Root = FindRoot();
 
     /// <summary>The text of one file.</summary>
     /// <param name="path">From the root, with slashes.</param>

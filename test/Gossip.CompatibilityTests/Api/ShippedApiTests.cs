@@ -1,0 +1,57 @@
+namespace Gossip.CompatibilityTests.Api;
+
+/// <summary>
+/// The build fails unless the code has every entry of the PublicAPI files. These tests add that the files have every entry of each release.
+/// </summary>
+internal sealed class ShippedApiTests
+{
+    private const string Removed = "*REMOVED*";
+
+    [Test]
+    public void No_entry_is_marked_as_removed() =>
+        Assert.That(Entries(Repository.Root, "PublicAPI.*.txt").Where(entry => entry.Text.StartsWith(Removed, StringComparison.Ordinal)), Is.Empty);
+
+    [Test]
+    [RequiresPeer("git")]
+    public async Task Every_entry_of_5f4fbe9_is_still_shipped_in_its_package() =>
+        Assert.That((await ReleasedAsync(History.SecondRelease)).Except(Shipped()), Is.Empty, "Restore these entries, and their code.");
+
+    [Test]
+    [RequiresPeer("git")]
+    public async Task Every_entry_of_1f37465_is_still_shipped_or_listed_as_not_forwarded()
+    {
+        // The transport for TLS has a package of its own since then: docs/upgrading.md.
+        IEnumerable<Entry> shipped = Shipped().Select(entry => entry.Package == "Gossip.Tls" ? entry with { Package = "Gossip" } : entry);
+        string[] gone = [.. (await ReleasedAsync(History.FirstRelease)).Except(shipped).Select(entry => entry.Text)];
+        string[] listed = [.. Lines(Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Api/NotForwarded.txt"))];
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(gone.Except(listed), Is.Empty, "Restore these entries, and their code.");
+            Assert.That(listed.Except(gone), Is.Empty, "Remove these entries from NotForwarded.txt.");
+        }
+    }
+
+    private static Entry[] Shipped() => Entries(Repository.Root, "PublicAPI.Shipped.txt");
+
+    private static async Task<Entry[]> ReleasedAsync(string commit)
+    {
+        string tree = TemporaryFolder.Create("api");
+        await History.ExtractAsync(commit, tree, "src/*/PublicAPI.*.txt");
+        Entry[] entries = Entries(tree, "PublicAPI.*.txt");
+        Assert.That(entries, Is.Not.Empty);
+        return entries;
+    }
+
+    private static Entry[] Entries(string tree, string pattern) =>
+    [
+        .. from package in Directory.EnumerateDirectories(Path.Combine(tree, "src"))
+           from file in Directory.EnumerateFiles(package, pattern)
+           from line in Lines(file)
+           select new Entry(Path.GetFileName(package), line),
+    ];
+
+    private static IEnumerable<string> Lines(string file) => File.ReadLines(file).Where(line => line.Length > 0 && line[0] != '#');
+
+    private sealed record Entry(string Package, string Text);
+}

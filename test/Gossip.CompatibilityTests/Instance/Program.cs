@@ -1,0 +1,37 @@
+// An application that uses only the public API of commit 5f4fbe9. Tests drive it over HTTP. It stops in order when its input ends.
+using Gossip.CompatibilityTests.Instance;
+using Gossip.Messaging;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.SignalR;
+using ZiggyCreatures.Caching.Fusion;
+
+WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+string folder = builder.Configuration["Folder"] ?? throw new InvalidOperationException("--Folder is missing. Name a folder for the files of this instance.");
+builder.Logging.AddFilter("Microsoft", LogLevel.Warning).AddFilter("ZiggyCreatures", LogLevel.Warning).AddSimpleConsole(options => options.SingleLine = true);
+builder.Services.AddGossip(builder.Configuration.GetSection("Gossip")).AddMessaging();
+builder.Services.AddSignalR().AddGossip();
+builder.Services.AddSingleton<IUserIdProvider, UserFromQuery>();
+builder.Services.AddHybridCache().AddGossipInvalidation();
+builder.Services.AddFusionCache().WithDefaultEntryOptions(options =>
+{
+    options.Duration = TimeSpan.FromHours(1);
+    options.SkipBackplaneNotifications = true;
+}).WithGossipBackplane();
+builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(Path.Combine(folder, "keys"));
+
+await using WebApplication app = builder.Build();
+var shared = new MessagingEndpoints(app);
+app.MapCaches();
+app.MapChat();
+app.MapKeys();
+await app.StartAsync();
+
+Messenger messenger = await app.Services.GetRequiredService<IMessengerAccessor>().WaitUntilStartedAsync();
+_ = app.Services.GetRequiredService<IFusionCache>(); // listens from its creation on
+Task running = shared.RunAsync(messenger, folder, app.Lifetime.ApplicationStopping);
+Console.WriteLine($"ready {app.Urls.Single()} {messenger.Cluster.LocalMember.EndPoint}");
+
+await Task.Run(Console.In.ReadToEnd);
+app.Lifetime.StopApplication();
+await running;
+await app.StopAsync();

@@ -1,0 +1,62 @@
+using System.Diagnostics;
+
+namespace Gossip.CompatibilityTests.MixedCluster;
+
+/// <summary>The code that an instance runs.</summary>
+internal enum Code
+{
+    /// <summary>Commit 5f4fbe9.</summary>
+    Released,
+
+    /// <summary>This tree.</summary>
+    Present,
+}
+
+/// <summary>The program in the folder Instance, compiled against either code.</summary>
+internal static class InstanceProgram
+{
+    private const string Project = "test/Gossip.CompatibilityTests/Instance";
+
+    /// <summary>A build includes the restore of packages, and may share the machine with other tests.</summary>
+    private static readonly TimeSpan BuildLimit = 15 * Patience.Limit;
+
+    private static readonly Lazy<Task<string>> s_released = new(BuildReleasedAsync);
+
+    /// <summary>Returns the path of the assembly. Builds the released code if artifacts/ does not have it yet.</summary>
+    public static async Task<string> PathAsync(Code code) => code == Code.Released
+        ? await s_released.Value
+        : Path.Combine(Repository.Root, Project, Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory), "Instance.dll");
+
+    private static async Task<string> BuildReleasedAsync()
+    {
+        string tree = Path.Combine(Repository.Root, "artifacts", "released", History.SecondRelease[..7]);
+        string project = Path.Combine(tree, Project);
+        string assembly = Path.Combine(project, "bin", "Debug", "net10.0", "Instance.dll");
+        string[] sources = [.. Directory.GetFiles(Path.Combine(Repository.Root, Project)).Order(StringComparer.Ordinal)];
+        string text = string.Concat(sources.Select(File.ReadAllText));
+        string builtFrom = Path.Combine(tree, "built-from.txt");
+        if (File.Exists(assembly) && File.Exists(builtFrom) && await File.ReadAllTextAsync(builtFrom) == text)
+        {
+            return assembly;
+        }
+
+        Directory.CreateDirectory(project);
+        File.Delete(builtFrom);
+        await History.ExtractAsync(History.SecondRelease, tree, "src", "Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig");
+        Array.ForEach(Directory.GetFiles(project), File.Delete);
+        Array.ForEach(sources, source => File.Copy(source, Path.Combine(project, Path.GetFileName(source))));
+
+        // The commit cannot change, so warnings of a later SDK, or about a package, must not fail its build.
+        string[] arguments =
+        [
+            "build", project, "--configuration", "Debug", "--disable-build-servers", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false",
+            "-p:NuGetAudit=false", "-p:GenerateDocumentationFile=false", "-p:EnableSourceControlManagerQueries=false",
+            "-p:ImportDirectoryBuildTargets=false",
+        ];
+        (int exitCode, string output, string errors) =
+            await ChildProcess.RunAsync(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = tree }, BuildLimit);
+        Assert.That(exitCode, Is.Zero, $"{output}\n{errors}");
+        await File.WriteAllTextAsync(builtFrom, text);
+        return assembly;
+    }
+}
