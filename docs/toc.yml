@@ -14,6 +14,7 @@
 - name: Run it
   items:
   - href: operating.md
+  - href: upgrading.md
   - href: joining.md
   - href: options.md
   - href: security.md
