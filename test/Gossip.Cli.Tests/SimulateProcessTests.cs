@@ -9,10 +9,9 @@ public sealed class SimulateProcessTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    [TestCase(1)]
-    [TestCase(2, Category = "Long")]
-    [TestCase(3, Category = "Long")]
-    public async Task Two_processes_with_the_same_seed_simulate_the_same_faults(int seed)
+    [Test]
+    [Category("Long")]
+    public async Task Two_processes_with_the_same_seed_simulate_the_same_faults([Range(1, 3)] int seed)
     {
         string[] hashes = await Task.WhenAll(TraceHashAsync(seed), TraceHashAsync(seed));
 

@@ -11,7 +11,7 @@ internal static class NodeTiming
         options.ProbeInterval = TimeSpan.FromSeconds(20);
         options.ProbeTimeout = TimeSpan.FromSeconds(10);
         options.GossipInterval = TimeSpan.FromMilliseconds(10);
-        options.Limits.LeaveTimeout = Patience.Limit;
+        options.Limits.LeaveTimeout = TimeSpan.FromSeconds(15); // a goodbye to members that were shut down takes all of it
         return options;
     }
 

@@ -19,6 +19,7 @@ public sealed class JoinTests
 
         await HostFixture.WaitForAsync(host.Cluster(), change => change is MemberJoined { Member.Name: "late" });
         await HostFixture.WaitForAsync(late, change => change is MemberJoined { Member.Name: "hosted" });
+        await host.StopAsync(); // while the other still hears its goodbye
     }
 
     [Test]

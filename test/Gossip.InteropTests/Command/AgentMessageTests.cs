@@ -19,6 +19,7 @@ internal sealed class AgentMessageTests : ClusterTest
 
     /// <summary>Both agents have one address, so it does not identify the sender.</summary>
     [Test]
+    [Category("Long")]
     public async Task A_reliable_message_may_be_long()
     {
         (GossipAgent first, GossipAgent second) = await StartTwoAgentsAsync([], []);
@@ -97,6 +98,7 @@ internal sealed class AgentMessageTests : ClusterTest
 
     [TestCase("127.0.0.0/8", 1)]
     [TestCase("10.0.0.0/8", 0)]
+    [Category("Long")]
     public async Task Only_members_from_allowed_networks_are_accepted(string network, int contacted)
     {
         GossipAgent agent = await StartAgentAsync("agent", "--allow", network);

@@ -18,6 +18,7 @@ internal sealed class AgentOptionTests
     [TestCase("--allow", "10/8")]
     [TestCase("--state", "no-such-file")]
     [TestCase("--no-such-option", "1")]
+    [Category("Long")]
     public async Task A_bad_option_is_named_in_one_line_and_exits_with_2(string option, string value)
     {
         (int exitCode, string output, string errors) = await GossipProgram.RunAsync("agent", "--json", option, value);

@@ -21,6 +21,7 @@ internal sealed class AgentStateTests : ClusterTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_changed_file_is_exchanged_with_its_new_content()
     {
         string file = Write("first", "before");
@@ -35,6 +36,7 @@ internal sealed class AgentStateTests : ClusterTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task A_large_state_is_shown_as_its_length_and_hash()
     {
         string text = RandomText.Create(5_000_000);
@@ -49,6 +51,7 @@ internal sealed class AgentStateTests : ClusterTest
     }
 
     [Test]
+    [Category("Long")]
     public async Task An_agent_still_exchanges_members_after_its_state_file_is_deleted()
     {
         string file = Write("first", "blue");

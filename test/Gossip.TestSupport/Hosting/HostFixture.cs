@@ -95,7 +95,8 @@ internal sealed class HostFixture : IAsyncDisposable
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        foreach (IAsyncDisposable disposable in Enumerable.Reverse(_disposables))
+        // Hosts first: they say goodbye, and would wait for peers that are gone.
+        foreach (IAsyncDisposable disposable in Enumerable.Reverse(_disposables).OrderBy(each => each is Cluster))
         {
             await disposable.DisposeAsync();
         }
