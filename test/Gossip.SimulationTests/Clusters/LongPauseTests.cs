@@ -89,7 +89,7 @@ public sealed class LongPauseTests
     }
 
     [Test]
-    [FewSeeds]
+    [Category("Long")]
     public void Nodes_that_were_all_paused_for_a_night_are_one_cluster([Values(1, 2, 3)] int seed, [Values(0, 2)] int apart)
     {
         using var cluster = VirtualCluster.Start(30, seed);

@@ -11,7 +11,7 @@ public sealed class ReusedAddressTests
     private static readonly TimeSpan Enough = TimeSpan.FromMinutes(5);
 
     [Test]
-    [FewSeeds]
+    [Category("Long")]
     public void Clusters_stay_apart_when_an_address_passes_from_one_to_the_other([Values(1, 2, 3)] int seed)
     {
         using var cluster = new VirtualCluster(seed);

@@ -6,7 +6,7 @@ namespace Gossip.SimulationTests.Messaging;
 public sealed class RelayTests
 {
     [Test]
-    [FewSeeds]
+    [Category("Long")]
     public void A_broadcast_reaches_a_hundred_nodes_once_each_and_not_the_one_that_sent_it([Values(1, 2, 3)] int seed, [Values] bool throughTheQueue)
     {
         using VirtualCluster cluster = Joined(100, options => options with { MessageRelay = new RelayOnce() }, seed);
