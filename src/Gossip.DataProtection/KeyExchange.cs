@@ -71,7 +71,7 @@ internal sealed partial class KeyExchange(IXmlRepository local, IMessengerAccess
                 + "instances, for example Gossip:Keys in the configuration; `openssl rand -base64 32` makes one.");
         }
 
-        _answers = messenger.Answer<string, string>(Name, (_, _, _) => ValueTask.FromResult(TextOf(local.GetAllElements())));
+        _answers = messenger.Request<string, string>(Name).Answer((_, _, _) => ValueTask.FromResult(TextOf(local.GetAllElements())));
         Subscription<string> subscription = messenger.Subscribe<string>();
         await subscription.AddAsync(Name, cancellationToken).ConfigureAwait(false);
         _running = Task.WhenAll(
@@ -129,7 +129,7 @@ internal sealed partial class KeyExchange(IXmlRepository local, IMessengerAccess
 
     private async Task AskAllAsync(Messenger messenger, CancellationToken cancellationToken)
     {
-        await foreach (Answer<string> answer in messenger.AskAllAsync<string, string>(Name, "", cancellationToken).ConfigureAwait(false))
+        await foreach (Answer<string> answer in messenger.Request<string, string>(Name).AskAllAsync("", cancellationToken).ConfigureAwait(false))
         {
             if (answer.IsAnswered)
             {
@@ -210,7 +210,7 @@ internal sealed partial class KeyExchange(IXmlRepository local, IMessengerAccess
     {
         try
         {
-            return TryAdd(await messenger.AskAsync<string, string>(Name, member, "", _stopping.Token).ConfigureAwait(false), member);
+            return TryAdd(await messenger.Request<string, string>(Name).AskAsync(member, "", _stopping.Token).ConfigureAwait(false), member);
         }
         catch (RequestFailedException failure)
         {

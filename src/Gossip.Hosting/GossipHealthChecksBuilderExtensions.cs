@@ -12,7 +12,7 @@ public static class GossipHealthChecksBuilderExtensions
 {
     /// <summary>
     /// Adds a check that is unhealthy while the node is not running, has not yet tried its seeds, was refused by a seed
-    /// (<see cref="Cluster.IsRefused"/>), or has left. It is degraded while the node is alone although seeds are configured
+    /// (<see cref="Cluster.IsRefused"/>), has left, or has a messenger that is not ready. It is degraded while the node is alone although seeds are configured
     /// (<see cref="GossipHostingOptions.AloneStatus"/>), and while the health score is at least
     /// <see cref="GossipHostingOptions.DegradedHealthScore"/>. Its data contains the number of members by state. Use it for readiness, not for
     /// liveness: restarting a node that is alone or slow does not help.
@@ -40,7 +40,8 @@ public static class GossipHealthChecksBuilderExtensions
                 services.GetKeyedService<ClusterAccessor>(cluster) ?? throw new InvalidOperationException(
                     $"The health check is for {ClusterAccessor.Describe(cluster)}, which was not added with AddGossip. The first argument of "
                     + "AddHealthChecks().AddGossip is the name of the cluster, the second is the name of the check."),
-                services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)),
+                services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster),
+                services.GetKeyedServices<IClusterReadiness>(cluster)),
             failureStatus,
             tags));
     }

@@ -18,6 +18,12 @@ public sealed class GossipHostingOptions
     public string? ClusterName { get; set; }
 
     /// <summary>
+    /// The name of the application that this instance belongs to, for a cluster with several. Login keys, hubs, presence and caches are shared only
+    /// among instances with the same name, whatever its case. The default is none. At most 255 characters.
+    /// </summary>
+    public string? Application { get; set; }
+
+    /// <summary>
     /// Whether <see cref="ClusterName"/> is used as <see cref="GossipOptions.Label"/> if that is empty. The default is true. Set it to false in
     /// a cluster whose other nodes have no label, such as Serf or Alertmanager.
     /// </summary>

@@ -3,6 +3,7 @@ using Gossip.Messaging;
 using Gossip.Messaging.Hosting;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -10,18 +11,17 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class GossipMessagingExtensions
 {
     /// <summary>
-    /// Adds a <see cref="Messenger"/> to the cluster. It starts right after the node, before any hosted service, and can be injected, as can
-    /// <see cref="IMessengerAccessor"/>. If the cluster has a name, that is the key of both services. Can be called several times.
+    /// Adds a <see cref="Messenger"/> to the cluster, which can be injected anywhere. It starts right after the node, and the host starts its other
+    /// services when it is ready. If the cluster has a name, that is the key of the service. Can be called several times.
     /// </summary>
     /// <param name="builder">The cluster.</param>
-    /// <param name="configure">Changes the options. Called when the host starts.</param>
+    /// <param name="configure">Changes the options. Called when the host starts, or when the messenger is injected before that.</param>
     /// <returns>The cluster.</returns>
     public static GossipBuilder AddMessaging(this GossipBuilder builder, Action<MessengerOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         string name = builder.Name;
         IServiceCollection services = builder.Services;
-        services.AddOptions<MessengerOptions>(name);
         if (configure is not null)
         {
             services.Configure(name, configure);
@@ -32,10 +32,14 @@ public static class GossipMessagingExtensions
             return builder;
         }
 
+        services.AddOptions<MessengerOptions>(name).PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) =>
+            options.Application = options.Application is "" ? hosting.Get(name).Application ?? "" : options.Application);
         services.AddKeyedSingleton(name, (provider, _) => new MessengerHost(name, provider));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<MessengerHost>(name));
         services.AddKeyedSingleton<IMessengerAccessor>(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name));
-        services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name).Required);
+        services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name).Messenger);
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name));
+        services.AddKeyedSingleton(name, (provider, _) => new MessengerHost.EarlyDisposal(provider.GetRequiredKeyedService<MessengerHost>(name)));
         if (name.Length == 0)
         {
             services.TryAddSingleton(provider => provider.GetRequiredKeyedService<IMessengerAccessor>(name));
@@ -43,5 +47,37 @@ public static class GossipMessagingExtensions
         }
 
         return builder;
+    }
+
+    /// <summary>
+    /// Opens a replicated map before the messenger starts, so that it is loaded when the host has started. <see cref="Messenger.Map{T}"/> returns it.
+    /// Adds the messenger, unless it is there.
+    /// </summary>
+    /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
+    /// <param name="builder">The cluster.</param>
+    /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
+    /// <param name="options">The options of the map.</param>
+    /// <returns>The cluster.</returns>
+    /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
+    public static GossipBuilder AddMap<T>(this GossipBuilder builder, string name, ReplicatedMapOptions? options = null)
+    {
+        Messenger.CheckName(name);
+        builder.AddMessaging().Services.OpenWithMessenger((_, messenger) => messenger.Map<T>(name, options), builder.Name);
+        return builder;
+    }
+
+    /// <summary>
+    /// Calls a function after the node has started and before its messenger does. What it opens, subscribes to, answers or loads is part of the
+    /// start, so no instance is ready without it. It is not called if the cluster has no messenger.
+    /// </summary>
+    /// <param name="services">The services.</param>
+    /// <param name="open">The function. It must not wait for the messenger. If it throws, the host does not start.</param>
+    /// <param name="clusterName">The name under which the cluster was added; <see langword="null"/> for the cluster without a name.</param>
+    /// <returns>The services.</returns>
+    public static IServiceCollection OpenWithMessenger(this IServiceCollection services, Action<IServiceProvider, Messenger> open, string? clusterName = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(open);
+        return services.AddKeyedSingleton(clusterName ?? Options.Options.DefaultName, new SharedPart(open));
     }
 }

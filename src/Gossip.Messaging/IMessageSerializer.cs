@@ -70,7 +70,12 @@ internal sealed class MessagePackMessages : IMessageSerializer
         public IMessagePackFormatter<T>? GetFormatter<T>()
         {
             RuntimeHelpers.EnsureSufficientExecutionStack();
-            return ContractlessStandardResolver.Instance.GetFormatter<T>();
+            return Cached<T>.Formatter;
+        }
+
+        private static class Cached<T>
+        {
+            public static IMessagePackFormatter<T>? Formatter => field ??= DeclaredDefaults<T>.Around(ContractlessStandardResolver.Instance.GetFormatter<T>());
         }
     }
 

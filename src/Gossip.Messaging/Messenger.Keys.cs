@@ -20,11 +20,11 @@ public sealed partial class Messenger
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public async Task<KeyRotation> RotateKeyAsync(ReadOnlyMemory<byte> key, CancellationToken cancellationToken = default)
     {
-        _keys.RequireKeyring();
+        _parts.Keys.RequireKeyring();
 
         // Checks its length.
         _ = new Keyring(key.Span);
-        await StartedAsync(cancellationToken);
-        return await _keys.RotateAsync(key, cancellationToken);
+        await _parts.LinkedAsync(cancellationToken);
+        return await _parts.Keys.RotateAsync(key, cancellationToken);
     }
 }

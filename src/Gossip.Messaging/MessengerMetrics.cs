@@ -9,14 +9,15 @@ internal static class MessengerMetrics
 {
     public const string MeterName = "Gossip.Messaging";
 
-    public static Meter Create(NodeContext node) =>
-        new(new MeterOptions(MeterName) { Tags = [new("gossip.node", node.Local.Name), .. node.Options.MetricTags] });
+    public static Meter Create(GossipOptions node) =>
+        new(new MeterOptions(MeterName) { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
 
-    public static void AddTo(Meter meter, Mesh mesh, TopicExchange topics)
+    public static void AddTo(Meter meter, Peers peers, TopicExchange topics)
     {
-        meter.CreateObservableUpDownCounter("gossip.messaging.links", () => mesh.LinkCount, "{link}", "Members that messages can be exchanged with.");
+        meter.CreateObservableUpDownCounter("gossip.messaging.links", () => peers.LinkCount, "{link}", "Members that messages can be exchanged with.");
         meter.CreateObservableCounter("gossip.messaging.published", () => topics.PublishedCount, "{message}", "Messages that this node published.");
         meter.CreateObservableCounter("gossip.messaging.received", () => topics.ReceivedCount, "{message}", "Messages that arrived from other members.");
         meter.CreateObservableCounter("gossip.messaging.missed", () => topics.MissedCount, "{message}", "Messages of other members that were lost on the way.");
+        meter.CreateObservableCounter("gossip.messaging.gaps", () => topics.GapCount, "{gap}", "Times that an unknown number of messages may have been lost.");
     }
 }

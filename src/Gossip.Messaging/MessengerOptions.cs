@@ -36,8 +36,30 @@ public sealed record MessengerOptions
     /// <summary>How long a request waits for its answer, unless its token is cancelled earlier; above zero, by default 10 seconds.</summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// How long the start waits for seeds and members that do not answer, and then as long again for what it loads from them; above zero, by default
+    /// 5 seconds. After that the messenger logs a warning, and is ready without them.
+    /// </summary>
+    public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long <see cref="Messenger.FlushAsync"/> and the stop wait for members to confirm the last messages and changes; above zero, by default
+    /// 5 seconds.
+    /// </summary>
+    public TimeSpan FlushTimeout { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// The name of the application that this instance belongs to; at most 255 characters, by default empty, and in a host
+    /// <see cref="Gossip.Hosting.GossipHostingOptions.Application"/>. What has <see cref="MessageScope.Application"/> is shared only among instances
+    /// with the same name, whatever its case.
+    /// </summary>
+    public string Application { get; set; } = "";
+
     internal void Validate()
     {
+        Check(Application is { Length: <= 255 }, nameof(Application), Application is null ? "null" : $"{Application.Length} characters long", "a name of at most 255 characters, or an empty one");
+        Check(StartTimeout > TimeSpan.Zero && StartTimeout.TotalDays <= 1, nameof(StartTimeout), StartTimeout, "above zero and at most a day");
+        Check(FlushTimeout > TimeSpan.Zero && FlushTimeout.TotalDays <= 1, nameof(FlushTimeout), FlushTimeout, "above zero and at most a day");
         ArgumentNullException.ThrowIfNull(Serializer);
         Check(MaximumQueuedBytes >= 1 << 20, nameof(MaximumQueuedBytes), MaximumQueuedBytes, "at least 1,048,576");
         Check(MaximumLogBytes >= 0, nameof(MaximumLogBytes), MaximumLogBytes, "at least 0");

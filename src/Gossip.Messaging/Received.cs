@@ -44,7 +44,8 @@ public readonly record struct Received<T>
 
     /// <summary>
     /// Whether the publisher can no longer say how many messages were missed, mostly because it has crashed or stays out of reach.
-    /// There may have been none, or more than <see cref="Missed"/>. If several publishers have ended, <see cref="Publisher"/> is one of them.
+    /// There may have been none, or more than <see cref="Missed"/>. <see cref="Publisher"/> is then a member that has ended, or from
+    /// which this one was apart.
     /// </summary>
     public bool IsEstimate { get; init; }
 

@@ -30,12 +30,14 @@ namespace Gossip.Messaging;
 [SuppressMessage("Naming", "CA1710", Justification = "A map, in the language of the field.")]
 public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
 {
+    private readonly MapExchange _maps;
     private readonly MapReplica _replica;
     private readonly IMessageSerializer _serializer;
     private readonly MapDiagnostics _diagnostics;
 
-    internal ReplicatedMap(MapReplica replica, IMessageSerializer serializer, MapDiagnostics diagnostics)
+    internal ReplicatedMap(MapExchange maps, MapReplica replica, IMessageSerializer serializer, MapDiagnostics diagnostics)
     {
+        _maps = maps;
         _replica = replica;
         _serializer = serializer;
         _diagnostics = diagnostics;
@@ -43,6 +45,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
 
     /// <summary>The name of the map.</summary>
     public string Name => _replica.Name;
+
+    /// <summary>Whether the entries of the other members have arrived, or the time for that is over. Until then, reads may miss some.</summary>
+    public bool IsLoaded => _replica.IsLoaded;
 
     /// <summary>The number of entries.</summary>
     public int Count => _replica.Count;
@@ -57,6 +62,14 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <param name="key">The key.</param>
     /// <exception cref="KeyNotFoundException">There is no entry with this key.</exception>
     public T this[string key] => TryGetValue(key, out T? value) ? value : throw new KeyNotFoundException($"The map '{Name}' has no entry '{key}'.");
+
+    /// <summary>Waits until the entries of the other members have arrived, for no longer than <see cref="MessengerOptions.StartTimeout"/> says.</summary>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>A task that completes when <see cref="IsLoaded"/> is true.</returns>
+    /// <exception cref="ObjectDisposedException">The messenger has been disposed before that.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task WaitUntilLoadedAsync(CancellationToken cancellationToken = default) =>
+        IsLoaded ? Task.CompletedTask : _maps.WaitUntilLoadedAsync(_replica, cancellationToken);
 
     /// <summary>Returns whether there is an entry with this key.</summary>
     /// <param name="key">The key.</param>
@@ -88,9 +101,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <inheritdoc cref="SetAsync"/>
     public ValueTask SetOwnedAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: true, cancellationToken);
 
-    /// <summary>Removes the shared entry with this key, and this member's own. Entries that other members own stay.</summary>
+    /// <summary>Removes the shared entry with this key, and this member's own. Entries that other members own stay. Waits until the map is loaded.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="cancellationToken">Checked before the removal.</param>
+    /// <param name="cancellationToken">Checked before the removal, and stops waiting for the load.</param>
     /// <returns>Whether there was an entry to remove.</returns>
     /// <exception cref="ArgumentException">The key is too long, or not valid Unicode.</exception>
     /// <exception cref="ObjectDisposedException">The messenger has been disposed.</exception>
@@ -99,7 +112,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     {
         cancellationToken.ThrowIfCancellationRequested();
         CheckKey(key);
-        return new(_replica.Remove(key));
+        return IsLoaded ? new(_replica.Remove(key)) : RemoveWhileLoadingAsync(key, _replica.Remove(key), cancellationToken);
     }
 
     /// <summary>Watches the map. First come the current entries, then every change, in order for each key.</summary>
@@ -156,6 +169,13 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         {
             throw new ArgumentException($"A key of a map has at most {MapEntry.MaximumKeyLength} bytes as UTF-8.", nameof(key));
         }
+    }
+
+    /// <summary>What this member writes meanwhile comes after the removal, and stays.</summary>
+    private async ValueTask<bool> RemoveWhileLoadingAsync(string key, bool wasHere, CancellationToken cancellationToken)
+    {
+        await WaitUntilLoadedAsync(cancellationToken);
+        return _replica.Remove(key, onlyOfOthers: true) || wasHere;
     }
 
     private ValueTask Set(string key, T value, bool isOwned, CancellationToken cancellationToken)

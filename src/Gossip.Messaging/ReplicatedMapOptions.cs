@@ -29,12 +29,16 @@ public sealed class ReplicatedMapOptions
     /// </remarks>
     public string? File { get; set; }
 
+    /// <summary>The members that share the map. Default: the whole cluster.</summary>
+    public MessageScope Scope { get; set; }
+
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     internal void Validate()
     {
         Require(MaximumEntries is >= 1 and <= 10_000_000, nameof(MaximumEntries), "from 1 to 10,000,000");
         Require(MaximumBytes is >= 1 and <= 1 << 30, nameof(MaximumBytes), "from 1 byte to 1 GiB");
         Require(RemovalMemory >= TimeSpan.FromMinutes(10) && RemovalMemory <= TimeSpan.FromDays(365), nameof(RemovalMemory), "from 10 minutes to 365 days");
+        Require(Enum.IsDefined(Scope), nameof(Scope), "Cluster or Application");
         Require(File is null || !string.IsNullOrWhiteSpace(File), nameof(File), "a path, or null");
     }
 

@@ -9,14 +9,16 @@ public sealed class Subscription<T> : IAsyncDisposable
 {
     private readonly Messenger _messenger;
     private readonly TopicQueue _queue;
+    private readonly CancellationTokenRegistration _ended;
     private readonly Lock _gate = new();
     private readonly HashSet<string> _topics = new(StringComparer.Ordinal);
     private bool _isDisposed;
 
-    internal Subscription(Messenger messenger, TopicQueue queue)
+    internal Subscription(Messenger messenger, TopicQueue queue, CancellationToken ended)
     {
         _messenger = messenger;
         _queue = queue;
+        _ended = ended.UnsafeRegister(static queue => ((TopicQueue)queue!).Complete(), queue);
     }
 
     /// <summary>Follows another topic.</summary>
@@ -24,10 +26,10 @@ public sealed class Subscription<T> : IAsyncDisposable
     /// <param name="cancellationToken">Stops waiting; the topic is followed all the same.</param>
     /// <returns>
     /// A task that completes when all linked members know. What they publish from then on arrives, or is reported as missed. A member that does
-    /// not answer within a second is not waited for.
+    /// not answer within a second is not waited for. Before the host starts, the task completes immediately.
     /// </returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
-    /// <exception cref="InvalidOperationException">This node follows 500,000 other topics already.</exception>
+    /// <exception cref="InvalidOperationException">This node follows 500,000 other topics already, or this one with another scope.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The subscription or the messenger is disposed.</exception>
     public ValueTask AddAsync(string topic, CancellationToken cancellationToken = default)
@@ -63,13 +65,16 @@ public sealed class Subscription<T> : IAsyncDisposable
     /// <summary>Reads the messages. One reader at a time.</summary>
     /// <param name="cancellationToken">Ends reading with an <see cref="OperationCanceledException"/>. Unread messages stay.</param>
     /// <returns>The messages, and word of missed ones, until the subscription or the messenger is disposed.</returns>
-    public async IAsyncEnumerable<Received<T>> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<Received<T>> ReadAsync(CancellationToken cancellationToken = default) =>
+        new TopicReader<T>(TakeAsync(cancellationToken), _messenger);
+
+    internal async IAsyncEnumerable<QueuedMessage> TakeAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         do
         {
             while (_queue.TryTake(out QueuedMessage message))
             {
-                yield return _messenger.Read<T>(message);
+                yield return message;
                 cancellationToken.ThrowIfCancellationRequested();
             }
         }
@@ -93,7 +98,8 @@ public sealed class Subscription<T> : IAsyncDisposable
             _messenger.Unsubscribe(topic, _queue);
         }
 
-        _messenger.End(_queue);
+        _ended.Unregister();
+        _queue.Complete();
         return default;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;
 
@@ -20,17 +21,20 @@ public sealed class Topic<T>
     /// <inheritdoc cref="Messenger.PublishAsync{T}"/>
     public ValueTask PublishAsync(T message, CancellationToken cancellationToken = default) => _messenger.PublishAsync(Name, message, cancellationToken);
 
-    /// <summary>Subscribes to the topic. The subscription begins with the enumeration. To know when it has, use <see cref="Messenger.Subscribe{T}"/>.</summary>
+    /// <summary>Subscribes to the topic. The subscription begins with the enumeration. To know when it has, use <see cref="Messenger.Subscribe{T}()"/>.</summary>
     /// <param name="cancellationToken">Ends the subscription with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The messages, and word of missed ones, until the messenger is disposed.</returns>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
-    public async IAsyncEnumerable<Received<T>> SubscribeAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<Received<T>> SubscribeAsync(CancellationToken cancellationToken = default) =>
+        new TopicReader<T>(FollowAsync(cancellationToken), _messenger);
+
+    private async IAsyncEnumerable<QueuedMessage> FollowAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using Subscription<T> subscription = _messenger.Subscribe<T>();
         await subscription.AddAsync(Name, cancellationToken);
-        await foreach (Received<T> received in subscription.ReadAsync(cancellationToken))
+        await foreach (QueuedMessage message in subscription.TakeAsync(cancellationToken))
         {
-            yield return received;
+            yield return message;
         }
     }
 }

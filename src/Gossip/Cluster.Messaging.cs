@@ -140,14 +140,6 @@ public sealed partial class Cluster
     internal Task KeepLinkAsync(string member, LinkUse use, CancellationToken cancellationToken) =>
         RunAsync(stopping => Links.KeepAsync(member, use, stopping), cancellationToken);
 
-    /// <summary>Returns the names of the failed members that this node still tries to reach.</summary>
-    internal Task<string[]> FindLostAsync() =>
-        _host.RunAsync(() => Task.FromResult(_node.Membership.Absent.FindLost(Members).Select(member => member.Address.Name).ToArray()));
-
-    /// <summary>Records whether a messenger runs. A link carries the data of only one.</summary>
-    /// <returns>Whether one ran before the call.</returns>
-    internal bool SetHasMessenger(bool value) => Interlocked.Exchange(ref _hasMessenger, value);
-
     private NodeAddress Checked(NodeAddress address)
     {
         if (address.EndPoint is null)

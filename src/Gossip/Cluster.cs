@@ -27,7 +27,6 @@ public sealed partial class Cluster : IAsyncDisposable
     private Exception? _failure;
     private Task _lifetime = Task.CompletedTask;
     private CancellationToken _leave;
-    private bool _hasMessenger;
 
     private Cluster(GossipOptions options, ITransport transport)
     {

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
 using Gossip.Dashboard.Data;
-using Gossip.Messaging.Reports;
+using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Tests;
 
@@ -50,7 +50,7 @@ internal sealed class MadeUpNode : INode
     {
         Questions++;
         await Asking(cancellationToken);
-        return MemberReport.Read(ReportOf(member).Write(offset: 0));
+        return ReportOf(member);
     }
 
     public void Tell(NodeEvent change) => _changes.Writer.TryWrite(change);
@@ -88,7 +88,7 @@ internal sealed class MadeUpNode : INode
                    where other.Name != member.Name
                    let to = NumberOf(other)
                    let microseconds = 180 + (own * 7 % 50) + (to * 13 % 90) + (own % 3 == to % 3 ? 0 : 900) + (own % 97 == 11 || to % 97 == 11 ? 9000 : 0)
-                   select new RoundTripTo(RoundTripTo.NumberOf(other.Name), (uint)microseconds),
+                   select KeyValuePair.Create(other.Name, TimeSpan.FromMicroseconds(microseconds)),
             ]);
     }
 

@@ -12,11 +12,11 @@ public sealed class LastingLinkTests
     public async Task A_link_lasts_until_the_certificate_of_its_member_is_revoked()
     {
         using var authority = new TestAuthority();
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(2 * Patience.Limit);
         bool isRevoked = false;
         await using Cluster alice = await StartAsync("alice"), mallory = await StartAsync("mallory");
         await mallory.JoinAsync([$"alice/{alice.LocalMember.EndPoint}"]);
-        await using Messenger honest = Messenger.Start(alice), bad = Messenger.Start(mallory);
+        await using Messenger honest = Messenger.Start(alice, SocketTests.Patient), bad = Messenger.Start(mallory, SocketTests.Patient);
         honest.Answer<int, int>(async (seconds, _, cancellationToken) =>
         {
             await Task.Delay(TimeSpan.FromSeconds(seconds), cancellationToken);
@@ -27,10 +27,10 @@ public sealed class LastingLinkTests
         isRevoked = true;
 
         await Assert.ThatAsync(
-            () => bad.AskAsync<int, int>(alice.LocalMember, 9, limit.Token),
+            () => bad.AskAsync<int, int>(alice.LocalMember, 1000, limit.Token),
             Throws.InstanceOf<RequestFailedException>().With.Message.Contains("connect"));
 
-        Task<Cluster> StartAsync(string name) => Cluster.StartAsync(GossipOptions.Local() with
+        Task<Cluster> StartAsync(string name) => Cluster.StartAsync(GossipOptions.Local().Patient() with
         {
             NodeName = name,
             ProbeInterval = TimeSpan.Zero,

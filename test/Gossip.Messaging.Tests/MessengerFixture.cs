@@ -40,6 +40,14 @@ internal sealed class MessengerFixture : IDisposable
         Messengers.Add(StartMessenger(node));
     }
 
+    /// <summary>Adds a node with a messenger, as a host does: the node joins through its seed in the background.</summary>
+    public Messenger Start(VirtualNode? seed = null, MessengerOptions? options = null)
+    {
+        VirtualNode node = Cluster.AddNode(configure: own => own with { Seeds = seed is null ? [] : [$"{seed.EndPoint}"] });
+        Messengers.Add(Cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster, options ?? _options))));
+        return Messengers[^1];
+    }
+
     /// <summary>Ends a node in order.</summary>
     public void Stop(int node)
     {
@@ -54,10 +62,12 @@ internal sealed class MessengerFixture : IDisposable
         Assert.That(Cluster.RunUntil(() => Messengers.TrueForAll(messenger => messenger.LinkCount == Messengers.Count - 1), TimeSpan.FromSeconds(60)), "no links");
 
     /// <summary>Subscribes, and collects what arrives while the time advances.</summary>
-    public List<Received<T>> Collect<T>(int node, params string[] topics)
+    public List<Received<T>> Collect<T>(int node, params string[] topics) => Collect<T>(node, MessageScope.Cluster, topics);
+
+    public List<Received<T>> Collect<T>(int node, MessageScope scope, params string[] topics)
     {
         List<Received<T>> received = [];
-        Subscription<T> subscription = Messengers[node].Subscribe<T>();
+        Subscription<T> subscription = Messengers[node].Subscribe<T>(scope);
         Cluster.Run(async () =>
         {
             foreach (string topic in topics)

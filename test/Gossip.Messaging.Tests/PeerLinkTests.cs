@@ -1,6 +1,7 @@
 using System.Net;
 using Gossip.Links;
 using Gossip.Messaging.Links;
+using Greeting = Gossip.Messaging.Links.Greeting;
 
 namespace Gossip.Messaging.Tests;
 
@@ -12,8 +13,8 @@ public sealed class PeerLinkTests
     {
         Link link = Open(Stream.Null);
         var peer = new PeerLink(
-            new Member("other", new IPEndPoint(IPAddress.Loopback, 1)), link, new LinkSettings(1, 1000, TimeProvider.System), new Dictionary<ExchangeKind, IExchange>());
-        Task running = peer.RunAsync(default);
+            new Member("other", new IPEndPoint(IPAddress.Loopback, 1)), link, new Peers(TimeProvider.System, ""), 1000, TimeProvider.System);
+        Task running = peer.RunAsync(new Greeting(1, Abilities.None, TimeSpan.Zero, ""), default);
 
         if (closes)
         {

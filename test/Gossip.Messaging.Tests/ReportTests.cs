@@ -1,5 +1,3 @@
-using Gossip.Messaging.Reports;
-
 namespace Gossip.Messaging.Tests;
 
 /// <summary>What members tell each other about their measurements.</summary>
@@ -11,13 +9,11 @@ internal sealed class ReportTests
         using var fixture = new MessengerFixture(nodes: 3);
         fixture.Advance(seconds: 10);
 
-        MemberReport? report = fixture.Cluster.Run(() => fixture[0].Reports.AskAsync(fixture[1].Cluster.LocalMember, CancellationToken.None));
+        MemberReport? report = fixture.Cluster.Run(() => fixture[0].AskForReportAsync(fixture[1].Cluster.LocalMember, CancellationToken.None));
 
         Assert.That((report!.HealthScore, report.LinkCount), Is.EqualTo((0, 2)));
-        Assert.That(
-            report.RoundTrips.Select(roundTrip => roundTrip.Name),
-            Is.EquivalentTo(new[] { fixture[0], fixture[2] }.Select(other => RoundTripTo.NumberOf(other.Cluster.LocalMember.Name))));
-        Assert.That(report.RoundTrips.Select(roundTrip => roundTrip.Microseconds), Has.All.InRange(1, 100_000));
+        Assert.That(report.GetRoundTrip("node-1"), Is.Null);
+        Assert.That(new[] { "node-0", "node-2" }.Select(name => report.GetRoundTrip(name)?.TotalMicroseconds), Has.All.InRange(1, 100_000));
     }
 
     [TestCase(0)]

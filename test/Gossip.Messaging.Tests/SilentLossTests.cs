@@ -1,10 +1,7 @@
-using System.Net;
 using Gossip.Laboratory.Production;
 using Gossip.Messaging.Topics;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Messaging.Tests;
 
@@ -31,7 +28,7 @@ public sealed class SilentLossTests
         messengers.Cluster.Run(() => messengers.Cluster.Nodes[1].JoinAsync(messengers.Cluster.Nodes[2 - publisher]));
         messengers.Advance(60);
 
-        Assert.That(received.Select(message => (message.Publisher.Name, message.IsEstimate)), Is.EqualTo([($"node-{publisher}", true)]));
+        Assert.That(received.Select(message => (message.Publisher.Name, message.IsEstimate)), Is.EqualTo([($"node-{2 - publisher}", true)]), "when they meet");
     }
 
     [Test]
@@ -55,7 +52,7 @@ public sealed class SilentLossTests
             messengers.Stop(end == "stop" ? 1 : 0);
         }
 
-        messengers.Advance(20);
+        messengers.Advance(end == "crash" ? 31 : 1); // a member that has left is no longer watched
 
         Assert.That(received.Count(message => message.IsEstimate), Is.EqualTo(publishes ? 1 : 0));
     }
@@ -99,7 +96,7 @@ public sealed class SilentLossTests
         messengers.Publish(2, "numbers", 2);
         messengers.Advance(20);
 
-        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true, true]), "its own warning, and that of node-1");
     }
 
     [Test]
@@ -207,19 +204,6 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public void A_lost_publisher_that_makes_room_for_others_is_reported()
-    {
-        using var messengers = new MessengerFixture(2);
-        var lost = new LostPublishers(messengers[0].Cluster.Context.Time);
-        for (ulong instance = 1; instance < 300; instance++)
-        {
-            lost.Heard(instance, messengers[instance == 1 ? 0 : 1].Cluster.LocalMember);
-        }
-
-        Assert.That(lost.TakeDue()?.Name, Is.EqualTo("node-0"));
-    }
-
-    [Test]
     public void The_second_messenger_of_a_simulated_node_loses_no_message()
     {
         using var messengers = new MessengerFixture(2);
@@ -298,32 +282,6 @@ public sealed class SilentLossTests
         messengers.Advance(20);
 
         Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
-    }
-
-    [Test]
-    [NonParallelizable] // it has a second to join
-    public async Task A_host_that_writes_to_a_map_and_stops_loses_no_entry()
-    {
-        using IHost service = await StartAsync("service");
-        Messenger messenger = service.Services.GetRequiredService<Messenger>();
-        ReplicatedMap<string> map = messenger.Map<string>("map");
-
-        using IHost job = await StartAsync("job", $"{messenger.Cluster.LocalMember.EndPoint}");
-        await job.Services.GetRequiredService<Messenger>().Map<string>("map").SetAsync("key", "value");
-        await job.StopAsync();
-
-        Assert.That(map.Count, Is.EqualTo(1));
-        await service.StopAsync();
-
-        static async Task<IHost> StartAsync(string name, params string[] seeds)
-        {
-            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new());
-            builder.Services.AddGossip(options => (options.NodeName, options.BindEndPoints, options.Seeds) = (name, [new(IPAddress.Loopback, 0)], seeds))
-                .AddMessaging();
-            IHost host = builder.Build();
-            await host.StartAsync();
-            return host;
-        }
     }
 
     [Test]
@@ -484,6 +442,7 @@ public sealed class SilentLossTests
                 messengers.Cluster.Nodes[1].Pause();
                 break;
             default:
+                messengers.Cluster.Run(() => messengers[0].Cluster.LeaveAsync()); // so that the link does not come back
                 messengers.LinkBetween(1, 0)!.Abort();
                 messengers.Advance(0.001);
                 break;
@@ -501,18 +460,66 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public void Only_a_crashed_publisher_is_forgotten_after_an_hour([Values(CrashKind.ProcessLost, CrashKind.MachineLost)] CrashKind kind)
+    public void Only_a_peer_whose_process_has_ended_is_forgotten_soon([Values(CrashKind.ProcessLost, CrashKind.MachineLost)] CrashKind kind)
     {
         using var messengers = new MessengerFixture(2);
         messengers.Cluster.Nodes[1].Crash(kind);
         messengers.Advance(60);
-        messengers.Add(seed: 0); // after which the last warning is due
-        messengers.Advance(3000);
+        messengers.Add(seed: 0);
+        messengers.Advance(10);
         int before = HeldObjects.Count(messengers[0].Cluster)[typeof(Publisher)];
 
         messengers.Advance(700);
 
         Assert.That(before - HeldObjects.Count(messengers[0].Cluster)[typeof(Publisher)], Is.EqualTo(kind == CrashKind.ProcessLost ? 1 : 0));
+    }
+
+    [Test]
+    public void Instances_that_meet_cause_a_notice_only_if_both_have_run_apart_for_long([Values(20, 40)] int secondsApart)
+    {
+        using var messengers = new MessengerFixture(1);
+        messengers.Advance(100);
+        messengers.Start();
+        List<Received<int>>[] received = [messengers.Collect<int>(0, "numbers"), messengers.Collect<int>(1, "numbers")];
+        messengers.Advance(secondsApart);
+
+        messengers.Cluster.Run(() => messengers.Cluster.Nodes[1].JoinAsync(messengers.Cluster.Nodes[0]));
+        messengers.Advance(60);
+
+        Assert.That(received.Select(all => all.Count(message => message.IsEstimate)), Has.All.EqualTo(secondsApart > 30 ? 1 : 0));
+    }
+
+    [Test]
+    public void A_subscriber_is_warned_of_a_job_that_ran_during_a_short_partition()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(0, "numbers");
+        List<Received<int>> received = messengers.Collect<int>(1, "numbers");
+        using (messengers.CutOff(1))
+        {
+            messengers.Advance(10);
+            messengers.Start(messengers.Cluster.Nodes[0]);
+            messengers.Publish(2, "numbers", 1);
+            messengers.Stop(2);
+        }
+
+        messengers.Cluster.Run(() => messengers.Cluster.Nodes[1].JoinAsync(messengers.Cluster.Nodes[0]));
+        messengers.Advance(60);
+
+        Assert.That(received.Select(message => message.ToString()), Is.EqualTo(["numbers from node-2: messages may be missing"]));
+    }
+
+    [Test]
+    public void A_crash_causes_its_notice_within_a_second()
+    {
+        using var messengers = new MessengerFixture(3);
+        List<Received<int>> received = messengers.Collect<int>(0, "numbers");
+        messengers.Advance(10);
+
+        messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        messengers.Advance(1);
+
+        Assert.That(received.Select(message => message.IsEstimate), Is.EqualTo([true]));
     }
 
     [Test]

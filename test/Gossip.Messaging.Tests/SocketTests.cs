@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using Gossip.Security;
 
@@ -8,6 +7,8 @@ namespace Gossip.Messaging.Tests;
 /// <summary>Messengers over real sockets, in real time.</summary>
 public sealed class SocketTests
 {
+    public static MessengerOptions Patient => new() { StartTimeout = Patience.Limit, FlushTimeout = Patience.Limit, RequestTimeout = Patience.Limit };
+
     [TestCase(false, 0)]
     [TestCase(true, 0)]
     [TestCase(false, 64 << 20)]
@@ -15,16 +16,17 @@ public sealed class SocketTests
     public async Task Each_of_100000_messages_arrives_or_is_reported_missing_when_the_link_breaks(bool isEncrypted, long kept)
     {
         const int Count = 100_000;
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(2 * Patience.Limit);
         var transport = new BreakableTransport();
         await using Cluster publisher = await StartAsync("a", isEncrypted, transport);
         await using Cluster subscriber = await StartAsync("b", isEncrypted);
         await subscriber.JoinAsync([publisher.LocalMember.EndPoint.ToString()], limit.Token);
-        await using Messenger sender = Messenger.Start(publisher, new MessengerOptions { MaximumLogBytes = kept });
-        await using Messenger receiver = Messenger.Start(subscriber);
+        await using Messenger sender = Messenger.Start(publisher, Patient with { MaximumLogBytes = kept });
+        await using Messenger receiver = Messenger.Start(subscriber, Patient);
         await using Subscription<int> subscription = receiver.Subscribe<int>();
         await subscription.AddAsync("numbers", limit.Token);
 
+        await sender.WaitUntilReadyAsync(limit.Token);
         Task publishing = PublishAsync();
         long expected = 1;
         long missed = 0;
@@ -72,15 +74,15 @@ public sealed class SocketTests
     [Test]
     public async Task A_messenger_that_starts_later_is_linked_immediately()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(2 * Patience.Limit);
         await using Cluster first = await StartAsync("a", isEncrypted: false);
         await using Cluster second = await StartAsync("b", isEncrypted: false);
         await second.JoinAsync([first.LocalMember.EndPoint.ToString()], limit.Token);
-        await using Messenger early = Messenger.Start(first);
-        await Task.Delay(1500);
+        await using Messenger early = Messenger.Start(first, Patient);
+        await early.WaitUntilReadyAsync(limit.Token);
         Assert.That(early.LinkCount, Is.Zero);
 
-        await using Messenger late = Messenger.Start(second);
+        await using Messenger late = Messenger.Start(second, Patient);
         late.Answer<string, string>((question, _, _) => ValueTask.FromResult(question));
 
         Assert.That(await early.AskAsync<string, string>(second.LocalMember, "hello", limit.Token), Is.EqualTo("hello"));
@@ -89,12 +91,12 @@ public sealed class SocketTests
     [Test]
     public async Task Many_long_answers_at_the_same_time_wait_for_each_other()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(2 * Patience.Limit);
         await using Cluster first = await StartAsync("a", isEncrypted: false);
         await using Cluster second = await StartAsync("b", isEncrypted: false);
         await second.JoinAsync([first.LocalMember.EndPoint.ToString()], limit.Token);
-        await using Messenger asking = Messenger.Start(first, new MessengerOptions { RequestTimeout = TimeSpan.FromSeconds(30) });
-        await using Messenger answering = Messenger.Start(second);
+        await using Messenger asking = Messenger.Start(first, Patient);
+        await using Messenger answering = Messenger.Start(second, Patient);
         byte[] file = new byte[1 << 20];
         answering.Answer<int, byte[]>((_, _, _) => ValueTask.FromResult(file));
 
@@ -106,12 +108,12 @@ public sealed class SocketTests
     [Test]
     public async Task A_cancellation_callback_that_throws_does_not_end_the_process()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(2 * Patience.Limit);
         await using Cluster first = await StartAsync("a", isEncrypted: false);
         await using Cluster second = await StartAsync("b", isEncrypted: false);
         await second.JoinAsync([first.LocalMember.EndPoint.ToString()], limit.Token);
-        await using Messenger asking = Messenger.Start(first);
-        await using Messenger answering = Messenger.Start(second);
+        await using Messenger asking = Messenger.Start(first, Patient);
+        await using Messenger answering = Messenger.Start(second, Patient);
         var called = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var cancel = new CancellationTokenSource();
         answering.Answer<string, int>(async (_, _, cancelled) =>
@@ -133,11 +135,11 @@ public sealed class SocketTests
     }
 
     [Test]
-    public async Task A_newcomer_has_a_map_of_100000_entries_within_2_seconds()
+    public async Task A_newcomer_that_is_ready_has_a_map_of_100000_entries()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(2 * Patience.Limit);
         await using Cluster first = await StartAsync("a", isEncrypted: true);
-        await using Messenger full = Messenger.Start(first);
+        await using Messenger full = Messenger.Start(first, Patient);
         ReplicatedMap<string> map = full.Map<string>("entries");
         for (int i = 0; i < 100_000; i++)
         {
@@ -145,18 +147,13 @@ public sealed class SocketTests
         }
 
         await using Cluster second = await StartAsync("b", isEncrypted: true);
-        await using Messenger empty = Messenger.Start(second);
-        ReplicatedMap<string> copy = empty.Map<string>("entries");
         await second.JoinAsync([first.LocalMember.EndPoint.ToString()], limit.Token);
-        long began = Stopwatch.GetTimestamp();
-        while (copy.Count < map.Count)
-        {
-            await Task.Delay(5, limit.Token);
-        }
+        await using Messenger empty = Messenger.Start(second, Patient);
+        ReplicatedMap<string> copy = empty.Map<string>("entries");
 
-        TimeSpan took = Stopwatch.GetElapsedTime(began);
-        TestContext.Out.WriteLine($"After {took.TotalMilliseconds:N0} ms.");
-        Assert.That(took, Is.LessThan(TimeSpan.FromSeconds(10)), "2 s, and more only because this machine may be busy");
+        await empty.WaitUntilReadyAsync(limit.Token);
+
+        Assert.That(copy, Has.Count.EqualTo(100_000));
     }
 
     [Test]
@@ -164,7 +161,7 @@ public sealed class SocketTests
     public async Task No_member_is_suspected_while_messages_flow_at_full_speed()
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        Cluster[] clusters = [await StartAsync("a", isEncrypted: true), await StartAsync("b", isEncrypted: true), await StartAsync("c", isEncrypted: true)];
+        Cluster[] clusters = await Task.WhenAll("abc".Select(name => Cluster.StartAsync(OptionsOf($"{name}", isEncrypted: true))));
         await Task.WhenAll(clusters[1..].Select(cluster => cluster.JoinAsync([clusters[0].LocalMember.EndPoint.ToString()], limit.Token)));
         var events = new ConcurrentQueue<NodeEvent>();
         Task[] watching = [.. clusters.Select(async cluster =>
@@ -207,12 +204,14 @@ public sealed class SocketTests
         await Task.WhenAll(watching);
     }
 
-    private static Task<Cluster> StartAsync(string name, bool isEncrypted, BreakableTransport? transport = null) => Cluster.StartAsync(GossipOptions.Local() with
+    private static Task<Cluster> StartAsync(string name, bool isEncrypted, BreakableTransport? transport = null) =>
+        Cluster.StartAsync(OptionsOf(name, isEncrypted).Patient() with { Transport = transport });
+
+    private static GossipOptions OptionsOf(string name, bool isEncrypted) => GossipOptions.Local() with
     {
         NodeName = name,
         BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)],
-        Transport = transport,
         ReportSuspicions = true,
         Keyring = isEncrypted ? new Keyring(new byte[32]) : null,
-    });
+    };
 }

@@ -11,7 +11,7 @@ namespace Gossip.Messaging.Tests;
 /// <summary>Messengers whose members show each other certificates.</summary>
 public sealed class TlsTests
 {
-    private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _limit = new(2 * Patience.Limit);
     private readonly TestAuthority _authority = new();
 
     [TearDown]
@@ -27,8 +27,8 @@ public sealed class TlsTests
         await using Cluster alice = await StartAsync("alice");
         await using Cluster bob = await StartAsync("bob");
         await bob.JoinAsync([$"alice/{alice.LocalMember.EndPoint}"], _limit.Token);
-        await using Messenger first = Messenger.Start(alice);
-        await using Messenger second = Messenger.Start(bob);
+        await using Messenger first = Messenger.Start(alice, SocketTests.Patient);
+        await using Messenger second = Messenger.Start(bob, SocketTests.Patient);
         second.Answer<string, string>((question, member, _) => ValueTask.FromResult($"{question}, {member.Name}"));
 
         Assert.That(await first.AskAsync<string, string>(bob.LocalMember, "Hello", _limit.Token), Is.EqualTo("Hello, alice"));
@@ -54,6 +54,7 @@ public sealed class TlsTests
 
     [Test]
     [Sequential]
+    [Category("Long")] // it has to see a link within the 2 s that it lasts
     public async Task Packets_share_the_link_of_two_members_except_while_it_is_busy([Values] bool hasKey, [Values] bool isReliable)
     {
         string name = $"alice-{Guid.NewGuid():N}";
@@ -64,7 +65,7 @@ public sealed class TlsTests
         await bob.JoinAsync([$"{alice.LocalMember.EndPoint}"], _limit.Token);
         await PingUntilAsync(links: 1);
 
-        await using Messenger first = Messenger.Start(alice), second = Messenger.Start(bob);
+        await using Messenger first = Messenger.Start(alice, SocketTests.Patient), second = Messenger.Start(bob, SocketTests.Patient);
         first.Answer<int, byte[]>((length, _, _) => ValueTask.FromResult(new byte[length]));
         await second.AskAsync<int, byte[]>(alice.LocalMember, 100, _limit.Token);
         await PingUntilAsync(links: 1);
@@ -94,11 +95,11 @@ public sealed class TlsTests
     public async Task Packets_stay_on_a_busy_link_while_no_other_can_be_opened()
     {
         using var handshakes = new ManualResetEventSlim(true);
-        GossipOptions quiet = GossipOptions.Wan() with { PushPullInterval = TimeSpan.Zero, ProbeInterval = TimeSpan.Zero, GossipInterval = TimeSpan.Zero };
-        var transport = new TlsTransport(_authority.Options("bob") with { IsRevoked = _ => !handshakes.Wait(TimeSpan.FromSeconds(10)) });
+        GossipOptions quiet = GossipOptions.Wan().Patient() with { PushPullInterval = TimeSpan.Zero, ProbeInterval = TimeSpan.Zero, GossipInterval = TimeSpan.Zero };
+        var transport = new TlsTransport(_authority.Options("bob") with { IsRevoked = _ => !handshakes.Wait(Patience.Limit) });
         await using Cluster alice = await StartAsync("alice", quiet), bob = await Cluster.StartAsync(quiet with { NodeName = "bob", Transport = transport });
         await bob.JoinAsync([$"{alice.LocalMember.EndPoint}"], _limit.Token);
-        await using Messenger first = Messenger.Start(alice), second = Messenger.Start(bob);
+        await using Messenger first = Messenger.Start(alice, SocketTests.Patient), second = Messenger.Start(bob, SocketTests.Patient);
         second.Answer<byte[], int>((bytes, _, _) => ValueTask.FromResult(bytes.Length));
         await first.AskAsync<byte[], int>(bob.LocalMember, [], _limit.Token);
 
@@ -119,7 +120,7 @@ public sealed class TlsTests
     {
         await using Cluster alice = await StartAsync("alice", GossipOptions.Lan()), bob = await StartAsync("bob", GossipOptions.Lan());
         await bob.JoinAsync([$"alice/{alice.LocalMember.EndPoint}"], _limit.Token);
-        await using Messenger first = Messenger.Start(alice), second = Messenger.Start(bob);
+        await using Messenger first = Messenger.Start(alice, SocketTests.Patient), second = Messenger.Start(bob, SocketTests.Patient);
         await second.Subscribe<byte[]>().AddAsync("bulk", _limit.Token);
         List<double> pings = [], messages = [];
 
@@ -145,5 +146,5 @@ public sealed class TlsTests
     }
 
     private Task<Cluster> StartAsync(string name, GossipOptions? options = null) => Cluster.StartAsync(
-        (options ?? GossipOptions.Local()) with { NodeName = name, Transport = new TlsTransport(_authority.Options(name, _authority.Issue(name))) });
+        (options ?? GossipOptions.Local().Patient()) with { NodeName = name, Transport = new TlsTransport(_authority.Options(name, _authority.Issue(name))) });
 }

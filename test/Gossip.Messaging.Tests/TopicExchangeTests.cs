@@ -1,6 +1,6 @@
-using System.Net;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Topics;
+using Gossip.Simulation;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;
 
@@ -11,7 +11,7 @@ public sealed class TopicExchangeTests
     [Test]
     public void A_member_with_too_many_topics_costs_only_itself()
     {
-        var topics = new TopicExchange(TimeProvider.System, logBytes: 0);
+        var topics = Create(TimeProvider.System);
         var greedy = new SilentPeer(1);
         var modest = new SilentPeer(2);
         topics.Linked(greedy);
@@ -29,7 +29,7 @@ public sealed class TopicExchangeTests
     [Test]
     public void A_member_refuses_the_subscription_that_others_would_not_accept()
     {
-        var topics = new TopicExchange(TimeProvider.System, logBytes: 0);
+        var topics = Create(TimeProvider.System);
         var queue = new TopicQueue(maximumCount: 1, maximumBytes: 1);
         for (int i = 0; i < TopicTable.MostOfOneMember; i++)
         {
@@ -45,7 +45,7 @@ public sealed class TopicExchangeTests
     public async Task A_publisher_leaves_a_burst_to_the_links_although_its_own_writes_are_slow()
     {
         var time = new FakeTimeProvider();
-        var topics = new TopicExchange(time, logBytes: 0);
+        var topics = Create(time);
         DateTimeOffset start = time.GetUtcNow();
         var subscriber = new SilentPeer(1) { WriteOnCaller = () => time.Advance(TimeSpan.FromMilliseconds(1)) };
         topics.Linked(subscriber);
@@ -54,7 +54,7 @@ public sealed class TopicExchangeTests
 
         for (int i = 0; i < 100; i++)
         {
-            await topics.PublishAsync("topic 1", new byte[TopicMessage.HeaderLength], null, subscriber.Member, default);
+            await topics.PublishAsync(new Publication("topic 1", subscriber.Member, new byte[TopicMessage.HeaderLength]), default);
         }
 
         Assert.That(time.GetUtcNow() - start, Is.EqualTo(TimeSpan.FromMilliseconds(16)));
@@ -63,13 +63,13 @@ public sealed class TopicExchangeTests
     [Test]
     public void A_member_that_claims_the_instance_of_another_cannot_suppress_its_messages()
     {
-        var topics = new TopicExchange(TimeProvider.System, logBytes: 0);
+        Peers peers = CreatePeers(TimeProvider.System, out TopicExchange topics);
         topics.Subscribe("a", new TopicQueue(maximumCount: 10, maximumBytes: 10));
         SilentPeer liar = new(1, "liar"), honest = new(1, "honest");
-        topics.Linked(liar);
+        Link(peers, liar);
         topics.Receive(liar, TopicMessage.Create(TopicOperation.Begin, [1, 1, 1000, 0]));
 
-        topics.Linked(honest);
+        Link(peers, honest);
         Assert.That(new TopicMessage(honest.Last.Span)[1], Is.Zero, "the number that it is asked for");
         topics.Receive(honest, TopicMessage.Create(TopicOperation.Begin, [1, 1, 1, 0]));
         topics.Receive(honest, TopicMessage.Create(TopicOperation.Message, [1, 1]));
@@ -80,19 +80,20 @@ public sealed class TopicExchangeTests
     [Test]
     public void Links_that_keep_ending_cause_a_warning_unless_they_bring_what_was_missed([Values] bool catchesUp)
     {
-        var time = new FakeTimeProvider();
-        var receiver = new TopicReceiver(new TopicTable(time), time);
+        using var simulator = new Simulator(1);
+        Peers peers = CreatePeers(simulator.Time, out TopicExchange topics);
+        _ = simulator.Start(() => peers.RunAsync(default));
         var queue = new TopicQueue(maximumCount: 10, maximumBytes: 10);
-        receiver.Subscribe("a", queue);
+        topics.Subscribe("a", queue);
 
         for (int link = 0; link < 3; link++)
         {
             var peer = new SilentPeer(1);
-            receiver.Linked(peer);
-            receiver.Receive(peer, new TopicMessage(TopicMessage.Create(catchesUp ? TopicOperation.CaughtUp : TopicOperation.Reach, [1, 1])));
-            time.Advance(TimeSpan.FromSeconds(20));
-            receiver.Lost(peer);
-            receiver.WarnIfDue();
+            Link(peers, peer);
+            topics.Receive(peer, TopicMessage.Create(catchesUp ? TopicOperation.CaughtUp : TopicOperation.Reach, [1, 1]));
+            simulator.Advance(TimeSpan.FromSeconds(20));
+            peers.Lost(peer);
+            simulator.Advance(TimeSpan.FromSeconds(0.1));
         }
 
         Assert.That(queue.TryTake(out _), Is.EqualTo(!catchesUp));
@@ -101,18 +102,18 @@ public sealed class TopicExchangeTests
     [Test]
     public void A_node_that_loses_300_links_asks_for_no_message_again()
     {
-        var topics = new TopicExchange(new FakeTimeProvider(), logBytes: 0);
+        Peers table = CreatePeers(new FakeTimeProvider(), out TopicExchange topics);
         topics.Subscribe("a", new TopicQueue(maximumCount: 10, maximumBytes: 10));
         List<SilentPeer> peers = [.. Enumerable.Range(1, 300).Select(instance => new SilentPeer((ulong)instance))];
         foreach (SilentPeer peer in peers)
         {
-            topics.Linked(peer);
+            Link(table, peer);
             topics.Receive(peer, TopicMessage.Create(TopicOperation.Begin, [1, 1, 1, 0]));
             topics.Receive(peer, TopicMessage.Create(TopicOperation.Message, [1, 1]));
         }
 
-        peers.ForEach(topics.Lost);
-        peers.ForEach(topics.Linked);
+        peers.ForEach(table.Lost);
+        peers.ForEach(peer => Link(table, peer));
 
         Assert.That(peers.Select(peer => new TopicMessage(peer.Last.Span)[1]), Is.All.EqualTo(2));
     }
@@ -133,19 +134,26 @@ public sealed class TopicExchangeTests
         Assert.That(since, Is.InRange(10 * secondsAgo, 15 * secondsAgo));
     }
 
+    private static TopicExchange Create(TimeProvider time) => new(new Peers(time, ""), time, logBytes: 0);
+
+    private static Peers CreatePeers(TimeProvider time, out TopicExchange topics)
+    {
+        var peers = new Peers(time, "");
+        peers.Exchanges[ExchangeKind.Topics] = topics = new TopicExchange(peers, time, logBytes: 0);
+        return peers;
+    }
+
+    private static void Link(Peers peers, SilentPeer peer) => peers.Linked(peer, peer.Member, new Greeting(peer.Instance, Abilities.None, TimeSpan.Zero, ""));
+
     private static byte[] Subscribe(int topic) => TopicMessage.Create(TopicOperation.Subscribe, [1, 0, 0], $"topic {topic}");
 
-    private sealed class SilentPeer(ulong instance, string? name = null) : Peer
+    private sealed class SilentPeer(ulong instance, string? name = null) : FakeConnection(instance, name)
     {
         public int SentCount { get; private set; }
 
         public ReadOnlyMemory<byte> Last { get; private set; }
 
         public Action? WriteOnCaller { get; init; }
-
-        public override Member Member { get; } = new(name ?? $"{instance}", new IPEndPoint(IPAddress.Loopback, 1));
-
-        public override ulong Instance => instance;
 
         public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message) => (SentCount, Last) = (SentCount + 1, message);
 

@@ -1,6 +1,6 @@
 namespace Gossip.Messaging.Tests;
 
-/// <summary>Random clusters with partitions, broken links, pauses, stops, crashes and restarts, while members publish, subscribe and unsubscribe.</summary>
+/// <summary>Random clusters with partitions, broken links, pauses, stops, crashes, restarts and short jobs, while members publish, subscribe and unsubscribe.</summary>
 public sealed class TopicExplorerTests
 {
     private const string FirstSeed = "GOSSIP_TOPIC_SEED";

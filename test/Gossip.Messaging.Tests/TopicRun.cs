@@ -22,6 +22,7 @@ internal sealed class TopicRun : IDisposable
     private readonly List<Published> _published = [];
     private readonly List<Partition> _partitions = [];
     private readonly List<string> _story = [];
+    private readonly List<string> _unwritten = [];
     private readonly double _latency;
 
     public TopicRun(int seed)
@@ -51,6 +52,7 @@ internal sealed class TopicRun : IDisposable
         Drain,
         Stop,
         Crash,
+        Job,
     }
 
     private VirtualCluster Cluster => _messengers.Cluster;
@@ -90,6 +92,9 @@ internal sealed class TopicRun : IDisposable
     {
         _readers.ForEach(CheckOrder);
         _readers.FindAll(reader => reader.IsReading).ForEach(CheckNoSilentLoss);
+
+        Assert.That(_unwritten, Is.Empty, $"flushed writes that had not arrived\n{string.Join('\n', _story)}");
+        Assert.That(_lives.Select(life => life.Map.ToDictionary()), Has.All.EquivalentTo(_lives[0].Map.ToDictionary()), "the maps");
 
         // All is well again, so every new message arrives.
         int first = _published.Count;
@@ -188,6 +193,9 @@ internal sealed class TopicRun : IDisposable
                 life.HasLeft = true;
                 Start(() => life.Node.Cluster.LeaveAsync());
                 break;
+            case Step.Job:
+                RunJob(life, topic);
+                break;
             case Step.Stop:
                 Stop(life);
                 break;
@@ -229,6 +237,38 @@ internal sealed class TopicRun : IDisposable
                 await life.Node.LeaveAsync();
             });
         }
+    }
+
+    /// <summary>A short life: it starts, publishes, writes to the map and stops. If its flush succeeds, the members that it knew have both.</summary>
+    private void RunJob(Life seed, string topic)
+    {
+        VirtualNode node = Cluster.AddNode(configure: options => options with { Seeds = [$"{seed.Node.EndPoint}"] });
+        var job = new Life(node, _messengers.StartMessenger(node));
+        var message = new Published(_published.Count, job, topic);
+        _published.Add(message);
+        Tell(job, $"is a job that joins {seed}, and publishes {message.Index} to {topic}");
+        Start(async () =>
+        {
+            await job.Map.SetAsync(topic, message.Index);
+            await job.Messenger.PublishAsync(topic, message.Index);
+            message.At = Now;
+            Life[] known = [.. _lives.Where(life => !life.HasEnded && node.Cluster.Members.Any(member => member.Name == life.Node.Name))];
+            try
+            {
+                await job.Messenger.FlushAsync();
+                message.ConfirmedBy = [.. known.Where(life => !life.HasEnded && node.Cluster.Members.Any(member => member.Name == life.Node.Name))];
+                _unwritten.AddRange(message.ConfirmedBy.Where(life => life.Map.GetValueOrDefault(topic, -1) < message.Index).Select(life => $"{job} at {life}"));
+            }
+            catch (FlushFailedException failure)
+            {
+                Tell(job, $"is told: {failure.Message}");
+            }
+
+            job.HasEnded = true;
+            await node.Cluster.LeaveAsync();
+            await job.Messenger.DisposeAsync();
+            await node.LeaveAsync();
+        });
     }
 
     private void Restart(int node)
@@ -320,7 +360,7 @@ internal sealed class TopicRun : IDisposable
     {
         Published? lastHeard = _readers.Where(reader => reader.Life == subscriber).SelectMany(reader => reader.Messages)
             .Select(index => _published[index]).Where(heard => heard.Life == message.Life).MaxBy(heard => heard.Index);
-        return message.Life.HasEnded && (lastHeard is null || message.At - lastHeard.At > Unnoticed);
+        return message.Life.HasEnded && !message.ConfirmedBy.Contains(subscriber) && (lastHeard is null || message.At - lastHeard.At > Unnoticed);
     }
 
     private void Require(bool condition, Reader reader, Published message, string fault)
@@ -339,6 +379,8 @@ internal sealed class TopicRun : IDisposable
 
         public Messenger Messenger => messenger;
 
+        public ReplicatedMap<int> Map { get; } = messenger.Map<int>("latest job");
+
         public bool IsPaused { get; set; }
 
         public bool HasLeft { get; set; }
@@ -352,6 +394,8 @@ internal sealed class TopicRun : IDisposable
     {
         /// <summary>When publishing succeeded.</summary>
         public TimeSpan? At { get; set; }
+
+        public Life[] ConfirmedBy { get; set; } = [];
     }
 
     private sealed class Reader(Life life, string topic)

@@ -224,6 +224,7 @@ public sealed class TopicTests
         messengers.Link();
         messengers.Advance(1);
 
+        Assert.That(received.RemoveAll(message => message.IsEstimate), Is.Positive, "warnings when they meet");
         Assert.That(received.Select(message => message.Missed), Is.EqualTo(new long[] { 2 }));
     }
 
@@ -308,7 +309,7 @@ public sealed class TopicTests
         messengers.Link();
         messengers.Advance(1);
 
-        Assert.That(received.Sum(message => Math.Max(1, message.Missed)), Is.EqualTo(1));
+        Assert.That(received.Select(message => message.ToString()), Is.EqualTo(["numbers from node-0: messages may be missing", "numbers from node-0: 1"]));
     }
 
     [Test]

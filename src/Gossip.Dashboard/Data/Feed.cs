@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Gossip.Messaging.Reports;
+using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Data;
 
@@ -26,7 +26,6 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
         Channel.CreateBounded<NodeEvent>(new BoundedChannelOptions(MostEvents) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
 
     private readonly Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
-    private readonly Dictionary<ulong, int> _numbersByHash = [];
 
     /// <summary>When each member was last asked, in ticks.</summary>
     private readonly Dictionary<string, long> _asked = new(StringComparer.Ordinal);
@@ -125,10 +124,7 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
         Member[] shown = [.. members.Concat(members.Departed).OrderBy(Urgency).Take(MostMembers)];
         foreach (Member member in shown)
         {
-            if (_numbers.TryAdd(member.Name, _numbers.Count))
-            {
-                _numbersByHash[RoundTripTo.NumberOf(member.Name)] = _numbers.Count - 1;
-            }
+            _numbers.TryAdd(member.Name, _numbers.Count);
         }
 
         HashSet<string> live = [.. shown.Where(member => member.IsLive).Select(member => member.Name)];
@@ -164,7 +160,7 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
         from answer in reports
         where answer.Report is not null && _numbers.ContainsKey(answer.Member.Name)
         let number = _numbers[answer.Member.Name]
-        select (new PartKey("report", number), PageJson.Report(number, answer.Report, _numbersByHash, _numbers.Count)));
+        select (new PartKey("report", number), PageJson.Report(number, answer.Report, _numbers)));
 
     /// <summary>Asks the members whose reports are the oldest.</summary>
     private async Task<(Member, MemberReport?)[]> AskAsync(long tick, CancellationToken cancellationToken)

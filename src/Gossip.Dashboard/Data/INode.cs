@@ -1,4 +1,4 @@
-using Gossip.Messaging.Reports;
+using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Data;
 

@@ -1,6 +1,5 @@
 using Gossip.Hosting;
 using Gossip.Messaging;
-using Gossip.Messaging.Reports;
 
 namespace Gossip.Dashboard.Data;
 
@@ -13,14 +12,17 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
 
     public MemberSnapshot Members => view.Members;
 
-    public IReadOnlyList<Member> Neighbours => messenger?.Current?.Reports.Members ?? [];
+    public IReadOnlyList<Member> Neighbours => messenger?.Current?.GetLinkedMembers() ?? [];
 
-    public string? Messages => messenger?.Current?.Describe();
+    public string? Messages => messenger?.Current?.GetStatistics() is { } all
+        ? $"{all.Published:N0} messages published, {all.Received:N0} received, {all.Missed:N0} missed, {all.Gaps:N0} gaps of unknown size"
+            + string.Concat(all.Maps.Take(10).Select(map => $"; map {map.Key}: {map.Value:N0}"))
+        : null;
 
-    public MemberReport? Report() => cluster.Current is { } current ? MemberReport.Of(current, messenger?.Current?.LinkCount) : null;
+    public MemberReport? Report() => cluster.Current is { } current ? MemberReport.Of(current, messenger?.Current) : null;
 
     public Task<MemberReport?> AskAsync(Member member, CancellationToken cancellationToken) =>
-        messenger?.Current?.Reports.AskAsync(member, cancellationToken) ?? Task.FromResult<MemberReport?>(null);
+        messenger?.Current?.AskForReportAsync(member, cancellationToken) ?? Task.FromResult<MemberReport?>(null);
 
     public IAsyncEnumerable<NodeEvent> WatchAsync(CancellationToken cancellationToken) => view.WatchAsync(cancellationToken);
 }

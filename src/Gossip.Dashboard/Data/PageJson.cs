@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
-using Gossip.Messaging.Reports;
+using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Data;
 
@@ -59,15 +59,12 @@ internal static class PageJson
     });
 
     /// <summary>Writes the report of a member. Its round trips are in the order of the members' numbers, in microseconds; 0 is unknown.</summary>
-    public static ReadOnlyMemory<byte> Report(int number, MemberReport report, Dictionary<ulong, int> numbers, int count) => Write(json =>
+    public static ReadOnlyMemory<byte> Report(int number, MemberReport report, Dictionary<string, int> numbers) => Write(json =>
     {
-        uint[] roundTrips = new uint[count];
-        foreach ((ulong name, uint microseconds) in report.RoundTrips)
+        uint[] roundTrips = new uint[numbers.Count];
+        foreach ((string name, int other) in numbers)
         {
-            if (numbers.TryGetValue(name, out int other))
-            {
-                roundTrips[other] = microseconds;
-            }
+            roundTrips[other] = (uint)(report.GetRoundTrip(name)?.TotalMicroseconds ?? 0);
         }
 
         json.WriteStartObject();

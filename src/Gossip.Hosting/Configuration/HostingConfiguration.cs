@@ -15,6 +15,8 @@ internal static class HostingConfiguration
         [nameof(GossipHostingOptions.Preset)] = (options, reader) => Name<GossipPreset>(reader, value => options.Preset = value),
         [nameof(GossipHostingOptions.ClusterName)] = (options, reader) =>
             reader.Value<string>(Parsers.Text, "a text", value => options.ClusterName = value),
+        [nameof(GossipHostingOptions.Application)] = (options, reader) =>
+            reader.Value<string>(Parsers.Text, "a text", value => options.Application = value),
         [nameof(GossipHostingOptions.LabelFromClusterName)] = (options, reader) =>
             reader.Value<bool>(bool.TryParse, "true or false", value => options.LabelFromClusterName = value),
         [nameof(GossipHostingOptions.Keys)] = (options, reader) => reader.Secrets(value => options.Keys = [.. value]),

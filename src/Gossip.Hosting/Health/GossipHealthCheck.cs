@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Gossip.Hosting.Health;
 
 /// <summary>Checks whether this node is a healthy member of its cluster.</summary>
-internal sealed class GossipHealthCheck(ClusterAccessor accessor, GossipHostingOptions hosting) : IHealthCheck
+internal sealed class GossipHealthCheck(ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IClusterReadiness> parts) : IHealthCheck
 {
     private const int MostFailuresReported = 3;
 
@@ -22,6 +22,11 @@ internal sealed class GossipHealthCheck(ClusterAccessor accessor, GossipHostingO
         if (cluster.LocalMember.State == MemberState.Left)
         {
             return new HealthCheckResult(context.Registration.FailureStatus, $"This node has left {accessor.Description}.", data: data);
+        }
+
+        if (parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null) is { } notReady)
+        {
+            return new HealthCheckResult(context.Registration.FailureStatus, notReady, data: data);
         }
 
         if (members.Count == 1 && cluster.JoinState == JoinState.Joining)

@@ -1,8 +1,8 @@
 namespace Gossip.Messaging;
 
 /// <summary>
-/// Provides the messenger of the host to services that are created before it starts: hosted services and the singletons that they need. Services
-/// that are created later, such as endpoints and controllers, can have <see cref="Messenger"/> injected directly.
+/// Tells whether the messenger of the host has started. Most services do not need this: <see cref="Messenger"/> can be injected anywhere, and its
+/// calls wait for the start.
 /// </summary>
 public interface IMessengerAccessor
 {

@@ -5,18 +5,29 @@ using Microsoft.Extensions.Options;
 
 namespace Gossip.Messaging.Hosting;
 
-/// <summary>Runs a messenger in the host. It starts right after the node, and closes after all other services have stopped, before the node.</summary>
-internal sealed class MessengerHost(string name, IServiceProvider services) : IHostedLifecycleService, IMessengerAccessor, IAsyncDisposable
+/// <summary>
+/// Runs a messenger in the host. It starts right after the node, and the host goes on when it is ready. It stops after all other services, before
+/// the node.
+/// </summary>
+internal sealed class MessengerHost(string name, IServiceProvider services) : IHostedLifecycleService, IMessengerAccessor, IClusterReadiness, IAsyncDisposable
 {
     private readonly TaskCompletionSource<Messenger> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lazy<Messenger> _messenger = new(() => Messenger.Create(
+        services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(name), services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(name)));
 
     /// <inheritdoc />
-    public Messenger? Current => _started.Task.IsCompletedSuccessfully ? _started.Task.Result : null;
+    public Messenger? Current => _started.Task.IsCompletedSuccessfully ? _messenger.Value : null;
 
-    /// <summary>The messenger, for callers that cannot wait until it has started.</summary>
-    public Messenger Required => Current ?? throw new InvalidOperationException(
-        $"The messenger has not started yet. It starts with the host, before any hosted service. Services that are created earlier, such as hosted "
-        + $"services, must use {nameof(IMessengerAccessor)} instead of {nameof(Messenger)}.");
+    /// <summary>The messenger, also before it has started.</summary>
+    public Messenger Messenger => _messenger.Value;
+
+    /// <inheritdoc />
+    public string? NotReadyReason => Current?.State switch
+    {
+        null or MessengerState.Starting => "The messenger is still linking with the other members, or loading what they share.",
+        MessengerState.Ready => null,
+        _ => "The messenger is stopping.",
+    };
 
     /// <inheritdoc />
     public Task<Messenger> WaitUntilStartedAsync(CancellationToken cancellationToken = default) => _started.Task.WaitAsync(cancellationToken);
@@ -27,7 +38,15 @@ internal sealed class MessengerHost(string name, IServiceProvider services) : IH
         try
         {
             Cluster cluster = await services.GetRequiredKeyedService<IClusterAccessor>(name).WaitUntilStartedAsync(cancellationToken);
-            _started.TrySetResult(Messenger.Start(cluster, services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(name)));
+            foreach (SharedPart part in services.GetKeyedServices<SharedPart>(name))
+            {
+                part.Open(services, Messenger);
+            }
+
+            // The container disposes in the reverse order of creation. So this stops the messenger before the node, even if it was injected earlier.
+            _ = services.GetRequiredKeyedService<EarlyDisposal>(name);
+            Messenger.Attach(cluster);
+            _started.TrySetResult(Messenger);
         }
         catch (Exception exception)
         {
@@ -36,6 +55,8 @@ internal sealed class MessengerHost(string name, IServiceProvider services) : IH
             _ = _started.Task.Exception;
             throw;
         }
+
+        await Messenger.WaitUntilReadyAsync(cancellationToken);
     }
 
     /// <inheritdoc />
@@ -45,7 +66,7 @@ internal sealed class MessengerHost(string name, IServiceProvider services) : IH
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc />
-    public Task StoppingAsync(CancellationToken cancellationToken) => Current?.LinkForEarlyWritesAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc />
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -57,9 +78,20 @@ internal sealed class MessengerHost(string name, IServiceProvider services) : IH
     public async ValueTask DisposeAsync()
     {
         _started.TrySetCanceled();
-        if (Current is { } messenger)
+        if (_messenger.IsValueCreated)
         {
-            await messenger.DisposeAsync();
+            await _messenger.Value.DisposeAsync();
         }
     }
+
+    /// <summary>Disposes a <see cref="MessengerHost"/> before the container disposes the node.</summary>
+    internal sealed class EarlyDisposal(MessengerHost host) : IAsyncDisposable
+    {
+        /// <inheritdoc />
+        public ValueTask DisposeAsync() => host.DisposeAsync();
+    }
 }
+
+/// <summary>Something that is opened before the messenger starts.</summary>
+/// <param name="Open">Opens it.</param>
+internal sealed record SharedPart(Action<IServiceProvider, Messenger> Open);

@@ -7,16 +7,16 @@ using Gossip.Security;
 namespace Gossip.Messaging.Keys;
 
 /// <summary>Changes the key of the cluster in three steps, each of which every member has to take before the next one begins.</summary>
-internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, TimeSpan requestTimeout)
+internal sealed class KeyRotator(MessengerContext context, RequestExchange requests)
 {
     private const int MostAbsent = 256;
 
-    private static readonly ulong Type = RequestExchange.TypeOf("gossip: keys");
+    private const string Name = "gossip: keys";
 
     /// <summary>
     /// How long a change that has begun keeps others from beginning. Its next step comes within one timeout of the answers to the last one.
     /// </summary>
-    private readonly TimeSpan _patience = (3 * requestTimeout) + (5 * cluster.Context.Options.GossipInterval);
+    private readonly TimeSpan _patience = (3 * context.Options.RequestTimeout) + (5 * context.NodeOptions.GossipInterval);
 
     private readonly Lock _gate = new();
 
@@ -24,7 +24,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     private (byte[] Hash, long Told)? _underWay;
 
     /// <summary>A hash of the primary key at the start, or after the last step. Another one was chosen by hand.</summary>
-    private byte[] _primary = SHA256.HashData(cluster.Context.Options.Keyring?.GetPrimaryKey() ?? []);
+    private byte[] _primary = SHA256.HashData(context.NodeOptions.Keyring?.GetPrimaryKey() ?? []);
 
     private enum Step : byte
     {
@@ -42,7 +42,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
     }
 
     /// <summary>Follows the changes of other members from now on.</summary>
-    public void Listen() => requests.Handlers.TryAdd(Type, async (request, asker, cancellationToken) =>
+    public void Listen() => requests.Handlers.TryAdd(Name, async (request, asker, cancellationToken) =>
     {
         if (!requests.IsTrusted(asker))
         {
@@ -54,12 +54,12 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         await requests.WaitForRenewalsAsync(cancellationToken);
 
         // A node that has joined only to change the key knows no lost members itself.
-        string lost = string.Join('\n', (await cluster.FindLostAsync()).Take(MostAbsent));
+        string lost = string.Join('\n', (await context.Node.FindLostAsync()).Take(MostAbsent));
         return (byte[])[.. new byte[RequestExchange.AnswerHeaderLength], Convert.ToByte(wasKnown), .. Encoding.UTF8.GetBytes(lost)];
     });
 
     /// <exception cref="InvalidOperationException">Strangers could read or change the key.</exception>
-    public Keyring RequireKeyring() => cluster.Context.Options is { Keyring: { } keyring, VerifyIncoming: true, VerifyOutgoing: true }
+    public Keyring RequireKeyring() => context.NodeOptions is { Keyring: { } keyring, VerifyIncoming: true, VerifyOutgoing: true }
         ? keyring
         : throw new InvalidOperationException(
             $"The cluster is not encrypted. Set {nameof(GossipOptions)}.{nameof(GossipOptions.Keyring)} on every member first, with "
@@ -92,7 +92,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         // A member that has come back during the last step is live, but was not asked.
         return new KeyRotation(stage, outcome.Failures)
         {
-            Absent = [.. lost.Concat(outcome.Lost).Concat(cluster.Members.Select(member => member.Name)).Except(outcome.Asked)],
+            Absent = [.. lost.Concat(outcome.Lost).Concat(context.Cluster.Members.Select(member => member.Name)).Except(outcome.Asked)],
         };
     }
 
@@ -104,7 +104,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         if (step is Step.Install or Step.Use && outcomes.All(outcome => outcome.Failures.Length == 0))
         {
             // News of a member that has just joined through another one needs a moment. Others may have come back since they were left out.
-            await cluster.Context.Time.DelayAsync(step == Step.Install ? 5 * cluster.Context.Options.GossipInterval : TimeSpan.Zero, cancellationToken);
+            await context.Time.DelayAsync(step == Step.Install ? 5 * context.NodeOptions.GossipInterval : TimeSpan.Zero, cancellationToken);
             outcomes = [.. outcomes, .. await AskOthersAsync()];
         }
 
@@ -115,9 +115,9 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         };
 
         // This node is asked last: once it has removed a key, further requests have to wait until the links are renewed.
-        Task<Outcome[]> AskOthersAsync() => Task.WhenAll(cluster.Members
+        Task<Outcome[]> AskOthersAsync() => Task.WhenAll(context.Cluster.Members
             .Where(member => asked.Add(member.Address))
-            .OrderBy(member => member.Name == cluster.LocalMember.Name)
+            .OrderBy(member => member.Name == context.Name)
             .Select(member => AskAsync(member, step, key, cancellationToken)));
     }
 
@@ -128,7 +128,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         key.CopyTo(request.AsMemory(RequestExchange.RequestHeaderLength + 1));
         try
         {
-            ReadOnlyMemory<byte> answer = await requests.AskAsync(member, Type, request, cancellationToken, isSecret: true);
+            ReadOnlyMemory<byte> answer = await requests.AskAsync(member, new Question(RequestExchange.TypeOf(Name), request) { IsSecret = true }, cancellationToken);
             string[] lost = answer.Length > 1 ? Encoding.UTF8.GetString(answer.Span[1..]).Split('\n', MostAbsent) : [];
             return new Outcome([], WasKnown: answer.Span is [1, ..], lost);
         }
@@ -184,7 +184,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
         byte[] hash = SHA256.HashData(key);
         lock (_gate)
         {
-            bool isOther = _underWay is { } underWay && !hash.SequenceEqual(underWay.Hash) && cluster.Context.Time.GetElapsedTime(underWay.Told) < _patience;
+            bool isOther = _underWay is { } underWay && !hash.SequenceEqual(underWay.Hash) && context.Time.GetElapsedTime(underWay.Told) < _patience;
             if (isOther && step != Step.Remove)
             {
                 throw new RequestRefusedException($"it follows a change to another key. Repeat that one, or try again in {_patience.TotalSeconds:0} s.");
@@ -192,7 +192,7 @@ internal sealed class KeyRotator(Cluster cluster, RequestExchange requests, Time
 
             if (!isOther)
             {
-                _underWay = step is Step.Keep or Step.Remove ? null : (hash, cluster.Context.Time.GetTimestamp());
+                _underWay = step is Step.Keep or Step.Remove ? null : (hash, context.Time.GetTimestamp());
             }
         }
     }

@@ -3,30 +3,43 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// One kind of exchange over the links of a messenger. Calls for one peer come one at a time and in order; those for different peers come
+/// One kind of exchange over the links of a messenger. Calls for one connection come one at a time and in order; those for different connections come
 /// concurrently. They return quickly and do not call application code.
 /// </summary>
 internal interface IExchange
 {
     /// <summary>A member can be reached. Comes before any of its messages. What is sent here arrives before anything else of this exchange.</summary>
-    void Linked(Peer peer);
+    void Linked(Connection connection);
 
     /// <summary>Everything has arrived that the peer sent when it was linked.</summary>
-    void Settled(Peer peer)
+    void Settled(Connection connection)
     {
     }
 
-    /// <summary>The link has ended: the member left, failed or restarted, or the connection broke. No message of this peer follows.</summary>
-    void Lost(Peer peer);
+    /// <summary>The link has ended: the member left, failed or restarted, or the connection broke. No message of this connection follows.</summary>
+    void Lost(Connection connection);
+
+    /// <summary>The member has left the cluster. It keeps its connection while it serves its last clients.</summary>
+    void Left(Connection connection)
+    {
+    }
+
+    /// <summary>A peer is no longer expected back. Comes after its last connection was lost, from any thread.</summary>
+    void Ended(Peer peer)
+    {
+    }
+
+    /// <summary>Whether everything is queued that the peer should have. <see cref="Peers.Changes"/> announces when this becomes true.</summary>
+    bool HasSentAll(Connection connection) => true;
 
     /// <summary>Receives a message.</summary>
-    /// <param name="peer">The member that sent it.</param>
+    /// <param name="connection">The member that sent it.</param>
     /// <param name="message">The message, valid only during the call.</param>
     /// <exception cref="WireException">The message is malformed. The link ends.</exception>
-    void Receive(Peer peer, ReadOnlySpan<byte> message);
+    void Receive(Connection connection, ReadOnlySpan<byte> message);
 
-    /// <summary>A peer for which <see cref="Peer.TrySend"/> had no room has more now.</summary>
-    void Drained(Peer peer)
+    /// <summary>A connection for which <see cref="Connection.TrySend"/> had no room has more now.</summary>
+    void Drained(Connection connection)
     {
     }
 }
@@ -51,4 +64,7 @@ internal enum ExchangeKind : byte
 
     /// <summary>The messenger of the sender ends. Without this, it may go on publishing after the link has closed.</summary>
     End = 5,
+
+    /// <summary>The trace context of the next message. Sent only to a peer with <see cref="Abilities.Traces"/>.</summary>
+    Trace = 6,
 }

@@ -4,139 +4,148 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// Asks the node for a link with every other member, and exchanges messages over those whose other side has a messenger too.
+/// Asks the node for a link with every other member, and runs a <see cref="PeerLink"/> on each. Knows which members may still become peers. Its
+/// loops change it, and any thread may ask it.
 /// </summary>
-internal sealed class Mesh(
-    Cluster cluster, ActorHost host, Errands errands, LinkSettings settings, IReadOnlyDictionary<ExchangeKind, IExchange> exchanges)
+internal sealed class Mesh(MessengerContext context, Peers peers)
 {
-    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
-
-    /// <summary>How long a new messenger waits for its first links.</summary>
-    private static readonly TimeSpan TimeToStart = TimeSpan.FromSeconds(1);
-
+    private readonly Lock _gate = new();
     private readonly Dictionary<string, Neighbour> _neighbours = new(StringComparer.Ordinal);
-    private readonly TaskCompletionSource _started = Completions.New();
-    private int _linkCount;
-    private bool _isClosing;
+    private volatile bool _isClosing;
 
-    /// <summary>The number of members that messages can be exchanged with now.</summary>
-    public int LinkCount => Volatile.Read(ref _linkCount);
+    /// <summary>Whether the node has had another member.</summary>
+    public bool HasHadMembers { get; private set; }
 
-    /// <summary>Completes when this node is linked with the members that it knew at its start, or after a second.</summary>
-    public Task Started => _started.Task;
+    /// <summary>Whether new links can begin.</summary>
+    public bool IsOpen => !_isClosing && context.Cluster.LocalMember.State != MemberState.Left;
 
     /// <summary>Called when the cluster has ended.</summary>
     public required Action ClusterEnded { get; init; }
 
-    /// <summary>Called with the name of a member whose process has ended.</summary>
-    public required Action<string> Crashed { get; init; }
-
-    /// <summary>Called when a linked member has left the cluster, and may go on working.</summary>
-    public required Action<Peer> Left { get; init; }
-
     /// <summary>Called when this node has left the cluster.</summary>
     public required Action SelfLeft { get; init; }
-
-    /// <summary>Sends what is queued, and closes all links.</summary>
-    /// <param name="cancellationToken">Stops waiting for members that do not keep up. They get a notice when this node has left or ended.</param>
-    public async Task CloseAsync(CancellationToken cancellationToken)
-    {
-        _isClosing = true;
-        foreach (Neighbour neighbour in _neighbours.Values.ToArray())
-        {
-            neighbour.Link?.Close();
-        }
-
-        foreach (Neighbour neighbour in _neighbours.Values.ToArray())
-        {
-            TaskCompletionSource ended = Completions.New();
-            neighbour.WhenUnlinked = ended;
-            if (neighbour.Link is null)
-            {
-                continue;
-            }
-
-            try
-            {
-                await ended.AwaitAsync(cancellationToken);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-        }
-    }
-
-    /// <summary>Waits for the members that have joined or reconnected within the last second, if they have a messenger.</summary>
-    /// <returns>The other live members that have a messenger, and the ones without a link, which may have one.</returns>
-    public Task<Member[]> FindMessengersAsync(CancellationToken cancellationToken) => host.RunAsync(async () =>
-    {
-        // Not for longer: members may keep joining, and a messenger that has ended does not follow them.
-        long began = settings.Time.GetTimestamp();
-        while (!IsSettled() && settings.Time.GetElapsedTime(began) <= 2 * TimeToStart)
-        {
-            await settings.Time.DelayAsync(TimeSpan.FromMilliseconds(10), cancellationToken);
-        }
-
-        return cluster.Members
-            .Where(member => _neighbours.GetValueOrDefault(member.Name) is { IsForeign: false, Link: null or { IsGreeted: true } })
-            .ToArray();
-    });
 
     /// <summary>Starts the loops.</summary>
     public void Start()
     {
-        host.Start("members to link with", FollowMembersAsync);
-        host.Start("silent links", BeatAsync);
-        errands.Start("waiting for the first links", async stopping =>
+        context.Host.Start("members to link with", FollowMembersAsync);
+        context.Host.Start("silent links", BeatAsync);
+    }
+
+    /// <summary>Returns the live members that should be linked by now, and may have a messenger. None that joined after this node had left.</summary>
+    public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name)];
+
+    /// <summary>Returns the live members that may have a messenger, and have no link with this node.</summary>
+    public Member[] FindUnlinked() => FindOthers(neighbour => neighbour is null or { HasNoMessenger: false, Link: null });
+
+    /// <summary>Waits until each live member is linked, or is known to have no messenger.</summary>
+    public async Task WaitForAllMembersAsync(CancellationToken cancellationToken) =>
+        await peers.Changes.UntilAsync(() => !IsOpen || FindUnsettled().Length == 0, cancellationToken);
+
+    /// <summary>The same, but only for members that joined or got a new link within <see cref="MessengerOptions.StartTimeout"/>.</summary>
+    public async Task WaitForMembersAsync(CancellationToken cancellationToken)
+    {
+        TimeSpan longest = TimeSpan.Zero;
+        if (IsWaiting())
         {
-            await settings.Time.DelayAsync(TimeToStart, stopping);
-            _started.TrySetResult();
-        });
+            await peers.Changes.UntilAsync(() => !IsWaiting(), longest, context.Time, cancellationToken);
+        }
+
+        bool IsWaiting() => IsOpen && FindOthers(IsExpected).Length > 0;
+
+        bool IsExpected(Neighbour? neighbour)
+        {
+            TimeSpan rest = neighbour is { IsSettled: true }
+                ? TimeSpan.Zero
+                : context.Options.StartTimeout - (neighbour is null ? TimeSpan.Zero : context.Time.GetElapsedTime(neighbour.Since));
+            longest = rest > longest ? rest : longest;
+            return rest > TimeSpan.Zero;
+        }
+    }
+
+    /// <summary>Sends what is queued, and closes all links, for at most this long. Members that do not keep up get a notice of a gap.</summary>
+    public async Task CloseAsync(TimeSpan timeout)
+    {
+        _isClosing = true;
+        Array.ForEach(Links(), link => link.Close());
+        await peers.Changes.UntilAsync(() => Links().Length == 0, timeout, context.Time, CancellationToken.None);
+    }
+
+    private Member[] FindOthers(Func<Neighbour?, bool> condition)
+    {
+        lock (_gate)
+        {
+            return [.. context.Cluster.Members.Where(member => member.Name != context.Name && condition(_neighbours.GetValueOrDefault(member.Name)))];
+        }
+    }
+
+    private PeerLink[] Links()
+    {
+        lock (_gate)
+        {
+            return [.. _neighbours.Values.Select(neighbour => neighbour.Link).OfType<PeerLink>()];
+        }
     }
 
     private async Task FollowMembersAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (NodeEvent change in cluster.WatchAsync(cancellationToken))
+            await foreach (NodeEvent change in context.Cluster.WatchAsync(cancellationToken))
             {
-                if (change is MemberFailed { Reason: FailureReason.ProcessEnded })
-                {
-                    Crashed(change.Member.Name);
-                }
-
-                switch (change)
-                {
-                    case MemberJoined or MemberUpdated:
-                        Add(change.Member.Name);
-                        break;
-                    case MemberFailed when _neighbours.Remove(change.Member.Name, out Neighbour? failed):
-                        failed.Gone.Cancel();
-                        break;
-                    case MemberLeft when change.Member.Name == cluster.LocalMember.Name:
-                        SelfLeft();
-                        break;
-                    case MemberLeft when _neighbours.TryGetValue(change.Member.Name, out Neighbour? left):
-                        // It closes its links itself, once its clients are served.
-                        left.HasLeft = true;
-                        if (left.Link is { } link)
-                        {
-                            Left(link);
-                        }
-
-                        Forget(change.Member.Name, left);
-                        break;
-                }
-
-                EndStart();
+                Follow(change, change.Member.Name);
+                peers.Changes.Announce();
             }
         }
         finally
         {
-            _started.TrySetResult();
+            _isClosing = true;
             ClusterEnded();
+            peers.Changes.Announce();
+        }
+    }
+
+    private void Follow(NodeEvent change, string name)
+    {
+        HasHadMembers |= name != context.Name;
+        Neighbour? known = _neighbours.GetValueOrDefault(name);
+        switch (change)
+        {
+            case MemberLeft when name == context.Name:
+                SelfLeft();
+                break;
+            case MemberJoined or MemberUpdated when known is { HasLeft: true }:
+                (known.HasLeft, known.HasNoMessenger, known.Since) = (false, false, context.Time.GetTimestamp());
+                break;
+            case MemberJoined or MemberUpdated when known is null && name != context.Name && IsOpen:
+                Add(name, new Neighbour { Since = context.Time.GetTimestamp() });
+                break;
+            case MemberFailed { Reason: var reason }:
+                if (known is not null)
+                {
+                    known.HasCrashed = reason == FailureReason.ProcessEnded;
+                    Remove(name, known);
+                }
+
+                if (reason == FailureReason.ProcessEnded)
+                {
+                    peers.Crashed(peer => peer.Member.Name == name);
+                }
+
+                break;
+            case MemberLeft when known is not null:
+                // It closes its links itself, once its clients are served.
+                known.HasLeft = true;
+                if (known.Link is { IsGreeted: true } link)
+                {
+                    peers.Left(link);
+                }
+                else
+                {
+                    Remove(name, known);
+                }
+
+                break;
         }
     }
 
@@ -144,49 +153,55 @@ internal sealed class Mesh(
     {
         while (true)
         {
-            await settings.Time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
-            foreach (Neighbour neighbour in _neighbours.Values.ToArray())
-            {
-                neighbour.Link?.Beat();
-            }
+            await context.Time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
+            Array.ForEach(Links(), link => link.Beat());
         }
     }
 
-    private void Add(string name)
+    private void Add(string name, Neighbour neighbour)
     {
-        if (_neighbours.TryGetValue(name, out Neighbour? known))
+        lock (_gate)
         {
-            if (known.HasLeft)
+            _neighbours.Add(name, neighbour);
+        }
+
+        context.Errands.Start("keeping a link", stopping => KeepLinkedAsync(name, neighbour, stopping));
+    }
+
+    private void Remove(string name, Neighbour neighbour)
+    {
+        lock (_gate)
+        {
+            if (_neighbours.GetValueOrDefault(name) == neighbour)
             {
-                (known.HasLeft, known.IsSettled, known.Since) = (false, false, settings.Time.GetTimestamp());
+                _neighbours.Remove(name);
             }
         }
-        else if (name != cluster.LocalMember.Name && !_isClosing)
-        {
-            var neighbour = new Neighbour { Since = settings.Time.GetTimestamp() };
-            _neighbours.Add(name, neighbour);
-            errands.Start("keeping a link", stopping => KeepLinkedAsync(name, neighbour, stopping));
-        }
+
+        neighbour.Gone.Cancel();
     }
 
     private async Task KeepLinkedAsync(string name, Neighbour neighbour, CancellationToken stopping)
     {
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
-        var use = new LinkUse(link => host.RunAsync(() => ExchangeAsync(neighbour, link)), () => Settle(neighbour, isForeign: true), ShortestPause, LongestPause)
-        {
-            IntroducesNode = true,
-        };
         try
         {
-            await cluster.KeepLinkAsync(name, use, neighbour.Gone.Token);
+            await context.Node.KeepLinkAsync(
+                name, (member, link) => context.Host.RunAsync(() => ExchangeAsync(neighbour, member, link)), FoundForeign, neighbour.Gone.Token);
         }
         catch (ObjectDisposedException)
         {
             return; // the cluster has ended
         }
+
+        void FoundForeign()
+        {
+            neighbour.HasNoMessenger = true;
+            peers.Changes.Announce();
+        }
     }
 
-    private async Task ExchangeAsync(Neighbour neighbour, MemberLink link)
+    private async Task ExchangeAsync(Neighbour neighbour, Member member, IDataLink link)
     {
         if (_isClosing || neighbour.Gone.IsCancellationRequested)
         {
@@ -194,62 +209,33 @@ internal sealed class Mesh(
             return;
         }
 
-        bool isCounted = false;
-        var peer = new PeerLink(cluster.TryGetMember(link.Member.Name, out Member? current) ? current : link.Member, link, settings, exchanges)
-        {
-            Ready = () =>
-            {
-                isCounted = true;
-                Interlocked.Increment(ref _linkCount);
-                Settle(neighbour, isForeign: false);
-            },
-        };
-        (neighbour.Link, neighbour.IsSettled, neighbour.Since) = (peer, false, settings.Time.GetTimestamp());
+        var connection = new PeerLink(
+            context.Cluster.TryGetMember(member.Name, out Member? current) ? current : member, link, peers, context.Options.MaximumQueuedBytes, context.Time);
+        (neighbour.Link, neighbour.HasNoMessenger, neighbour.Since) = (connection, false, context.Time.GetTimestamp());
         try
         {
-            await peer.RunAsync(neighbour.Gone.Token);
+            await connection.RunAsync(peers.Greet(context.Instance), neighbour.Gone.Token);
         }
         catch (Exception exception)
         {
-            cluster.Context.Diagnostics.TellUnexpected("a link", exception);
+            context.Node.PartFailed("a link", exception);
         }
 
-        Interlocked.Add(ref _linkCount, isCounted ? -1 : 0);
         neighbour.Link = null;
-        Forget(link.Member.Name, neighbour);
-        neighbour.WhenUnlinked?.TrySetResult();
-    }
-
-    /// <summary>Stops waiting for a member. Can be called from any thread.</summary>
-    private void Settle(Neighbour neighbour, bool isForeign) => errands.Start("noting a new link", _ =>
-    {
-        (neighbour.IsSettled, neighbour.IsForeign) = (true, isForeign);
-        EndStart();
-        return Task.CompletedTask;
-    });
-
-    /// <summary>Forgets a member that has left, once it has no link any more.</summary>
-    private void Forget(string name, Neighbour neighbour)
-    {
-        if (neighbour is { HasLeft: true, Link: not { IsGreeted: true } } && _neighbours.GetValueOrDefault(name) == neighbour)
+        if (neighbour.HasCrashed && connection.IsGreeted)
         {
-            _neighbours.Remove(name);
-            neighbour.Gone.Cancel();
+            peers.Crashed(peer => peer == connection.Peer);
         }
-    }
 
-    private void EndStart()
-    {
-        if (!_started.Task.IsCompleted && IsSettled())
+        if (neighbour.HasLeft)
         {
-            _started.TrySetResult();
+            Remove(member.Name, neighbour);
         }
-    }
 
-    /// <summary>Whether each live member is linked, has no messenger, or had a second for its link. Only for the loops of the messenger.</summary>
-    public bool IsSettled() => cluster.Members.All(member =>
-        member.Name == cluster.LocalMember.Name || (_neighbours.TryGetValue(member.Name, out Neighbour? known)
-        && (known.IsSettled || settings.Time.GetElapsedTime(known.Since) > TimeToStart)));
+        // A messenger that has ended in order is not waited for, although its node may still run.
+        neighbour.HasNoMessenger = connection.HasClosed;
+        peers.Changes.Announce();
+    }
 
     /// <summary>Another live member.</summary>
     private sealed class Neighbour
@@ -263,14 +249,14 @@ internal sealed class Mesh(
         /// <summary>Whether it has left the cluster. Its link lasts until it closes it.</summary>
         public bool HasLeft { get; set; }
 
-        public bool IsForeign { get; set; }
+        public bool HasCrashed { get; set; }
+
+        /// <summary>Whether it is known to have no messenger, without a link that says so.</summary>
+        public bool HasNoMessenger { get; set; }
 
         public PeerLink? Link { get; set; }
 
-        /// <summary>Whether its exchanges have begun, or it is of another implementation, which has no messenger.</summary>
-        public bool IsSettled { get; set; }
-
-        /// <summary>Completed when there is no link any more, while this node closes all of them.</summary>
-        public TaskCompletionSource? WhenUnlinked { get; set; }
+        /// <summary>Whether there is nothing more to wait for.</summary>
+        public bool IsSettled => HasNoMessenger || Link is { IsSettled: true } or { IsDeclined: true };
     }
 }

@@ -1,58 +1,52 @@
 namespace Gossip.Messaging.Links;
 
-/// <summary>A member with which messages can be exchanged now, over one ordered stream. After a reconnect, there is another object.</summary>
-internal abstract class Peer
+/// <summary>One run of another member's messenger. It outlives its connections. Only <see cref="Peers"/> changes it.</summary>
+internal sealed class Peer(ulong instance, Member member)
 {
-    /// <summary>The member.</summary>
-    public abstract Member Member { get; }
+    private readonly Dictionary<Type, object> _notes = [];
 
-    /// <summary>Identifies this run of the member's messenger.</summary>
-    public abstract ulong Instance { get; }
+    public ulong Instance => instance;
 
-    /// <summary>Whether a key was removed, and the other side has not shown another one yet. It does so soon, or the link ends.</summary>
-    public virtual bool IsOutdated => false;
+    /// <summary>The member, as it was when the latest connection began.</summary>
+    public Member Member { get; set; } = member;
 
-    /// <summary>Whether the messenger of the member has ended in order, after everything that it had to send.</summary>
-    public virtual bool HasClosed => false;
+    /// <summary>When it started, by this node's clock. For a version that does not tell, when the two first met.</summary>
+    public long Started { get; init; }
 
-    /// <summary>Whether the member has left the cluster. It may still serve its last clients.</summary>
-    public virtual bool HasLeft => false;
+    /// <summary>Whether it belongs to this node's application.</summary>
+    public bool IsOfApplication { get; init; } = true;
 
-    /// <summary>
-    /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls. If the other side does not
-    /// keep up, the link ends.
-    /// </summary>
-    /// <param name="kind">The exchange that the message belongs to.</param>
-    /// <param name="message">The message, which must not change afterwards. The same bytes may go to many peers.</param>
-    public abstract void Send(ExchangeKind kind, ReadOnlyMemory<byte> message);
+    /// <summary>Its connection, while it has one.</summary>
+    public Connection? Connection { get; set; }
 
-    /// <summary>Queues a message once there is room for it, however long that takes. Does nothing if the link has ended.</summary>
-    public virtual ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    /// <summary>Why it has ended; <see langword="null"/> while it is connected or expected back.</summary>
+    public PeerEnd? End { get; set; }
+
+    /// <summary>When it ended, or else since when no connection has lasted until it had caught up.</summary>
+    public long? Since { get; set; }
+
+    public bool IsIn(MessageScope scope) => scope == MessageScope.Cluster || IsOfApplication;
+
+    /// <summary>Returns what an exchange remembers of this peer from one connection to the next. It is forgotten with the peer.</summary>
+    public T Notes<T>()
+        where T : class, new()
     {
-        Send(kind, message);
-        return default;
+        lock (_notes)
+        {
+            return (T)(_notes.TryGetValue(typeof(T), out object? notes) ? notes : _notes[typeof(T)] = new T());
+        }
     }
+}
 
-    /// <summary>Queues a message that may be left out; <see cref="Flush"/> must follow. A rented buffer is shared until the message is sent.</summary>
-    /// <returns>
-    /// Whether there was room for it. If not, <see cref="IExchange.Drained"/> follows once there is more.
-    /// </returns>
-    public virtual bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null)
-    {
-        rented?.Share();
-        Send(kind, message);
-        return true;
-    }
+/// <summary>Why a peer has ended.</summary>
+internal enum PeerEnd
+{
+    /// <summary>It has sent everything, and closed its connection.</summary>
+    Goodbye,
 
-    /// <summary>Starts to send what is queued. Never waits for the other side.</summary>
-    /// <param name="onThisThread">Whether that may happen within this call. The caller must hold no lock of an exchange then.</param>
-    public virtual void Flush(bool onThisThread)
-    {
-    }
+    /// <summary>Its process has ended without that.</summary>
+    Crashed,
 
-    /// <summary>Waits until there is room for messages that may be left out, but not for long.</summary>
-    /// <param name="hasWaited">Whether the caller has waited for this message before.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The wait, after which the caller asks again; <see langword="null"/> if it can go on.</returns>
-    public virtual Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken) => null;
+    /// <summary>It has had no working connection for <see cref="Peers.Patience"/>. It may still run, and continues where it was if it returns.</summary>
+    OutOfReach,
 }

@@ -9,13 +9,10 @@ namespace Gossip.Messaging.Links;
 /// Exchanges messages with one member over the node's link with it. Short messages that wait together go into one frame, and long ones take
 /// several.
 /// </summary>
-internal sealed class PeerLink(Member member, Link link, LinkSettings settings, IReadOnlyDictionary<ExchangeKind, IExchange> exchanges)
-    : Peer, ILinkProtocol
+internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long maximumQueuedBytes, TimeProvider time) : Connection, ILinkProtocol
 {
     /// <summary>The maximum length of a message with what an exchange adds, in bytes.</summary>
     public const int LongestMessage = (20 << 20) + (4 << 10);
-
-    private const byte Version = 3;
 
     /// <summary>How often <see cref="Beat"/> is called.</summary>
     public static readonly TimeSpan BetweenBeats = TimeSpan.FromSeconds(5);
@@ -24,20 +21,18 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     private static readonly TimeSpan LongestSilence = 4 * BetweenBeats;
 
     private readonly Lock _gate = new();
-    private readonly SendQueue _queue = new(settings.MaximumQueuedBytes, settings.Time);
+    private readonly SendQueue _queue = new(maximumQueuedBytes, time);
 
     /// <summary>What has arrived of a long message, its whole length and its exchange.</summary>
     private (byte[] Bytes, int Count, int Length, ExchangeKind Kind)? _arriving;
-    private ulong _instance;
+    private Abilities _abilities;
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
     private bool _closesWhenReady;
-    private long _heard = settings.Time.GetTimestamp();
+    private long _heard = time.GetTimestamp();
 
-    public override Member Member => member;
-
-    public override ulong Instance => _instance;
+    public override long LastHeard => Volatile.Read(ref _heard);
 
     public override bool IsOutdated => link.IsOutdated;
 
@@ -46,14 +41,17 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
     public override bool HasLeft => link.HasMemberLeft;
 
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
-    public bool IsGreeted => Volatile.Read(ref _instance) != 0;
+    public bool IsGreeted => Peer is not null;
+
+    /// <summary>Whether the other side has said that it has no messenger. It may start one later.</summary>
+    public bool IsDeclined => link.HasMemberDeclined;
 
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
         lock (_gate)
         {
             Enqueue(kind, message);
-            if (_queue.Bytes <= 2 * settings.MaximumQueuedBytes + LongestMessage)
+            if (_queue.Bytes <= 2 * maximumQueuedBytes + LongestMessage)
             {
                 return;
             }
@@ -65,7 +63,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         link.AbortAfter(TimeSpan.FromMilliseconds(1));
     }
 
-    public override async ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    public override async ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -74,7 +72,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
             {
                 if (!_queue.IsFull)
                 {
-                    Enqueue(kind, message);
+                    Enqueue(kind, message, IfUnderstood(trace));
                     return;
                 }
 
@@ -85,11 +83,11 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         }
     }
 
-    public override bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null)
+    public override bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace)
     {
         lock (_gate)
         {
-            return _queue.TryAdd(kind, message, rented);
+            return _queue.TryAdd(kind, message, rented, IfUnderstood(trace));
         }
     }
 
@@ -104,18 +102,13 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         }
     }
 
-    /// <summary>Called once all exchanges of the other side have sent what comes first.</summary>
-    public Action? Ready { get; init; }
-
     /// <summary>Exchanges messages until the link ends.</summary>
+    /// <param name="own">What this side says first.</param>
     /// <param name="cancellationToken">Ends the link.</param>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(Greeting own, CancellationToken cancellationToken)
     {
-        using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(static link => ((Link)link!).Abort(), link);
-        byte[] hello = new byte[1 + sizeof(ulong)];
-        hello[0] = Version;
-        BinaryPrimitives.WriteUInt64LittleEndian(hello.AsSpan(1), settings.Instance);
-        Send(ExchangeKind.Hello, hello);
+        using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(static link => ((IDataLink)link!).Abort(), link);
+        Send(ExchangeKind.Hello, own.Write());
         link.Attach(this);
         await link.WaitForEndAsync(CancellationToken.None);
         lock (_gate)
@@ -125,10 +118,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
         if (IsGreeted)
         {
-            foreach (IExchange exchange in exchanges.Values)
-            {
-                exchange.Lost(this);
-            }
+            peers.Lost(this);
         }
     }
 
@@ -143,7 +133,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
             return;
         }
 
-        if (settings.Time.GetElapsedTime(Volatile.Read(ref _heard)) > LongestSilence)
+        if (time.GetElapsedTime(Volatile.Read(ref _heard)) > LongestSilence)
         {
             link.Abort();
             return;
@@ -197,7 +187,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
         if (hasDrained)
         {
-            foreach (IExchange exchange in exchanges.Values)
+            foreach (IExchange exchange in peers.Exchanges.Values)
             {
                 exchange.Drained(this);
             }
@@ -208,7 +198,7 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     public void Receive(ReadOnlySpan<byte> bytes)
     {
-        Volatile.Write(ref _heard, settings.Time.GetTimestamp());
+        Volatile.Write(ref _heard, time.GetTimestamp());
         for (bytes = Collect(bytes); !bytes.IsEmpty;)
         {
             if (bytes.Length < SendQueue.HeaderLength || BinaryPrimitives.ReadInt32LittleEndian(bytes) is not (>= 0 and <= LongestMessage and var length))
@@ -229,15 +219,19 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
         }
     }
 
-    private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message)
+    public void Changed() => peers.Changes.Announce();
+
+    private byte[]? IfUnderstood(byte[]? trace) => _abilities.HasFlag(Abilities.Traces) ? trace : null;
+
+    private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace = null)
     {
-        _queue.Add(kind, message);
+        _queue.Add(kind, message, trace: trace);
         link.Wake();
     }
 
     private async Task WaitAsync(TaskCompletionSource room, TimeSpan longest, CancellationToken cancellationToken)
     {
-        using var patience = new Deadline(longest, settings.Time, cancellationToken);
+        using var patience = new Deadline(longest, time, cancellationToken);
         try
         {
             await room.AwaitAsync(patience.Token);
@@ -276,61 +270,42 @@ internal sealed class PeerLink(Member member, Link link, LinkSettings settings, 
 
     private void Receive(ExchangeKind kind, ReadOnlySpan<byte> message)
     {
-        if (_instance == 0)
+        if (!IsGreeted)
         {
-            if (kind != ExchangeKind.Hello || message.Length < 1 + sizeof(ulong) || BinaryPrimitives.ReadUInt64LittleEndian(message[1..]) is not (> 0 and var instance))
-            {
-                throw new WireException("The first message of a member is not a greeting.");
-            }
-
-            if (message[0] != Version)
-            {
-                throw new WireException($"The messenger of {member.Name} has version {message[0]} of the protocol, and this one has {Version}.");
-            }
-
-            _instance = instance;
-            foreach (IExchange exchange in exchanges.Values)
-            {
-                exchange.Linked(this);
-            }
-
+            Greeting greeting = Greeting.Read(kind == ExchangeKind.Hello ? message : []);
+            _abilities = greeting.Abilities;
+            peers.Linked(this, member, greeting);
             Send(ExchangeKind.Hello, default);
+            return;
         }
-        else if (kind == ExchangeKind.Hello)
-        {
-            if (!_isReady)
-            {
-                foreach (IExchange exchange in exchanges.Values)
-                {
-                    exchange.Settled(this);
-                }
 
+        switch (kind)
+        {
+            case ExchangeKind.Hello when !_isReady:
+                peers.Settled(this);
                 lock (_gate)
                 {
                     _isReady = true;
                 }
 
-                Ready?.Invoke();
                 if (_closesWhenReady)
                 {
                     Close();
                 }
-            }
+
+                break;
+            case ExchangeKind.End:
+                _hasMessengerEnded = true;
+                break;
+            case ExchangeKind.Trace:
+                Trace = message.Length <= Tracing.LongestContext ? message.ToArray() : null;
+                return;
+            default:
+                // A later version may have more kinds. Those are ignored.
+                peers.Exchanges.GetValueOrDefault(kind)?.Receive(this, message);
+                break;
         }
-        else if (kind == ExchangeKind.End)
-        {
-            _hasMessengerEnded = true;
-        }
-        else if (exchanges.TryGetValue(kind, out IExchange? receiver))
-        {
-            // A later version may have more kinds. Those are ignored.
-            receiver.Receive(this, message);
-        }
+
+        Trace = null;
     }
 }
-
-/// <summary>What all links of a messenger have in common.</summary>
-/// <param name="Instance">Identifies this run of the messenger.</param>
-/// <param name="MaximumQueuedBytes">The number of bytes that may wait for one member.</param>
-/// <param name="Time">The clock.</param>
-internal sealed record LinkSettings(ulong Instance, long MaximumQueuedBytes, TimeProvider Time);

@@ -35,8 +35,13 @@ internal sealed class SendQueue(long maximumBytes, TimeProvider time)
     public bool IsFull => Bytes > maximumBytes;
 
     /// <summary>Adds a message, even if there is no room. Does nothing after the end.</summary>
-    public void Add(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null)
+    public void Add(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null, byte[]? trace = null)
     {
+        if (trace is not null)
+        {
+            Add(ExchangeKind.Trace, trace);
+        }
+
         if (!_hasEnded)
         {
             rented?.Share();
@@ -45,13 +50,13 @@ internal sealed class SendQueue(long maximumBytes, TimeProvider time)
         }
     }
 
-    /// <inheritdoc cref="Peer.TrySend"/>
-    public bool TryAdd(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented)
+    /// <inheritdoc cref="Connection.TrySend"/>
+    public bool TryAdd(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace)
     {
         _hasRefused |= IsFull;
         if (!_hasRefused)
         {
-            Add(kind, message, rented);
+            Add(kind, message, rented, trace);
         }
 
         return !_hasRefused;

@@ -1,148 +1,88 @@
 using Gossip.Messaging.Links;
-using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Finds the differences between this copy of a map and another member's, and offers what is missing or older there. The two first compare the hashes
-/// of their buckets, then the stamps in those that differ. Guarded by <see cref="MapReplica"/>.
+/// Decides when two copies of a map are compared: when a link begins, and now and then afterwards, because a writer may have failed before it
+/// told all members. <see cref="MapDifferences"/> does the rest. Guarded by <see cref="MapReplica"/>.
 /// </summary>
-/// <param name="map">The name of the map.</param>
-/// <param name="entries">The entries to compare.</param>
-/// <param name="diagnostics">Learns of entries that were removed while the two were apart.</param>
-/// <param name="remove">Removes just this version of an entry: a third member may have written the key again since.</param>
-internal sealed class MapComparison(string map, SharedEntries entries, MapDiagnostics diagnostics, Action<MapEntry> remove)
+internal sealed class MapComparison(MapState map, MapLinks links, MapEntries entries, MapLoading loading)
 {
-    /// <summary>Compares the hashes of the buckets with the member's.</summary>
-    public void SendDifferences(MapLink link, ref MapReader reader)
+    private int _nextLink;
+
+    public MapDifferences Differences { get; } = new(
+        map.Name,
+        map.Contents.Shared,
+        map.Diagnostics,
+        entry => entries.Write(new MapEntry(entry.Key, new Stamp(entry.Stamp.Time + 1, map.Self), value: null), isOwned: false));
+
+    /// <summary>Whether the next turn compares with all members.</summary>
+    public bool AsksAll { get; set; }
+
+    /// <summary>Begins a comparison with the next member, or with all.</summary>
+    public void AskNext()
     {
-        link.ForgetBuckets();
-        for (int i = 0; i < SharedEntries.BucketCount; i++)
+        MapLink[] all = [.. links.All.Where(link => !loading.Holds(link))];
+        if (!entries.IsFull && all.Length > 0)
         {
-            ulong theirs = reader.ReadUInt64();
-            if (theirs == 0)
+            _nextLink = (_nextLink + 1) % all.Length;
+            foreach (MapLink link in (AsksAll ? all : [all[_nextLink]]).Where(link => link.IsIdle))
             {
-                OfferMissing(link, entries.Bucket(i));
-            }
-            else if (theirs != entries.Hashes[i])
-            {
-                link.Describe(i);
-            }
-        }
-
-        link.StartRounds();
-    }
-
-    /// <summary>Compares buckets with the stamps of the member's: offers what is missing or older there, and asks for the rest.</summary>
-    public void AnswerStamps(MapLink link, ref MapReader reader)
-    {
-        MapWriter want = MapWriter.Start(MapMessage.Want, map);
-        int empty = want.Length;
-        while (!reader.IsAtEnd)
-        {
-            int bucket = reader.ReadInt32();
-            if (bucket is < 0 or >= SharedEntries.BucketCount)
-            {
-                throw new WireException("A message about a map names an unknown bucket.");
+                links.Send(link.Connection, MapMessage.Ask);
             }
 
-            int count = reader.ReadCount(MapLink.StampLength);
-            var theirs = new Dictionary<ulong, (long Time, int Writer)>(count);
-            for (int i = 0; i < count; i++)
-            {
-                theirs[reader.ReadUInt64()] = (reader.ReadTime(), reader.ReadInt32());
-            }
-
-            List<MapEntry> missing = [];
-            foreach (MapEntry entry in entries.Bucket(bucket))
-            {
-                if (!theirs.Remove(entry.KeyHash, out (long Time, int Writer) stamp))
-                {
-                    missing.Add(entry);
-                    continue;
-                }
-
-                // Of two writers at the same time only whole stamps tell which is later, so both versions are sent.
-                bool isOther = stamp != (entry.Stamp.Time, (int)entry.Stamp.Writer);
-                if (isOther && stamp.Time <= entry.Stamp.Time)
-                {
-                    link.Offer(entry.Key, isOwned: false);
-                }
-
-                if (isOther && stamp.Time >= entry.Stamp.Time)
-                {
-                    Want(want, entry.KeyHash, isMissing: false);
-                }
-            }
-
-            foreach (ulong keyHash in theirs.Keys)
-            {
-                Want(want, keyHash, isMissing: true);
-            }
-
-            OfferMissing(link, missing);
-        }
-
-        if (want.Length > empty)
-        {
-            link.Peer.Send(ExchangeKind.Maps, want.Written);
+            AsksAll = false;
         }
     }
 
-    private static void Want(MapWriter writer, ulong keyHash, bool isMissing)
+    /// <summary>Handles the messages that begin with a summary.</summary>
+    public void Receive(Connection connection, MapMessage message, ref MapReader reader)
     {
-        writer.Write(keyHash);
-        writer.Write((byte)(isMissing ? 1 : 0));
-    }
-
-    public void SendWanted(MapLink link, ref MapReader reader)
-    {
-        Dictionary<ulong, bool> wanted = [];
-        while (!reader.IsAtEnd)
+        bool isNewLink = links.Find(connection) is null;
+        MapLink link = links.Find(connection) ?? links.Add(connection);
+        link.Summary = MapSummary.Read(ref reader);
+        map.Clock.Heard(connection.Instance, link.Summary.Clock);
+        bool isSame = link.Summary.Hash == map.Contents.Shared.Hash;
+        if (isSame)
         {
-            ulong keyHash = reader.ReadUInt64();
-            wanted[keyHash] = reader.ReadByte() != 0;
+            link.Told = map.Contents.Shared.LastChange;
+            loading.FoundSame();
         }
 
-        List<MapEntry> missing = [];
-        foreach (MapEntry entry in wanted.Keys.Select(SharedEntries.BucketOf).Distinct().SelectMany(entries.Bucket))
+        if (isSame || message == MapMessage.Complete)
         {
-            if (wanted.TryGetValue(entry.KeyHash, out bool isMissing))
-            {
-                if (isMissing)
-                {
-                    missing.Add(entry);
-                }
-                else
-                {
-                    link.Offer(entry.Key, isOwned: false);
-                }
-            }
+            map.History.RecordHeard(link, map.Clock.Now);
         }
 
-        OfferMissing(link, missing);
-    }
-
-    /// <summary>Offers entries that the member lacks. But those that it has removed are removed here too.</summary>
-    private void OfferMissing(MapLink link, IEnumerable<MapEntry> missing)
-    {
-        int removed = 0;
-        foreach (MapEntry entry in missing.ToArray())
+        // It asks when it has sent everything, so something was dropped here.
+        if (message == MapMessage.Ask && !isNewLink && !entries.IsFull && link.Summary.OwnedHash != map.Contents.HashOwnedBy(connection.Instance))
         {
-            if (MapHistory.WasRemovedThere(link, entry))
-            {
-                remove(entry);
-                removed++;
-            }
-            else
-            {
-                link.Offer(entry.Key, isOwned: false);
-            }
+            connection.Send(ExchangeKind.Maps, MapWriter.Start(MapMessage.WantOwned, map.Name).Written);
         }
 
-        if (removed > 0)
+        bool loads = isNewLink && loading.Wants(link);
+        bool waits = loads || loading.Holds(link);
+        switch (message)
         {
-            diagnostics.RemovedWhileApart(map, link.Peer.Member.Name, removed);
+            case MapMessage.Ask when isSame || waits:
+                links.Send(connection, MapMessage.Same);
+                break;
+            case MapMessage.Ask when isNewLink || (link.IsIdle && !entries.IsFull):
+            case MapMessage.Same when isNewLink && !isSame && !waits: // written between question and answer, when the member was not told yet
+                links.Send(connection, MapMessage.Buckets);
+                break;
+            case MapMessage.Buckets when !waits:
+            case MapMessage.Fetch:
+                Differences.SendDifferences(link, ref reader);
+                break;
+            case MapMessage.Complete:
+                loading.End(link);
+                break;
+        }
+
+        if (loads)
+        {
+            loading.Add(link);
         }
     }
 }

@@ -27,11 +27,17 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     // Both are replaced, never changed, and in the order of their arrival.
     private Entry[] _maps = [];
-    private Peer[] _peers = [];
-    private bool _isClosed;
+    private Connection[] _connections = [];
+    private volatile bool _isClosed;
 
-    /// <summary>The names of the maps, and how many entries each has.</summary>
-    public IEnumerable<(string Name, int Count)> Counts => Volatile.Read(ref _maps).Select(entry => (entry.Replica.Name, entry.Replica.Count));
+    /// <summary>Announces each message that has arrived, and the end of each load.</summary>
+    public Changes Changes { get; init; } = new();
+
+    /// <summary>Called with each new map, whose load has begun. Decides when that is over.</summary>
+    public Action<MapReplica> Opened { get; init; } = replica => replica.IsLoaded = true;
+
+    /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
+    public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
 
     public IEnumerable<MapReplica> Replicas => Volatile.Read(ref _maps).Select(entry => entry.Replica);
 
@@ -40,12 +46,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <exception cref="InvalidOperationException">The map exists with values of another type.</exception>
     public ReplicatedMap<T> Map<T>(string name, ReplicatedMapOptions? options = null)
     {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        if (MapReader.StrictUtf8.GetByteCount(name) > MapEntry.MaximumKeyLength)
-        {
-            throw new ArgumentException($"The name of a map has at most {MapEntry.MaximumKeyLength} bytes as UTF-8.", nameof(name));
-        }
-
+        Messenger.CheckName(name);
         options ??= new ReplicatedMapOptions();
         options.Validate();
         lock (_creation)
@@ -58,47 +59,59 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     }
 
     /// <inheritdoc />
-    public void Linked(Peer peer)
+    public void Linked(Connection connection)
     {
         lock (_gate)
         {
-            _peers = [.. _peers, peer];
+            _connections = [.. _connections, connection];
         }
 
         // One of the two sides asks. If it has no map of the name, the other one has nothing to compare with.
-        if (peer.Instance < self)
+        if (connection.Instance < self)
         {
-            foreach (Entry entry in Volatile.Read(ref _maps))
+            foreach (MapReplica replica in Replicas.Where(replica => connection.Peer.IsIn(replica.Scope)))
             {
-                entry.Replica.Ask(peer);
+                replica.Ask(connection);
             }
         }
     }
 
     /// <inheritdoc />
-    public void Lost(Peer peer)
+    public void Lost(Connection connection)
     {
         lock (_gate)
         {
-            _peers = [.. _peers.Where(other => other != peer)];
+            _connections = [.. _connections.Where(other => other != connection)];
         }
 
-        _clock.Lost(peer.Instance);
+        _clock.Lost(connection.Instance);
         foreach (Entry entry in Volatile.Read(ref _maps))
         {
-            entry.Replica.Lost(peer);
+            entry.Replica.Lost(connection);
         }
     }
 
     /// <inheritdoc />
-    public void Receive(Peer peer, ReadOnlySpan<byte> message)
+    public void Receive(Connection connection, ReadOnlySpan<byte> message)
     {
         var reader = new MapReader(message);
         var type = (MapMessage)reader.ReadByte();
-        if (_mapsByName.TryGetValue(reader.ReadKey(), out Entry? entry))
+        if (_mapsByName.TryGetValue(reader.ReadKey(), out Entry? entry) && connection.Peer.IsIn(entry.Replica.Scope))
         {
-            entry.Replica.Receive(peer, type, ref reader);
+            entry.Replica.Receive(connection, type, ref reader);
+            Changes.Announce();
         }
+    }
+
+    /// <inheritdoc />
+    public bool HasSentAll(Connection connection) => Replicas.All(replica => replica.HasSentAll(connection));
+
+    /// <inheritdoc cref="ReplicatedMap{T}.WaitUntilLoadedAsync"/>
+    public async Task WaitUntilLoadedAsync(MapReplica replica, CancellationToken cancellationToken)
+    {
+        await WaitUntilLinkedAsync(cancellationToken);
+        await Changes.UntilAsync(() => replica.IsLoaded || _isClosed, cancellationToken);
+        ObjectDisposedException.ThrowIf(!replica.IsLoaded, typeof(Messenger));
     }
 
     /// <summary>Compares the maps with those of other members, again and again.</summary>
@@ -151,26 +164,29 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         {
             entry.Replica.Close();
         }
+
+        Changes.Announce();
     }
 
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
-        var replica = new MapReplica(name, self, _clock, diagnostics, options);
-        var entry = new Entry(new ReplicatedMap<T>(replica, serializer, diagnostics), replica, Load(replica, options.File));
+        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options));
+        var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics), replica, Load(replica, options.File));
         _mapsByName[name] = entry;
-        Peer[] peers;
+        Connection[] connections;
         lock (_gate)
         {
             // A member that is linked from now on finds the map.
             _maps = [.. _maps, entry];
-            peers = _peers;
+            connections = _connections;
         }
 
-        foreach (Peer peer in peers)
+        foreach (Connection connection in connections.Where(connection => connection.Peer.IsIn(replica.Scope)))
         {
-            replica.Ask(peer);
+            replica.Ask(connection);
         }
 
+        Opened(replica);
         return entry;
     }
 

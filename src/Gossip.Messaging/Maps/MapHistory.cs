@@ -15,11 +15,6 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     /// <summary>Removals are forgotten in steps of this length, so that all members forget the same ones.</summary>
     private const long Step = TimeSpan.TicksPerMinute;
 
-    /// <summary>Of the members that were lost, this many are remembered.</summary>
-    private const int MaximumPartings = 1000;
-
-    /// <summary><see cref="MapLink.Told"/> of the members that are no longer linked, by instance.</summary>
-    private readonly OrderedDictionary<ulong, long> _partings = [];
     private long _swept = now;
     private int _keptInSweep;
 
@@ -38,19 +33,6 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
         _swept = Math.Min(_swept, now);
         _keepsAllUntil = Math.Min(_keepsAllUntil, now + options.RemovalMemory.Ticks);
         Forgotten = Math.Min(Forgotten, now);
-    }
-
-    /// <summary>A link begins.</summary>
-    public void Meet(MapLink link) => link.Told = _partings.Remove(link.Peer.Instance, out long told) ? told : 0;
-
-    /// <summary>A link has ended.</summary>
-    public void Part(MapLink link)
-    {
-        _partings[link.Peer.Instance] = link.Told;
-        if (_partings.Count > MaximumPartings)
-        {
-            _partings.RemoveAt(0);
-        }
     }
 
     /// <summary>This member has everything that the other one has, so it can forget the same removals.</summary>

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Maps;
 /// At most <see cref="Window"/> bytes are on their way, so a large map does not hold up others and a slow member costs little memory. For one thread at a
 /// time.
 /// </summary>
-internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong self)
+internal sealed class MapLink(Connection connection, string map, MapContents contents, ulong self)
 {
     /// <summary>In bytes. Longer batches are sent in pieces of this length.</summary>
     public const int PieceLength = 256 << 10;
@@ -47,7 +47,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>Whether the received batch has been handled.</summary>
     private bool _isBatchTaken;
 
-    public Peer Peer { get; } = peer;
+    public Connection Connection { get; } = connection;
 
     /// <summary>The last summary that the member sent.</summary>
     public MapSummary Summary { get; set; }
@@ -58,8 +58,8 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
     /// <summary>Whether everything has been sent.</summary>
     public bool IsIdle => _keys.Count == 0 && _buckets.Count == 0 && _rest.IsEmpty;
 
-    /// <summary>Whether the member has handled everything.</summary>
-    public bool IsDone => IsIdle && _handled == _sent;
+    /// <summary>Whether everything has been sent, and no comparison can bring up more.</summary>
+    public bool HasSentAll => IsIdle && _rounds == 0;
 
     /// <summary>The number of keys and buckets that wait to be sent.</summary>
     public int WaitingCount => _keys.Count + _buckets.Count;
@@ -107,7 +107,7 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
             piece.Write(_rest.Span[..length]);
             _rest = _rest[length..];
             _sent += length;
-            Peer.Send(ExchangeKind.Maps, piece.Written);
+            Connection.Send(ExchangeKind.Maps, piece.Written);
         }
 
         return EndRounds();
@@ -155,6 +155,15 @@ internal sealed class MapLink(Peer peer, string map, MapContents contents, ulong
         _received.Write(piece.Rest);
         _isBatchTaken = !hasMore;
         return hasMore ? [] : _received.Written.Span;
+    }
+
+    /// <summary>Tells the member that a piece has been handled.</summary>
+    public void Confirm(int length, bool hasAccepted)
+    {
+        MapWriter handled = MapWriter.Start(MapMessage.Handled, map);
+        handled.Write(length);
+        handled.Write((byte)(hasAccepted ? 1 : 0));
+        Connection.Send(ExchangeKind.Maps, handled.Written);
     }
 
     private bool EndRounds()

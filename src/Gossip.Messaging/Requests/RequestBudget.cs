@@ -12,34 +12,34 @@ internal sealed class RequestBudget
     private const double ShareOfOneMember = 7.0 / 8;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<Peer, (int Count, long Bytes)> _byPeer = [];
+    private readonly Dictionary<Connection, (int Count, long Bytes)> _byConnection = [];
     private (int Count, long Bytes) _all;
 
     /// <summary>Takes room for one message, if there is enough. <see cref="Return"/> must follow then.</summary>
-    public bool TryTake(Peer peer, int bytes)
+    public bool TryTake(Connection connection, int bytes)
     {
         lock (_gate)
         {
-            (int Count, long Bytes) own = _byPeer.GetValueOrDefault(peer);
+            (int Count, long Bytes) own = _byConnection.GetValueOrDefault(connection);
             if (_all.Count >= MostMessages || _all.Bytes + bytes > MostBytes
                 || own.Count >= MostMessages * ShareOfOneMember || own.Bytes + bytes > MostBytes * ShareOfOneMember)
             {
                 return false;
             }
 
-            (_byPeer[peer], _all) = ((own.Count + 1, own.Bytes + bytes), (_all.Count + 1, _all.Bytes + bytes));
+            (_byConnection[connection], _all) = ((own.Count + 1, own.Bytes + bytes), (_all.Count + 1, _all.Bytes + bytes));
             return true;
         }
     }
 
-    public void Return(Peer peer, int bytes)
+    public void Return(Connection connection, int bytes)
     {
         lock (_gate)
         {
             _all = (_all.Count - 1, _all.Bytes - bytes);
-            if (_byPeer.Remove(peer, out (int Count, long Bytes) own) && own.Count > 1)
+            if (_byConnection.Remove(connection, out (int Count, long Bytes) own) && own.Count > 1)
             {
-                _byPeer.Add(peer, (own.Count - 1, own.Bytes - bytes));
+                _byConnection.Add(connection, (own.Count - 1, own.Bytes - bytes));
             }
         }
     }

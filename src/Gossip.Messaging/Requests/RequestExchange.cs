@@ -8,7 +8,7 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Requests;
 
 /// <summary>Sends requests to single members, and passes theirs to the handlers. Each request has a number, which the answer repeats.</summary>
-internal sealed class RequestExchange(Cluster cluster, MessengerOptions options, Errands errands) : IExchange
+internal sealed class RequestExchange(MessengerContext context, Peers peers) : IExchange
 {
     /// <summary>The length of what comes before the bytes of a request: the operation, the number and the type.</summary>
     public const int RequestHeaderLength = 1 + (2 * sizeof(ulong));
@@ -16,93 +16,65 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
     /// <summary>The length of what comes before the bytes of an answer: the operation, the number and the outcome.</summary>
     public const int AnswerHeaderLength = 1 + sizeof(ulong) + 1;
 
+    /// <summary>No member answers this type, and says so.</summary>
+    private static readonly ulong Unknown = TypeOf("gossip: flush");
+
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Peer> _peers = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, Waiting> _waiting = [];
-    private readonly Dictionary<string, HashSet<TaskCompletionSource>> _expected = new(StringComparer.Ordinal);
     private ulong _last;
-    private bool _isClosed;
+    private volatile bool _isClosed;
 
     /// <summary>What this node answers.</summary>
-    public RequestHandlers Handlers { get; } = new(cluster, errands);
+    public RequestHandlers Handlers { get; } = new(context);
 
     /// <summary>Returns the number that stands for a type of requests.</summary>
     public static ulong TypeOf(string name) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name));
 
-    /// <summary>The members that can be asked now, without this node.</summary>
-    public Member[] Members
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return [.. _peers.Values.Select(peer => peer.Member)];
-            }
-        }
-    }
-
     /// <summary>Whether a member that asks is this node, or is live and has shown a key that is still valid.</summary>
-    public bool IsTrusted(Member asker)
-    {
-        lock (_gate)
-        {
-            return asker.Name == cluster.LocalMember.Name
-                || (_peers.GetValueOrDefault(asker.Name) is { IsOutdated: false } && cluster.TryGetMember(asker.Name, out Member? member) && member.IsLive);
-        }
-    }
+    public bool IsTrusted(Member asker) => asker.Name == context.Name
+        || (peers.FindConnection(asker.Name) is { IsOutdated: false } && context.Cluster.TryGetMember(asker.Name, out Member? member) && member.IsLive);
 
     /// <summary>Waits until all links have renewed their keys after the removal of one, or have ended.</summary>
-    public async Task WaitForRenewalsAsync(CancellationToken cancellationToken)
-    {
-        while (IsAnyOutdated())
-        {
-            await cluster.Context.Time.DelayAsync(TimeSpan.FromMilliseconds(10), cancellationToken);
-        }
+    public ValueTask WaitForRenewalsAsync(CancellationToken cancellationToken) =>
+        peers.Changes.UntilAsync(() => !peers.Connections.Any(connection => connection.IsOutdated), cancellationToken);
 
-        bool IsAnyOutdated()
-        {
-            lock (_gate)
-            {
-                return _peers.Values.Any(peer => peer.IsOutdated);
-            }
-        }
-    }
-
-    /// <summary>Asks a member.</summary>
-    /// <param name="member">The member, which may be this node.</param>
-    /// <param name="type">The type of the request.</param>
-    /// <param name="request">The request, after <see cref="RequestHeaderLength"/> bytes that this method fills in.</param>
-    /// <param name="cancellationToken">Cancels the request.</param>
-    /// <param name="isSecret">Whether the request waits while the link is outdated.</param>
+    /// <summary>Asks a member, which may be this node. If it has no connection, waits for one.</summary>
     /// <returns>The bytes of the answer.</returns>
-    public async Task<ReadOnlyMemory<byte>> AskAsync(
-        Member member, ulong type, Memory<byte> request, CancellationToken cancellationToken, bool isSecret = false)
+    public async Task<ReadOnlyMemory<byte>> AskAsync(Member member, Question question, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        using var deadline = new Deadline(options.RequestTimeout, cluster.Context.Time, cancellationToken);
+        TimeSpan timeout = context.Options.RequestTimeout;
+        using var deadline = new Deadline(timeout, context.Time, cancellationToken);
         try
         {
-            if (member.Name == cluster.LocalMember.Name)
+            if (member.Name == context.Name)
             {
-                return await AskItselfAsync(member, type, request[RequestHeaderLength..], deadline.Token);
+                return await AskItselfAsync(member, question, deadline.Token);
             }
 
-            Peer peer;
-            while ((peer = await FindAsync(member.Name, deadline.Token)).IsOutdated && isSecret)
-            {
-                await WaitForRenewalsAsync(deadline.Token);
-            }
-
-            return await AskAsync(peer, member, type, request, deadline.Token);
+            Connection? connection = null;
+            await peers.Changes.UntilAsync(
+                () => _isClosed || ((connection = peers.FindConnection(member.Name)) is not null && !(question.IsSecret && connection.IsOutdated)),
+                deadline.Token);
+            ObjectDisposedException.ThrowIf(_isClosed || connection is null, typeof(Messenger));
+            return connection.Peer.IsIn(question.Scope)
+                ? Read(member, await AskAsync(connection, question, deadline.Token) ?? throw new RequestFailedException(
+                    member, RequestFailure.NotConnected, $"The connection to {member.Name} ended before it answered. It may have carried out the request."))
+                : throw new RequestFailedException(member, RequestFailure.NotSupported, $"{member.Name} was not asked: it belongs to another application.");
         }
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw IsLinked(member.Name)
-                ? new RequestFailedException(member, RequestFailure.NoAnswer, $"{member.Name} did not answer within {options.RequestTimeout.TotalSeconds:0.###} s.")
+            throw member.Name == context.Name || peers.FindConnection(member.Name) is not null
+                ? new RequestFailedException(member, RequestFailure.NoAnswer, $"{member.Name} did not answer within {timeout.TotalSeconds:0.###} s.")
                 : new RequestFailedException(member, RequestFailure.NotConnected, $"{member.Name} could not be asked: it is not connected, or it has no messenger.");
         }
     }
+
+    /// <summary>Waits until the peer has handled everything that was sent so far, and its replies have arrived.</summary>
+    /// <returns>Whether the connection has lasted that long.</returns>
+    public async Task<bool> RoundTripAsync(Connection connection, CancellationToken cancellationToken) =>
+        await AskAsync(connection, new Question(Unknown, new byte[RequestHeaderLength]), cancellationToken) is not null;
 
     /// <summary>Ends all requests.</summary>
     public void Close()
@@ -114,52 +86,29 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
             {
                 waiting.Answer.TrySetException(new ObjectDisposedException(nameof(Messenger)));
             }
-
-            foreach (TaskCompletionSource linked in _expected.Values.SelectMany(all => all))
-            {
-                linked.TrySetException(new ObjectDisposedException(nameof(Messenger)));
-            }
         }
+
+        peers.Changes.Announce();
     }
 
-    public void Linked(Peer peer)
+    public void Linked(Connection connection)
+    {
+    }
+
+    public void Lost(Connection connection)
     {
         lock (_gate)
         {
-            _peers[peer.Member.Name] = peer;
-            if (_expected.Remove(peer.Member.Name, out HashSet<TaskCompletionSource>? expected))
+            foreach (Waiting waiting in _waiting.Values.Where(waiting => waiting.Connection == connection))
             {
-                foreach (TaskCompletionSource linked in expected)
-                {
-                    linked.TrySetResult();
-                }
-            }
-        }
-    }
-
-    public void Lost(Peer peer)
-    {
-        lock (_gate)
-        {
-            if (_peers.GetValueOrDefault(peer.Member.Name) == peer)
-            {
-                _peers.Remove(peer.Member.Name);
-            }
-
-            foreach (Waiting waiting in _waiting.Values)
-            {
-                if (waiting.Peer == peer)
-                {
-                    waiting.Answer.TrySetException(new RequestFailedException(
-                        peer.Member, RequestFailure.NotConnected, $"The connection to {peer.Member.Name} ended before it answered. It may have carried out the request."));
-                }
+                waiting.Answer.TrySetResult(null);
             }
         }
 
-        Handlers.Lost(peer);
+        Handlers.Lost(connection);
     }
 
-    public void Receive(Peer peer, ReadOnlySpan<byte> message)
+    public void Receive(Connection connection, ReadOnlySpan<byte> message)
     {
         if (message.Length < 1 + sizeof(ulong))
         {
@@ -171,12 +120,13 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         {
             case RequestOperation.Ask when message.Length >= RequestHeaderLength:
                 ulong type = BinaryPrimitives.ReadUInt64LittleEndian(message[(1 + sizeof(ulong))..]);
-                Handlers.Receive(peer, number, type, message[RequestHeaderLength..].ToArray());
+                MessageScope shared = connection.Peer.IsOfApplication ? MessageScope.Application : MessageScope.Cluster;
+                Handlers.Receive(connection, number, new Question(type, message[RequestHeaderLength..].ToArray(), shared, connection.Trace));
                 break;
             case RequestOperation.Answer when message.Length >= AnswerHeaderLength:
                 lock (_gate)
                 {
-                    if (_waiting.TryGetValue(number, out Waiting? waiting) && waiting.Peer == peer)
+                    if (_waiting.TryGetValue(number, out Waiting? waiting) && waiting.Connection == connection)
                     {
                         waiting.Answer.TrySetResult(message[(1 + sizeof(ulong))..].ToArray());
                     }
@@ -184,24 +134,21 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
 
                 break;
             case RequestOperation.Cancel:
-                Handlers.Cancel(peer, number);
+                Handlers.Cancel(connection, number);
                 break;
         }
     }
 
     /// <summary>Answers a request of this node, beside the caller: the handler may block, or ignore its token.</summary>
-    private async Task<ReadOnlyMemory<byte>> AskItselfAsync(Member member, ulong type, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    private async Task<ReadOnlyMemory<byte>> AskItselfAsync(Member member, Question question, CancellationToken cancellationToken)
     {
-        lock (_gate)
-        {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
-        }
-
+        ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+        Question own = question with { Bytes = question.Bytes[RequestHeaderLength..], Scope = MessageScope.Application };
         TaskCompletionSource<Memory<byte>> answered = Completions.New<Memory<byte>>();
-        errands.Start("answering a request of this node", async stopping =>
+        context.Errands.Start("answering a request of this node", async stopping =>
         {
             using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
-            Memory<byte> answer = await Aside.RunAsync(() => Handlers.AnswerAsync(type, request, member, over.Token));
+            Memory<byte> answer = await Aside.RunAsync(() => Handlers.AnswerAsync(own, member, over.Token));
             if (!cancellationToken.IsCancellationRequested)
             {
                 answered.TrySetResult(answer);
@@ -210,9 +157,11 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         return Read(member, (await answered.AwaitAsync(cancellationToken)).Span[(1 + sizeof(ulong))..]);
     }
 
-    private async Task<ReadOnlyMemory<byte>> AskAsync(Peer peer, Member member, ulong type, Memory<byte> request, CancellationToken cancellationToken)
+    /// <returns>The outcome and the answer; <see langword="null"/> if the connection has ended.</returns>
+    private async Task<byte[]?> AskAsync(Connection connection, Question question, CancellationToken cancellationToken)
     {
-        var waiting = new Waiting(peer, Completions.New<byte[]>());
+        var waiting = new Waiting(connection, Completions.New<byte[]?>());
+        Memory<byte> request = question.Bytes;
         ulong number;
         lock (_gate)
         {
@@ -225,21 +174,16 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
         {
             request.Span[0] = (byte)RequestOperation.Ask;
             BinaryPrimitives.WriteUInt64LittleEndian(request.Span[1..], number);
-            BinaryPrimitives.WriteUInt64LittleEndian(request.Span[(1 + sizeof(ulong))..], type);
-            await peer.SendAsync(ExchangeKind.Requests, request, cancellationToken);
-            if (!IsCurrent(peer))
-            {
-                throw new RequestFailedException(member, RequestFailure.NotConnected, $"The connection to {member.Name} has ended.");
-            }
-
-            return Read(member, await waiting.Answer.AwaitAsync(cancellationToken));
+            BinaryPrimitives.WriteUInt64LittleEndian(request.Span[(1 + sizeof(ulong))..], question.Type);
+            await connection.SendAsync(ExchangeKind.Requests, request, question.Trace, cancellationToken);
+            return connection.Peer.Connection == connection ? await waiting.Answer.AwaitAsync(cancellationToken) : null;
         }
         catch (OperationCanceledException)
         {
             byte[] cancel = new byte[1 + sizeof(ulong)];
             cancel[0] = (byte)RequestOperation.Cancel;
             BinaryPrimitives.WriteUInt64LittleEndian(cancel.AsSpan(1), number);
-            peer.Send(ExchangeKind.Requests, cancel);
+            connection.Send(ExchangeKind.Requests, cancel);
             throw;
         }
         finally
@@ -248,67 +192,6 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
             {
                 _waiting.Remove(number);
             }
-        }
-    }
-
-    /// <summary>Finds a member that is linked, or waits for the link.</summary>
-    private async ValueTask<Peer> FindAsync(string name, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            TaskCompletionSource linked = Completions.New();
-            lock (_gate)
-            {
-                ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
-                if (_peers.TryGetValue(name, out Peer? peer))
-                {
-                    return peer;
-                }
-
-                if (!_expected.TryGetValue(name, out HashSet<TaskCompletionSource>? expected))
-                {
-                    _expected.Add(name, expected = []);
-                }
-
-                expected.Add(linked);
-            }
-
-            try
-            {
-                await linked.AwaitAsync(cancellationToken);
-            }
-            finally
-            {
-                Forget(name, linked);
-            }
-        }
-    }
-
-    /// <summary>Forgets a wait for a link, and the name with the last one.</summary>
-    private void Forget(string name, TaskCompletionSource linked)
-    {
-        lock (_gate)
-        {
-            if (_expected.TryGetValue(name, out HashSet<TaskCompletionSource>? expected) && expected.Remove(linked) && expected.Count == 0)
-            {
-                _expected.Remove(name);
-            }
-        }
-    }
-
-    private bool IsLinked(string name)
-    {
-        lock (_gate)
-        {
-            return name == cluster.LocalMember.Name || _peers.ContainsKey(name);
-        }
-    }
-
-    private bool IsCurrent(Peer peer)
-    {
-        lock (_gate)
-        {
-            return _peers.TryGetValue(peer.Member.Name, out Peer? current) && current == peer;
         }
     }
 
@@ -326,7 +209,18 @@ internal sealed class RequestExchange(Cluster cluster, MessengerOptions options,
     }
 
     /// <summary>A request that waits for its answer.</summary>
-    private sealed record Waiting(Peer Peer, TaskCompletionSource<byte[]> Answer);
+    private sealed record Waiting(Connection Connection, TaskCompletionSource<byte[]?> Answer);
+}
+
+/// <summary>A request.</summary>
+/// <param name="Type">Its type.</param>
+/// <param name="Bytes">Its bytes. Those of a request to send begin with <see cref="RequestExchange.RequestHeaderLength"/> more, which are filled in.</param>
+/// <param name="Scope">The members that may be asked; for a request that has arrived, what its sender shares with this node.</param>
+/// <param name="Trace">Its trace context, if it has one.</param>
+internal readonly record struct Question(ulong Type, Memory<byte> Bytes, MessageScope Scope = MessageScope.Cluster, byte[]? Trace = null)
+{
+    /// <summary>Whether it waits while the link is outdated.</summary>
+    public bool IsSecret { get; init; }
 }
 
 /// <summary>What a message about a request is: its first byte.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Text;
 using Gossip.Messaging.Links;
 using Gossip.Scheduling;
@@ -14,24 +15,24 @@ namespace Gossip.Messaging.Requests;
 internal delegate ValueTask<Memory<byte>> Answerer(ReadOnlyMemory<byte> request, Member member, CancellationToken cancellationToken);
 
 /// <summary>Answers the requests of other members and of this node with the handlers of the application.</summary>
-internal sealed class RequestHandlers(Cluster cluster, Errands errands)
+internal sealed class RequestHandlers(MessengerContext context)
 {
     /// <summary>The outcome of a request that was answered. Others are a <see cref="RequestFailure"/> and a text.</summary>
     public const byte Answered = byte.MaxValue;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<ulong, Answerer> _answerers = [];
-    private readonly Dictionary<(Peer Peer, ulong Number), CancellationTokenSource> _underWay = [];
+    private readonly Dictionary<ulong, Handler> _answerers = [];
+    private readonly Dictionary<(Connection Connection, ulong Number), CancellationTokenSource> _underWay = [];
     private readonly RequestBudget _requests = new();
     private readonly RequestBudget _unsentAnswers = new();
 
     /// <summary>Answers requests of a type from now on.</summary>
     /// <returns>Whether nothing answered them before.</returns>
-    public bool TryAdd(ulong type, Answerer answerer)
+    public bool TryAdd(string name, Answerer answerer, MessageScope scope = MessageScope.Cluster)
     {
         lock (_gate)
         {
-            return _answerers.TryAdd(type, answerer);
+            return _answerers.TryAdd(RequestExchange.TypeOf(name), new Handler(name, answerer, scope));
         }
     }
 
@@ -45,56 +46,56 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
     }
 
     /// <summary>Cancels a request that its sender no longer waits for.</summary>
-    public void Cancel(Peer peer, ulong number)
+    public void Cancel(Connection connection, ulong number)
     {
         CancellationTokenSource? cancelled;
         lock (_gate)
         {
-            _underWay.TryGetValue((peer, number), out cancelled);
+            _underWay.TryGetValue((connection, number), out cancelled);
         }
 
         cancelled?.Cancel();
     }
 
     /// <summary>Cancels the requests of a member that is gone.</summary>
-    public void Lost(Peer peer)
+    public void Lost(Connection connection)
     {
         CancellationTokenSource[] abandoned;
         lock (_gate)
         {
-            abandoned = [.. _underWay.Where(request => request.Key.Peer == peer).Select(request => request.Value)];
+            abandoned = [.. _underWay.Where(request => request.Key.Connection == connection).Select(request => request.Value)];
         }
 
         Array.ForEach(abandoned, request => request.Cancel());
     }
 
     /// <summary>Answers a request of a member, beside the caller.</summary>
-    public void Receive(Peer peer, ulong number, ulong type, byte[] request)
+    public void Receive(Connection connection, ulong number, Question request)
     {
         var cancelled = new CancellationTokenSource();
         lock (_gate)
         {
-            if (!_underWay.TryAdd((peer, number), cancelled))
+            if (!_underWay.TryAdd((connection, number), cancelled))
             {
                 throw new WireException("A member sent two requests with the same number.");
             }
 
-            if (!_requests.TryTake(peer, request.Length))
+            if (!_requests.TryTake(connection, request.Bytes.Length))
             {
-                _underWay.Remove((peer, number));
-                peer.Send(ExchangeKind.Requests, Address(Fail(RequestFailure.Overloaded, "it answers too many requests already."), number));
+                _underWay.Remove((connection, number));
+                connection.Send(ExchangeKind.Requests, Address(Fail(RequestFailure.Overloaded, "it answers too many requests already."), number));
                 return;
             }
         }
 
-        errands.Start("answering a request", async stopping =>
+        context.Errands.Start("answering a request", async stopping =>
         {
             using CancellationTokenRegistration registration = stopping.UnsafeRegister(static request => ((CancellationTokenSource)request!).Cancel(), cancelled);
-            using var abandoned = new Deadline(Timeout.InfiniteTimeSpan, cluster.Context.Time, cancelled.Token);
+            using var abandoned = new Deadline(Timeout.InfiniteTimeSpan, context.Time, cancelled.Token);
             try
             {
-                Memory<byte> answer = await Aside.RunAsync(() => AnswerAsync(type, request, peer.Member, abandoned.Token));
-                await SendAsync(peer, number, answer, cancelled.Token);
+                Memory<byte> answer = await Aside.RunAsync(() => AnswerAsync(request, connection.Member, abandoned.Token));
+                await SendAsync(connection, number, answer, cancelled.Token);
             }
             catch (OperationCanceledException)
             {
@@ -104,30 +105,30 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
             {
                 lock (_gate)
                 {
-                    _underWay.Remove((peer, number));
+                    _underWay.Remove((connection, number));
                 }
 
-                _requests.Return(peer, request.Length);
+                _requests.Return(connection, request.Bytes.Length);
             }
         });
     }
 
-    private async ValueTask SendAsync(Peer peer, ulong number, Memory<byte> answer, CancellationToken cancellationToken)
+    private async ValueTask SendAsync(Connection connection, ulong number, Memory<byte> answer, CancellationToken cancellationToken)
     {
-        if (!_unsentAnswers.TryTake(peer, answer.Length))
+        if (!_unsentAnswers.TryTake(connection, answer.Length))
         {
             answer = Fail(RequestFailure.Overloaded, "it has carried out the request, but too many answers wait to be sent.");
-            peer.Send(ExchangeKind.Requests, Address(answer, number));
+            connection.Send(ExchangeKind.Requests, Address(answer, number));
             return;
         }
 
         try
         {
-            await peer.SendAsync(ExchangeKind.Requests, Address(answer, number), cancellationToken);
+            await connection.SendAsync(ExchangeKind.Requests, Address(answer, number), trace: null, cancellationToken);
         }
         finally
         {
-            _unsentAnswers.Return(peer, answer.Length);
+            _unsentAnswers.Return(connection, answer.Length);
         }
     }
 
@@ -139,22 +140,23 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
     }
 
     /// <returns>The answer or the reason why there is none, after <see cref="RequestExchange.AnswerHeaderLength"/> bytes, of which the last is the outcome.</returns>
-    public async ValueTask<Memory<byte>> AnswerAsync(ulong type, ReadOnlyMemory<byte> request, Member member, CancellationToken cancellationToken)
+    public async ValueTask<Memory<byte>> AnswerAsync(Question request, Member member, CancellationToken cancellationToken)
     {
-        Answerer? answerer;
+        Handler? handler;
         lock (_gate)
         {
-            _answerers.TryGetValue(type, out answerer);
+            _answerers.TryGetValue(request.Type, out handler);
         }
 
-        if (answerer is null)
+        if (handler is null || handler.Scope > request.Scope)
         {
             return Fail(RequestFailure.NotSupported, "it has no handler for this type of request.");
         }
 
+        using Activity? activity = request.Trace is null ? null : Tracing.Start("answer", ActivityKind.Server, handler.Name, context.Name, request.Trace);
         try
         {
-            Memory<byte> answer = await answerer(request, member, cancellationToken);
+            Memory<byte> answer = await handler.Answer(request.Bytes, member, cancellationToken);
             answer.Span[RequestExchange.AnswerHeaderLength - 1] = Answered;
             return answer;
         }
@@ -164,9 +166,10 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
         }
         catch (Exception exception)
         {
+            activity?.SetStatus(ActivityStatusCode.Error, exception.GetType().Name);
             if (!cancellationToken.IsCancellationRequested)
             {
-                cluster.Context.Diagnostics.PolicyFailed("request handler", exception);
+                context.Node.PolicyFailed("request handler", exception);
             }
 
             // The text of the exception stays here: it may contain what other members must not see.
@@ -181,6 +184,8 @@ internal sealed class RequestHandlers(Cluster cluster, Errands errands)
         Encoding.UTF8.GetBytes(text, answer.AsSpan(RequestExchange.AnswerHeaderLength));
         return answer;
     }
+
+    private sealed record Handler(string Name, Answerer Answer, MessageScope Scope);
 }
 
 /// <summary>Thrown by a handler of this library that declines a request. The member that asks gets the message.</summary>

@@ -1,18 +1,19 @@
 using System.Text;
 using Gossip.Messaging.Links;
-using Gossip.Transports;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Sharding;
 
 /// <summary>Tells the linked members which groups of shards this node takes part in, and remembers what they say.</summary>
+/// <param name="node">The name of this node.</param>
 /// <param name="self">Returns this node as a member.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">The log.</param>
 /// <param name="pause">How long a shard that no member holds is left alone.</param>
 /// <param name="stopping">Ends all watches when the messenger stops.</param>
-internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogger logger, TimeSpan pause, CancellationToken stopping) : IExchange
+internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider time, ILogger logger, TimeSpan pause, CancellationToken stopping)
+    : IExchange
 {
     /// <summary>The pause unless set otherwise. Time enough for a broken link to come back, and for all members to learn of a change.</summary>
     public static readonly TimeSpan DefaultPause = TimeSpan.FromSeconds(5);
@@ -24,11 +25,14 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
     private const int MaximumNameLength = byte.MaxValue;
 
     private readonly Lock _gate = new();
-    private readonly ShardLog _log = new(new GuardedLogger(logger));
+    private readonly ShardLog _log = new(logger);
     private readonly Dictionary<string, ShardGroup> _groups = new(StringComparer.Ordinal);
 
     /// <summary>What each linked member has said about its groups, including those that this node has not opened.</summary>
-    private readonly Dictionary<Peer, Dictionary<string, ShardMember>> _peers = [];
+    private readonly Dictionary<Connection, Dictionary<string, ShardMember>> _connections = [];
+
+    /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
+    public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
 
     /// <summary>Returns the group of this name.</summary>
     /// <exception cref="ArgumentException">The name or the count is out of range, or this node has opened the group with another count.</exception>
@@ -50,9 +54,9 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
                     throw new InvalidOperationException($"A messenger can have {MaximumGroups} groups of shards.");
                 }
 
-                group = new ShardGroup(name, count, self, _peers.Keys, time, pause);
+                group = new ShardGroup(name, count, node, _connections.Keys, time, pause);
                 _groups.Add(name, group);
-                others = [.. _peers.Values.Select(groups => groups.GetValueOrDefault(name)).OfType<ShardMember>()];
+                others = [.. _connections.Values.Select(groups => groups.GetValueOrDefault(name)).OfType<ShardMember>()];
                 foreach (ShardMember member in others.Where(member => member.Count == count))
                 {
                     group.Add(member);
@@ -70,28 +74,28 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
             CheckCount(member, group);
         }
 
-        return new Shards(group, _gate, self, time, stopping);
+        return new Shards(group, _gate, self, time, WaitUntilLinkedAsync, stopping);
     }
 
     /// <inheritdoc />
-    public void Linked(Peer peer)
+    public void Linked(Connection connection)
     {
         lock (_gate)
         {
-            _peers.Add(peer, new Dictionary<string, ShardMember>(StringComparer.Ordinal));
+            _connections.Add(connection, new Dictionary<string, ShardMember>(StringComparer.Ordinal));
             foreach (ShardGroup group in _groups.Values)
             {
-                peer.Send(ExchangeKind.Shards, group.Describe());
+                connection.Send(ExchangeKind.Shards, group.Describe());
             }
         }
     }
 
     /// <inheritdoc />
-    public void Lost(Peer peer)
+    public void Lost(Connection connection)
     {
         lock (_gate)
         {
-            _peers.Remove(peer, out Dictionary<string, ShardMember>? groups);
+            _connections.Remove(connection, out Dictionary<string, ShardMember>? groups);
             foreach ((string name, ShardMember member) in groups ?? [])
             {
                 if (_groups.TryGetValue(name, out ShardGroup? group) && group.Count == member.Count)
@@ -115,11 +119,11 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
     }
 
     /// <inheritdoc cref="ShardGroup.Left"/>
-    public void Left(Peer peer)
+    public void Left(Connection connection)
     {
         lock (_gate)
         {
-            foreach ((string name, ShardMember member) in _peers.GetValueOrDefault(peer) ?? [])
+            foreach ((string name, ShardMember member) in _connections.GetValueOrDefault(connection) ?? [])
             {
                 member.HasLeft = true;
                 _groups.GetValueOrDefault(name)?.Left();
@@ -128,7 +132,7 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
     }
 
     /// <inheritdoc />
-    public void Receive(Peer peer, ReadOnlySpan<byte> message)
+    public void Receive(Connection connection, ReadOnlySpan<byte> message)
     {
         ShardMessage said = ShardMessage.Read(message);
         ShardGroup? group;
@@ -136,7 +140,7 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
         bool isNew;
         lock (_gate)
         {
-            Dictionary<string, ShardMember> groups = _peers[peer];
+            Dictionary<string, ShardMember> groups = _connections[connection];
             isNew = !groups.TryGetValue(said.Group, out member);
             if (isNew ? groups.Count == MaximumGroups : member!.Count != said.Count)
             {
@@ -145,7 +149,7 @@ internal sealed class ShardExchange(Func<Member> self, TimeProvider time, ILogge
 
             if (isNew)
             {
-                groups.Add(said.Group, member = new ShardMember(peer.Member.Name, said.Count, peer));
+                groups.Add(said.Group, member = new ShardMember(connection.Member.Name, said.Count, connection));
             }
 
             if (!_groups.TryGetValue(said.Group, out group) || group.Count != said.Count)

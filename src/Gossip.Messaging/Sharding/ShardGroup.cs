@@ -10,13 +10,13 @@ namespace Gossip.Messaging.Sharding;
 /// </summary>
 /// <param name="name">The name of the group.</param>
 /// <param name="count">The number of shards.</param>
-/// <param name="self">Returns this node as a member.</param>
-/// <param name="peers">The members that are linked now.</param>
+/// <param name="self">The name of this node.</param>
+/// <param name="connections">The members that are linked now.</param>
 /// <param name="time">The clock.</param>
 /// <param name="pause">How long a shard that no member holds is left alone.</param>
-internal sealed class ShardGroup(string name, int count, Func<Member> self, IReadOnlyCollection<Peer> peers, TimeProvider time, TimeSpan pause)
+internal sealed class ShardGroup(string name, int count, string self, IReadOnlyCollection<Connection> connections, TimeProvider time, TimeSpan pause)
 {
-    private readonly ShardMember _self = new(self().Name, count, peer: null);
+    private readonly ShardMember _self = new(self, count, connection: null);
     private readonly List<ShardMember> _others = [];
     private readonly Rendezvous _rendezvous = new(name, count);
 
@@ -108,7 +108,7 @@ internal sealed class ShardGroup(string name, int count, Func<Member> self, IRea
 
     /// <summary>This node takes part from now on.</summary>
     /// <exception cref="InvalidOperationException">It already does, or has not stopped all its work.</exception>
-    public void Join()
+    public void Join(bool hasLeft)
     {
         if (_isWatched)
         {
@@ -116,7 +116,7 @@ internal sealed class ShardGroup(string name, int count, Func<Member> self, IRea
         }
 
         _isWatched = IsWanted = true;
-        if (self().State != MemberState.Left)
+        if (!hasLeft)
         {
             Reserve(_ => true);
             _self.TakesPart = true;
@@ -262,10 +262,10 @@ internal sealed class ShardGroup(string name, int count, Func<Member> self, IRea
         }
 
         byte[]? toAll = null;
-        foreach (Peer peer in peers)
+        foreach (Connection connection in connections)
         {
-            int[] toPeer = [.. handed.Where(shard => _rendezvous[shard]?.Peer == peer)];
-            peer.Send(ExchangeKind.Shards, toPeer.Length > 0 ? Describe(toPeer) : toAll ??= Describe());
+            int[] toOne = [.. handed.Where(shard => _rendezvous[shard]?.Connection == connection)];
+            connection.Send(ExchangeKind.Shards, toOne.Length > 0 ? Describe(toOne) : toAll ??= Describe());
         }
     }
 }

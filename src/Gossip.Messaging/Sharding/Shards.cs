@@ -23,14 +23,16 @@ public sealed class Shards
     private readonly Lock _gate;
     private readonly Func<Member> _self;
     private readonly TimeProvider _time;
+    private readonly Func<CancellationToken, ValueTask> _linked;
     private readonly CancellationToken _stopping;
 
-    internal Shards(ShardGroup group, Lock gate, Func<Member> self, TimeProvider time, CancellationToken stopping)
+    internal Shards(ShardGroup group, Lock gate, Func<Member> self, TimeProvider time, Func<CancellationToken, ValueTask> linked, CancellationToken stopping)
     {
         _group = group;
         _gate = gate;
         _self = self;
         _time = time;
+        _linked = linked;
         _stopping = stopping;
     }
 
@@ -75,7 +77,7 @@ public sealed class Shards
             holder = _group.HolderOf(shard);
         }
 
-        return holder is null ? null : holder.Peer?.Member ?? _self();
+        return holder is null ? null : holder.Connection?.Member ?? _self();
     }
 
     /// <summary>Returns the member that holds the shard of a key, as far as this node knows.</summary>
@@ -97,9 +99,18 @@ public sealed class Shards
     /// <exception cref="InvalidOperationException">The group is already being watched on this node.</exception>
     public async IAsyncEnumerable<ShardChange> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        try
+        {
+            await _linked(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            yield break; // there is nothing to stop yet
+        }
+
         lock (_gate)
         {
-            _group.Join();
+            _group.Join(hasLeft: _self().State == MemberState.Left);
         }
 
         try

@@ -38,8 +38,11 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     /// <summary>The members that have not confirmed this process's subscription yet.</summary>
     public HashSet<Publisher> Unconfirmed { get; } = [];
 
-    /// <summary>Completed when <see cref="Unconfirmed"/> is empty.</summary>
-    public List<TaskCompletionSource> Waiting { get; } = [];
+    /// <summary>Announces when <see cref="Unconfirmed"/> has become empty. Created by the first wait.</summary>
+    public Changes? Confirmed { get; set; }
+
+    /// <summary>The members whose messages the subscriptions in this process get.</summary>
+    public MessageScope Scope => Queues[0].Scope;
 
     /// <summary>When this node last published here.</summary>
     public long LastPublished => _marks.Count > 0 ? _marks[^1].Last : long.MinValue;

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Links;
+
 namespace Gossip.Messaging.Topics;
 
 /// <summary>
@@ -7,9 +9,6 @@ namespace Gossip.Messaging.Topics;
 /// <param name="time">The clock.</param>
 internal sealed class MessageLog(long maximumBytes, TimeProvider time)
 {
-    /// <summary>How long messages are kept. What is older would surprise more than it helps.</summary>
-    private static readonly TimeSpan LongestAge = TimeSpan.FromSeconds(30);
-
     /// <summary>The memory for a message besides its bytes.</summary>
     private const int Overhead = 96;
 
@@ -44,7 +43,7 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
 
     /// <summary>Adds a message.</summary>
     /// <returns>Its position.</returns>
-    public long Add(LocalTopic topic, ulong number, ReadOnlyMemory<byte> message)
+    public long Add(LocalTopic topic, ulong number, ReadOnlyMemory<byte> message, byte[]? trace = null)
     {
         if (_count == _messages.Length)
         {
@@ -58,9 +57,9 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
         }
 
         long added = End;
-        _messages[added & (_messages.Length - 1)] = new LoggedMessage(topic, number, Keep(message), time.GetTimestamp());
+        _messages[added & (_messages.Length - 1)] = new LoggedMessage(topic, number, Keep(message), time.GetTimestamp(), trace);
         _count++;
-        _bytes += Overhead + message.Length;
+        _bytes += Overhead + message.Length + (trace?.Length ?? 0);
         Trim();
         return added;
     }
@@ -71,12 +70,12 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
         while (_count > 0)
         {
             ref LoggedMessage oldest = ref _messages[Start & (_messages.Length - 1)];
-            if (_bytes <= maximumBytes && time.GetElapsedTime(oldest.Time) <= LongestAge)
+            if (_bytes <= maximumBytes && time.GetElapsedTime(oldest.Time) <= Peers.Patience)
             {
                 return;
             }
 
-            _bytes -= Overhead + oldest.Message.Length;
+            _bytes -= Overhead + oldest.Message.Length + (oldest.Trace?.Length ?? 0);
             oldest.Topic.Dropped = (Start, oldest.Number + 1);
             oldest = default;
             Start++;
@@ -117,4 +116,5 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
 /// <param name="Number">Its number in the topic.</param>
 /// <param name="Message">Its bytes, as they are sent. Valid only while it is in the log.</param>
 /// <param name="Time">When it was published.</param>
-internal readonly record struct LoggedMessage(LocalTopic Topic, ulong Number, ReadOnlyMemory<byte> Message, long Time);
+/// <param name="Trace">Its trace context, if it has one.</param>
+internal readonly record struct LoggedMessage(LocalTopic Topic, ulong Number, ReadOnlyMemory<byte> Message, long Time, byte[]? Trace);

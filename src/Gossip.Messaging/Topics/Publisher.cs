@@ -4,55 +4,43 @@ using Gossip.Messaging.Links;
 namespace Gossip.Messaging.Topics;
 
 /// <summary>
-/// One run of another member's messenger, and how far this node has got with its messages. It outlasts a link, so that the next one goes on where
-/// the last has ended. Guarded by <see cref="TopicExchange"/>.
+/// How far this node has got with the messages of a peer, so that its next connection goes on where the last has ended. Guarded by
+/// <see cref="TopicExchange"/>.
 /// </summary>
-internal sealed class Publisher(ulong instance, Member member)
+internal sealed class Publisher
 {
     /// <summary>The subscribed topics, by the publisher's ID.</summary>
     private Dictionary<ulong, LocalTopic> _topics = [];
 
-    /// <summary>Its ID of each subscribed topic, and the number of its next message there.</summary>
-    private Dictionary<LocalTopic, (ulong Id, ulong Next)> _positions = [];
+    /// <summary>For each <see cref="LocalTopic.Subscription"/>: the publisher's ID of the topic, and the number of its next message there.</summary>
+    private Dictionary<ulong, (ulong Id, ulong Next)> _positions = [];
 
-    public ulong Instance => instance;
+    /// <summary>The connection whose messages count.</summary>
+    public Connection? Connection { get; private set; }
 
-    public Member Member { get; set; } = member;
+    /// <summary>When its last message arrived.</summary>
+    public long LastMessage { get; set; } = long.MinValue;
 
-    /// <summary>Its link, while it has one.</summary>
-    public Peer? Peer { get; set; }
-
-    /// <summary>The number of messages that this node had received from all members when this one was first linked.</summary>
-    public long? ReceivedBefore { get; set; }
-
-    /// <summary>The same number, after the last message of this member.</summary>
-    public long LastReceived { get; set; }
-
-    /// <summary>Whether it has sent or reported what it published before its latest link.</summary>
-    public bool HasCaughtUp { get; set; }
-
-    /// <summary>Since when all of its links have ended before it had caught up.</summary>
-    public long? BehindSince { get; set; }
-
-    /// <summary>The name counts too, so a member cannot take over the numbers of another by claiming its instance.</summary>
-    public bool Is(ulong otherInstance, Member other) => otherInstance == instance && other.Name == Member.Name;
+    /// <summary>Continues on another connection, or none, with the subscriptions that this node still has.</summary>
+    public void Use(Connection? connection, Func<ulong, bool> isSubscribed) =>
+        (Connection, _topics, _positions) = (connection, [], _positions.Where(position => isSubscribed(position.Key)).ToDictionary());
 
     public LocalTopic? Find(ulong id) => _topics.GetValueOrDefault(id);
 
     /// <summary>Returns the number of its next message in a topic; 0 if that is not known.</summary>
-    public ulong Next(LocalTopic topic) => _positions.GetValueOrDefault(topic).Next;
+    public ulong Next(LocalTopic topic) => _positions.GetValueOrDefault(topic.Subscription).Next;
 
     public void Begin(LocalTopic topic, ulong id, ulong next)
     {
         Forget(topic);
-        (_topics[id], _positions[topic]) = (topic, (id, next));
+        (_topics[id], _positions[topic.Subscription]) = (topic, (id, next));
     }
 
     /// <summary>Moves on to the number that comes next in a topic that has begun.</summary>
     /// <returns>The number of messages that were passed.</returns>
     public long MoveTo(LocalTopic topic, ulong next)
     {
-        ref ulong expected = ref CollectionsMarshal.GetValueRefOrNullRef(_positions, topic).Next;
+        ref ulong expected = ref CollectionsMarshal.GetValueRefOrNullRef(_positions, topic.Subscription).Next;
         long passed = Math.Max(0, (long)(next - expected));
         expected += (ulong)passed;
         return passed;
@@ -60,12 +48,9 @@ internal sealed class Publisher(ulong instance, Member member)
 
     public void Forget(LocalTopic topic)
     {
-        if (_positions.Remove(topic, out (ulong Id, ulong) position))
+        if (_positions.Remove(topic.Subscription, out (ulong Id, ulong) position) && Find(position.Id) == topic)
         {
             _topics.Remove(position.Id);
         }
     }
-
-    /// <summary>Keeps only what its next link needs. One that has closed never comes back.</summary>
-    public void Unlink(bool hasClosed) => (Peer, _topics, _positions) = (null, [], hasClosed ? [] : _positions);
 }

@@ -3,7 +3,7 @@ using Gossip.Messaging.Links;
 namespace Gossip.Messaging.Topics;
 
 /// <summary>Another member, and what it gets of this node's messages. Guarded by <see cref="TopicExchange"/>.</summary>
-internal sealed class Subscriber(Peer peer, long end)
+internal sealed class Subscriber(Connection connection, long end)
 {
     /// <summary>The number of messages of the log that are looked at in one piece.</summary>
     private const int Piece = 1000;
@@ -14,13 +14,16 @@ internal sealed class Subscriber(Peer peer, long end)
     /// <summary>The position in the log from which it has to catch up; <see langword="null"/> if it gets messages as they are published.</summary>
     private long? _behind = end;
 
-    public Peer Peer => peer;
+    public Connection Connection => connection;
 
     /// <summary>The topics that it subscribes to.</summary>
     public HashSet<LocalTopic> Topics { get; } = [];
 
     /// <summary>Whether the subscriptions have arrived that it had when it was linked. Only those can ask for earlier messages.</summary>
     public bool IsSettled { get; set; }
+
+    /// <summary>Whether messages of the log are still to be sent to it.</summary>
+    public bool IsBehind => _behind is not null;
 
     /// <returns>Whether the topic is new.</returns>
     public bool Add(LocalTopic topic, ulong first)
@@ -41,8 +44,8 @@ internal sealed class Subscriber(Peer peer, long end)
     }
 
     /// <summary>Queues a new message. A member that is behind gets it from the log later, in the same order.</summary>
-    public void Send(ReadOnlyMemory<byte> message, RentedBytes? rented, long position) =>
-        _behind ??= peer.TrySend(ExchangeKind.Topics, message, rented) ? null : position;
+    public void Send(ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace, long position) =>
+        _behind ??= connection.TrySend(ExchangeKind.Topics, message, rented, trace) ? null : position;
 
     /// <summary>Sends a piece of what the member has missed, and reports what the log no longer has.</summary>
     /// <returns>Whether another piece can follow now.</returns>
@@ -61,7 +64,7 @@ internal sealed class Subscriber(Peer peer, long end)
         }
 
         long pieceEnd = Math.Min(log.End, position + Piece);
-        while (position < pieceEnd && (!Wants(log[position]) || peer.TrySend(ExchangeKind.Topics, log.Read(position))))
+        while (position < pieceEnd && (!Wants(log[position]) || connection.TrySend(ExchangeKind.Topics, log.Read(position), null, log[position].Trace)))
         {
             position++;
         }
@@ -69,12 +72,12 @@ internal sealed class Subscriber(Peer peer, long end)
         if (position < log.End)
         {
             _behind = position;
-            peer.Flush(onThisThread: false);
+            connection.Flush(onThisThread: false);
             return position == pieceEnd;
         }
 
         (_behind, _first) = (null, []);
-        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.CaughtUp, []));
+        connection.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.CaughtUp, []));
         return false;
     }
 
@@ -84,7 +87,7 @@ internal sealed class Subscriber(Peer peer, long end)
     {
         foreach (LocalTopic topic in Topics.Where(topic => topic.Dropped.Position >= position && topic.Dropped.Next > _first.GetValueOrDefault(topic)))
         {
-            peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Reach, [topic.Id, topic.Dropped.Next]));
+            connection.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Reach, [topic.Id, topic.Dropped.Next]));
         }
     }
 }

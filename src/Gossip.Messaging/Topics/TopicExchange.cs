@@ -22,17 +22,21 @@ internal sealed class TopicExchange : IExchange
     private readonly TopicTable _topics;
     private readonly TopicSender _sender;
     private readonly TopicReceiver _receiver;
+    private readonly GapRule _gaps;
+    private readonly Changes _changes;
     private long _lastPublished;
     private long _writesInBurst;
     private long _published;
     private bool _isClosed;
 
-    public TopicExchange(TimeProvider time, long logBytes)
+    public TopicExchange(Peers peers, TimeProvider time, long logBytes)
     {
         _time = time;
-        _topics = new TopicTable(time);
+        _topics = new TopicTable();
         _sender = new TopicSender(_topics, new MessageLog(logBytes, time), time);
         _receiver = new TopicReceiver(_topics, time);
+        _gaps = new GapRule(peers, time, _receiver.TellGap);
+        _changes = peers.Changes;
     }
 
     public long PublishedCount => Volatile.Read(ref _published);
@@ -40,6 +44,8 @@ internal sealed class TopicExchange : IExchange
     public long ReceivedCount => _receiver.ReceivedCount;
 
     public long MissedCount => _receiver.MissedCount;
+
+    public long GapCount => _receiver.GapCount;
 
     /// <summary>Whether other members subscribe to a topic.</summary>
     public bool HasOtherSubscribers(string name)
@@ -50,15 +56,10 @@ internal sealed class TopicExchange : IExchange
         }
     }
 
-    /// <summary>Publishes a message.</summary>
-    /// <param name="name">The name of the topic.</param>
-    /// <param name="message">The message, after <see cref="TopicMessage.HeaderLength"/> bytes that this method fills in.</param>
-    /// <param name="rented">The buffer of the message, if it is rented. Only messages that the log copies may be.</param>
-    /// <param name="publisher">This node.</param>
-    /// <param name="cancellationToken">Cancels publishing, while it waits for room.</param>
-    public async ValueTask PublishAsync(string name, Memory<byte> message, RentedBytes? rented, Member publisher, CancellationToken cancellationToken)
+    /// <summary>Publishes a message. The token cancels that while it waits for room.</summary>
+    public async ValueTask PublishAsync(Publication publication, CancellationToken cancellationToken)
     {
-        for (bool hasWaited = false; PublishOrWait(name, message, rented, publisher, hasWaited, cancellationToken) is { } waits; hasWaited = true)
+        for (bool hasWaited = false; PublishOrWait(publication, hasWaited, cancellationToken) is { } waits; hasWaited = true)
         {
             // All members that do not keep up are waited for together.
             foreach (Task wait in waits)
@@ -77,25 +78,19 @@ internal sealed class TopicExchange : IExchange
         }
     }
 
-    /// <summary>Completes a subscription when all linked members know of it, or after a second.</summary>
+    /// <summary>Completes a subscription when all linked members know of it. What a slower member publishes meanwhile is reported when it answers.</summary>
     /// <param name="name">The name of the topic.</param>
-    /// <param name="started">Completes when this node is linked with others.</param>
+    /// <param name="linked">Waits until this node is linked with others.</param>
     /// <param name="cancellationToken">Stops waiting. The topic is followed all the same.</param>
-    public async ValueTask ConfirmAsync(string name, Task started, CancellationToken cancellationToken)
+    public async ValueTask ConfirmAsync(string name, Func<CancellationToken, ValueTask> linked, CancellationToken cancellationToken)
     {
         try
         {
-            await started;
-            if (AwaitAnswers(name) is { } confirmed)
+            await linked(cancellationToken);
+            if (FindUnconfirmed(name) is { } confirmed)
             {
-                using var deadline = new Deadline(TimeToConfirm, _time, cancellationToken);
-                await confirmed.AwaitAsync(deadline.Token);
+                await confirmed.UntilAsync(() => FindUnconfirmed(name) is null, TimeToConfirm, _time, cancellationToken);
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // What the others publish until they know is reported when they answer.
-            cancellationToken.ThrowIfCancellationRequested();
         }
         finally
         {
@@ -117,7 +112,7 @@ internal sealed class TopicExchange : IExchange
         }
     }
 
-    /// <summary>Gives up on publishers and subscribers that do not come back.</summary>
+    /// <summary>Frees the memory of old messages.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -126,7 +121,6 @@ internal sealed class TopicExchange : IExchange
             lock (_gate)
             {
                 _sender.Trim();
-                _receiver.WarnIfDue();
             }
         }
     }
@@ -137,60 +131,71 @@ internal sealed class TopicExchange : IExchange
         lock (_gate)
         {
             _isClosed = true;
-            _receiver.Close();
+            _gaps.Close();
         }
     }
 
-    public void Linked(Peer peer)
+    public void Linked(Connection connection)
     {
         lock (_gate)
         {
-            _sender.Linked(peer);
-            _receiver.Linked(peer);
+            _sender.Linked(connection);
+            _gaps.Linked(connection);
+            _receiver.Linked(connection);
         }
     }
 
-    public void Settled(Peer peer)
+    public void Settled(Connection connection)
     {
         lock (_gate)
         {
-            _sender.Settled(peer);
+            _sender.Settled(connection);
         }
 
-        Drained(peer);
+        Drained(connection);
     }
 
-    public void Drained(Peer peer)
+    public void Drained(Connection connection)
     {
         // In pieces, so that publishers do not wait for long.
         for (bool hasMore = true; hasMore;)
         {
             lock (_gate)
             {
-                hasMore = _sender.CatchUp(peer);
+                hasMore = _sender.CatchUp(connection);
             }
         }
+
+        _changes.Announce();
     }
 
-    public void Lost(Peer peer)
+    public void Lost(Connection connection)
     {
         lock (_gate)
         {
-            _sender.Lost(peer);
-            _receiver.Lost(peer);
+            _sender.Lost(connection);
+            _receiver.Lost(connection);
         }
     }
 
-    /// <inheritdoc cref="LostPublishers.Crashed"/>
-    public void Crashed(string name)
+    public void Ended(Peer peer)
     {
         lock (_gate)
         {
-            _receiver.Crashed(name);
+            _sender.Release(peer);
+            _gaps.Ended(peer);
         }
     }
 
-    public void Receive(Peer peer, ReadOnlySpan<byte> bytes)
+    public bool HasSentAll(Connection connection)
+    {
+        lock (_gate)
+        {
+            return !_sender.IsBehind(connection);
+        }
+    }
+
+    public void Receive(Connection connection, ReadOnlySpan<byte> bytes)
     {
         var message = new TopicMessage(bytes);
         lock (_gate)
@@ -198,21 +203,25 @@ internal sealed class TopicExchange : IExchange
             switch (message.Operation)
             {
                 case TopicOperation.Subscribe:
-                    _sender.OnSubscribe(peer, subscription: message[0], next: message[1], age: message[2], message.NameAfter(3));
+                    _sender.OnSubscribe(connection, subscription: message[0], next: message[1], age: message[2], message.NameAfter(3));
                     break;
                 case TopicOperation.Unsubscribe:
-                    _sender.OnUnsubscribe(peer, message.NameAfter(0));
+                    _sender.OnUnsubscribe(connection, message.NameAfter(0));
+                    break;
+                case TopicOperation.Gone:
+                    _gaps.Heard(connection.Peer, instance: message[0], message.Member);
                     break;
                 default:
-                    _receiver.Receive(peer, message);
+                    _receiver.Receive(connection, message);
                     break;
             }
         }
     }
 
     /// <returns>What to wait for before the message can be published; <see langword="null"/> if it is published.</returns>
-    private List<Task>? PublishOrWait(string name, Memory<byte> message, RentedBytes? rented, Member publisher, bool hasWaited, CancellationToken cancellationToken)
+    private List<Task>? PublishOrWait(in Publication publication, bool hasWaited, CancellationToken cancellationToken)
     {
+        (string name, Member publisher, Memory<byte> message, RentedBytes? rented, byte[]? trace) = publication;
         Subscriber[] subscribers;
         bool writesItself;
         lock (_gate)
@@ -225,12 +234,12 @@ internal sealed class TopicExchange : IExchange
             }
 
             _published++;
-            _sender.Publish(topic, message, rented);
+            _sender.Publish(topic, message, rented, trace);
             if (topic.Queues.Count > 0)
             {
                 // Subscribers in this process may keep the bytes.
                 Memory<byte> payload = message[TopicMessage.HeaderLength..];
-                topic.Deliver(0, new QueuedMessage(name, publisher, rented is null ? payload : payload.ToArray(), Missed: 0));
+                topic.Deliver(0, new QueuedMessage(name, publisher, rented is null ? payload : payload.ToArray(), Missed: 0) { Trace = trace });
             }
 
             subscribers = topic.Subscribers;
@@ -239,7 +248,7 @@ internal sealed class TopicExchange : IExchange
 
         foreach (Subscriber subscriber in subscribers)
         {
-            subscriber.Peer.Flush(writesItself);
+            subscriber.Connection.Flush(writesItself);
         }
 
         if (writesItself)
@@ -263,17 +272,19 @@ internal sealed class TopicExchange : IExchange
         return _writesInBurst <= MostOwnWrites;
     }
 
-    private TaskCompletionSource? AwaitAnswers(string name)
+    private Changes? FindUnconfirmed(string name)
     {
         lock (_gate)
         {
-            if (_topics.Find(name) is not { Unconfirmed.Count: > 0 } topic)
-            {
-                return null;
-            }
-
-            topic.Waiting.Add(Completions.New());
-            return topic.Waiting[^1];
+            return _topics.Find(name) is { Unconfirmed.Count: > 0 } topic ? topic.Confirmed ??= new Changes() : null;
         }
     }
 }
+
+/// <summary>A message that is to be published.</summary>
+/// <param name="Topic">The name of the topic.</param>
+/// <param name="Publisher">This node.</param>
+/// <param name="Message">The message, after <see cref="TopicMessage.HeaderLength"/> bytes that are filled in.</param>
+/// <param name="Rented">The buffer of the message, if it is rented. Only messages that the log copies may be.</param>
+/// <param name="Trace">Its trace context, if it has one.</param>
+internal readonly record struct Publication(string Topic, Member Publisher, Memory<byte> Message, RentedBytes? Rented = null, byte[]? Trace = null);

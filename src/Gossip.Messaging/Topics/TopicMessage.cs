@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
+using Gossip.Messaging.Links;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Topics;
@@ -15,15 +16,18 @@ internal readonly ref struct TopicMessage(ReadOnlySpan<byte> bytes)
     /// <summary>The maximum length of a topic's name, in bytes of UTF-8.</summary>
     public const int MaximumNameLength = 512;
 
+    /// <summary>The maximum length of the address and the name of a member, in bytes of UTF-8.</summary>
+    private const int LongestMember = 2048;
+
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
     public TopicOperation Operation => (TopicOperation)With(numbers: 0)[0];
 
     /// <summary>The publisher of <see cref="TopicOperation.Gone"/>.</summary>
     public Member Member =>
-        After(1) is { Length: <= 2 * WireLimits.MaximumNameLength } text && Encoding.UTF8.GetString(text).Split(' ', 2) is [var address, var name]
+        After(1) is { Length: <= LongestMember } text && Encoding.UTF8.GetString(text).Split(' ', 2) is [var address, { Length: > 0 } name]
         && IPEndPoint.TryParse(address, out IPEndPoint? endPoint)
-            ? new Member(name, endPoint, [], default, 0, MemberState.Failed)
+            ? new Member(name, endPoint, state: MemberState.Failed)
             : throw new WireException("A message about a lost publisher must have its address and its name.");
 
     /// <summary>One of the numbers.</summary>
@@ -35,7 +39,7 @@ internal readonly ref struct TopicMessage(ReadOnlySpan<byte> bytes)
         ? Encoding.UTF8.GetString(name)
         : throw new WireException($"The name of a topic has 1 to {MaximumNameLength} bytes, and not {After(numbers).Length}.");
 
-    public static byte[] Gone(Publisher publisher) => Create(TopicOperation.Gone, [publisher.Instance], $"{publisher.Member.EndPoint} {publisher.Member.Name}");
+    public static byte[] Gone(Peer publisher) => Create(TopicOperation.Gone, [publisher.Instance], $"{publisher.Member.EndPoint} {publisher.Member.Name}");
 
     public static byte[] Create(TopicOperation operation, ReadOnlySpan<ulong> numbers, string text = "")
     {

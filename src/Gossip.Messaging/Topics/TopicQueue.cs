@@ -18,6 +18,9 @@ internal sealed class TopicQueue(int maximumCount, long maximumBytes)
     private long _bytes;
     private bool _isComplete;
 
+    /// <summary>The members whose messages the subscriber gets.</summary>
+    public MessageScope Scope { get; init; }
+
     private bool IsEmpty => _messages.Count == 0 && _leftOut.Count == 0 && _estimates.Count == 0;
 
     /// <summary>Adds a message, or word of missed ones. Can be called from any thread.</summary>
@@ -41,7 +44,7 @@ internal sealed class TopicQueue(int maximumCount, long maximumBytes)
             else
             {
                 long missed = _leftOut.TryGetValue((publisher, message.Topic), out QueuedMessage former) ? former.Missed : 0;
-                _leftOut[(publisher, message.Topic)] = message with { Payload = default, OwnedArray = null, Missed = missed + Math.Max(message.Missed, 1) };
+                _leftOut[(publisher, message.Topic)] = message with { Payload = default, OwnedArray = null, Trace = null, Missed = missed + Math.Max(message.Missed, 1) };
             }
         }
 
@@ -119,4 +122,7 @@ internal readonly record struct QueuedMessage(string Topic, Member Publisher, Re
 {
     /// <inheritdoc cref="Received{T}.IsEstimate"/>
     public bool IsEstimate { get; init; }
+
+    /// <summary>The trace context of the publisher, if it had one.</summary>
+    public byte[]? Trace { get; init; }
 }

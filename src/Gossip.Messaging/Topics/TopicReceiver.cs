@@ -5,7 +5,7 @@ namespace Gossip.Messaging.Topics;
 /// <summary>This node as a subscriber: passes on the messages of other members, and says which are missing. Guarded by <see cref="TopicExchange"/>.</summary>
 /// <remarks>
 /// A message can be missing in three places. Before the first one of a subscription: <see cref="TopicOperation.Begin"/> shows that. Between two:
-/// their numbers show it. After the last one of a link: <see cref="LostPublishers"/> decides.
+/// their numbers show it. After the last one: <see cref="GapRule"/> decides.
 /// </remarks>
 internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
 {
@@ -16,15 +16,17 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
 
     /// <summary>The topics that this node subscribes to, by <see cref="LocalTopic.Subscription"/>.</summary>
     private readonly Dictionary<ulong, LocalTopic> _subscribed = [];
-    private readonly Dictionary<Peer, Publisher> _linked = [];
-    private readonly LostPublishers _lost = new(time);
+    private readonly Dictionary<Connection, Publisher> _linked = [];
     private ulong _lastSubscription;
     private long _received;
     private long _missed;
+    private long _gaps;
 
     public long ReceivedCount => Volatile.Read(ref _received);
 
     public long MissedCount => Volatile.Read(ref _missed);
+
+    public long GapCount => Volatile.Read(ref _gaps);
 
     public void Subscribe(string name, TopicQueue queue)
     {
@@ -34,14 +36,19 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
             throw new InvalidOperationException($"This member subscribes to {TopicTable.MostOfOneMember:N0} topics already, which is the maximum.");
         }
 
+        if (topic.Queues.Count > 0 && topic.Scope != queue.Scope)
+        {
+            throw new InvalidOperationException($"This process follows '{name}' with the scope {topic.Scope}. Use that, or another topic, and not {queue.Scope}.");
+        }
+
         topic.Queues.Add(queue);
         if (topic.Queues.Count == 1)
         {
             topic.Subscription = ++_lastSubscription;
             _subscribed.Add(topic.Subscription, topic);
-            foreach ((Peer peer, Publisher publisher) in _linked)
+            foreach ((Connection connection, Publisher publisher) in _linked)
             {
-                Ask(peer, publisher, topic);
+                Ask(connection, publisher, topic);
             }
         }
     }
@@ -56,132 +63,111 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
         _subscribed.Remove(topic.Subscription);
         topic.SubscribedAt = null;
         topic.Unconfirmed.Clear();
-        EndWaits(topic);
-        foreach (Publisher publisher in _linked.Values.Concat(_lost.All))
+        topic.Confirmed?.Announce();
+        foreach ((Connection connection, Publisher publisher) in _linked.Where(linked => linked.Key.Peer.IsIn(queue.Scope)))
         {
             publisher.Forget(topic);
-            publisher.Peer?.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Unsubscribe, [], name));
+            connection.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Unsubscribe, [], name));
         }
 
         topics.ForgetIfUnused(topic);
     }
 
-    public void Linked(Peer peer)
+    public void Linked(Connection connection)
     {
-        if (FindLinked(peer.Instance, peer.Member)?.Peer is { } former)
+        Publisher publisher = connection.Peer.Notes<Publisher>();
+        if (publisher.Connection is { } former)
         {
             Lost(former);
         }
 
-        (Publisher publisher, Publisher[] lostMeanwhile) = _lost.Linked(peer.Instance, peer.Member);
-        (publisher.Peer, publisher.Member, publisher.HasCaughtUp) = (peer, peer.Member, false);
-        publisher.ReceivedBefore ??= _received;
-        _linked.Add(peer, publisher);
-        foreach (Publisher lost in lostMeanwhile)
-        {
-            peer.Send(ExchangeKind.Topics, TopicMessage.Gone(lost));
-        }
-
+        publisher.Use(connection, _subscribed.ContainsKey);
+        _linked.Add(connection, publisher);
         foreach (LocalTopic topic in _subscribed.Values)
         {
-            Ask(peer, publisher, topic);
+            Ask(connection, publisher, topic);
         }
     }
 
-    public void Lost(Peer peer)
+    public void Lost(Connection connection)
     {
-        if (!_linked.Remove(peer, out Publisher? publisher))
+        if (!_linked.Remove(connection, out Publisher? publisher))
         {
             return;
         }
 
-        WarnNewcomers(peer, publisher);
-        publisher.Unlink(peer.HasClosed);
-        _lost.Add(publisher, peer.HasClosed);
+        publisher.Use(null, subscription => !connection.HasClosed);
         foreach (LocalTopic topic in _subscribed.Values.Where(topic => topic.Unconfirmed.Contains(publisher)))
         {
-            if (peer.HasClosed && topic.SubscribedAt is not null)
+            if (connection.HasClosed && topic.SubscribedAt is not null)
             {
                 // It has ended without answering, and the subscription did not wait for it.
-                TellEstimate(peer.Member, topic);
+                TellEstimate(connection.Member, topic);
             }
 
             Confirm(topic, publisher);
         }
     }
 
-    /// <inheritdoc cref="LostPublishers.Crashed"/>
-    public void Crashed(string name) => _lost.Crashed(name);
-
-    /// <summary>Warns the subscribers of this node if a publisher has not come back in time.</summary>
-    public void WarnIfDue()
+    /// <summary>Tells all subscribers that messages of a publisher may be missing.</summary>
+    public void TellGap(Member publisher, bool isOfApplication)
     {
-        if (_lost.TakeDue() is { } publisher)
+        _gaps++;
+        foreach (LocalTopic topic in _subscribed.Values.Where(topic => isOfApplication || topic.Scope == MessageScope.Cluster))
         {
-            foreach (LocalTopic topic in _subscribed.Values)
-            {
-                TellEstimate(publisher, topic);
-            }
+            TellEstimate(publisher, topic);
         }
     }
 
-    /// <summary>Called before this node closes its links, after which it can warn no member.</summary>
-    public void Close()
+    public void Receive(Connection connection, TopicMessage message)
     {
-        foreach ((Peer peer, Publisher publisher) in _linked)
-        {
-            WarnNewcomers(peer, publisher);
-        }
-    }
-
-    public void Receive(Peer peer, TopicMessage message)
-    {
-        if (!_linked.TryGetValue(peer, out Publisher? publisher))
+        if (!_linked.TryGetValue(connection, out Publisher? publisher))
         {
             return; // it has a newer link
         }
 
         switch (message.Operation)
         {
-            case TopicOperation.Begin when _subscribed.TryGetValue(message[0], out LocalTopic? topic):
-                OnBegin(publisher, topic, id: message[1], next: message[2], ageOfLeftOut: message[3]);
+            case TopicOperation.Begin when _subscribed.TryGetValue(message[0], out LocalTopic? topic) && connection.Peer.IsIn(topic.Scope):
+                OnBegin(connection, publisher, topic, id: message[1], next: message[2], ageOfLeftOut: message[3]);
                 break;
             case TopicOperation.Message when publisher.Find(message[0]) is { } topic:
-                OnMessage(publisher, topic, number: message[1], message.After(2));
+                OnMessage(connection, publisher, topic, number: message[1], message.After(2));
                 break;
             case TopicOperation.Reach when publisher.Find(message[0]) is { } topic:
-                TellMissed(publisher, topic, publisher.MoveTo(topic, next: message[1]));
+                TellMissed(connection, topic, publisher.MoveTo(topic, next: message[1]));
                 break;
             case TopicOperation.CaughtUp:
-                publisher.HasCaughtUp = true;
-                break;
-            case TopicOperation.Gone when FindLinked(message[0], message.Member) is null:
-                _lost.Heard(message[0], message.Member);
+                connection.HasCaughtUp = true;
                 break;
         }
     }
 
-    private void Ask(Peer peer, Publisher publisher, LocalTopic topic)
+    private void Ask(Connection connection, Publisher publisher, LocalTopic topic)
     {
-        TimeSpan age = topic.SubscribedAt is { } began ? time.GetElapsedTime(began) + OnItsWay : TimeSpan.Zero;
-        topic.Unconfirmed.Add(publisher);
-        peer.Send(
-            ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Subscribe, [topic.Subscription, publisher.Next(topic), (ulong)age.TotalMilliseconds], topic.Name));
+        if (connection.Peer.IsIn(topic.Scope))
+        {
+            TimeSpan age = topic.SubscribedAt is { } began ? time.GetElapsedTime(began) + OnItsWay : TimeSpan.Zero;
+            topic.Unconfirmed.Add(publisher);
+            connection.Send(
+                ExchangeKind.Topics,
+                TopicMessage.Create(TopicOperation.Subscribe, [topic.Subscription, publisher.Next(topic), (ulong)age.TotalMilliseconds], topic.Name));
+        }
     }
 
-    private void OnBegin(Publisher publisher, LocalTopic topic, ulong id, ulong next, ulong ageOfLeftOut)
+    private void OnBegin(Connection connection, Publisher publisher, LocalTopic topic, ulong id, ulong next, ulong ageOfLeftOut)
     {
         // The time that this answer took makes the messages seem younger, so none is overlooked.
         if (topic.SubscribedAt is { } since && ageOfLeftOut <= time.GetElapsedTime(since).TotalMilliseconds)
         {
-            TellEstimate(publisher.Member, topic);
+            TellEstimate(connection.Member, topic);
         }
 
         publisher.Begin(topic, id, next);
         Confirm(topic, publisher);
     }
 
-    private void OnMessage(Publisher publisher, LocalTopic topic, ulong number, ReadOnlySpan<byte> bytes)
+    private void OnMessage(Connection connection, Publisher publisher, LocalTopic topic, ulong number, ReadOnlySpan<byte> bytes)
     {
         long passed = publisher.MoveTo(topic, number + 1);
         if (passed == 0)
@@ -189,33 +175,22 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
             return;
         }
 
-        publisher.LastReceived = ++_received;
-        TellMissed(publisher, topic, passed - 1);
+        _received++;
+        publisher.LastMessage = connection.LastHeard;
+        TellMissed(connection, topic, passed - 1);
         byte[] payload = GC.AllocateUninitializedArray<byte>(bytes.Length);
         bytes.CopyTo(payload);
-        topic.Deliver(publisher.Instance, new QueuedMessage(topic.Name, publisher.Member, payload, Missed: 0, topic.Queues.Count == 1 ? payload : null));
+        topic.Deliver(
+            connection.Instance,
+            new QueuedMessage(topic.Name, connection.Member, payload, Missed: 0, topic.Queues.Count == 1 ? payload : null) { Trace = connection.Trace });
     }
 
-    /// <summary>A member that has left gets no links with newcomers, but may publish until its last clients are served.</summary>
-    private void WarnNewcomers(Peer peer, Publisher publisher)
-    {
-        if (peer.HasClosed || peer.HasLeft)
-        {
-            foreach (Publisher newcomer in _linked.Values.Where(other => other != publisher && other.ReceivedBefore < publisher.LastReceived))
-            {
-                newcomer.Peer?.Send(ExchangeKind.Topics, TopicMessage.Gone(publisher));
-            }
-        }
-    }
-
-    private Publisher? FindLinked(ulong instance, Member member) => _linked.Values.FirstOrDefault(publisher => publisher.Is(instance, member));
-
-    private void TellMissed(Publisher publisher, LocalTopic topic, long count)
+    private void TellMissed(Connection connection, LocalTopic topic, long count)
     {
         if (count > 0)
         {
             _missed += count;
-            topic.Deliver(publisher.Instance, new QueuedMessage(topic.Name, publisher.Member, default, count));
+            topic.Deliver(connection.Instance, new QueuedMessage(topic.Name, connection.Member, default, count));
         }
     }
 
@@ -226,13 +201,7 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
     {
         if (topic.Unconfirmed.Remove(publisher) && topic.Unconfirmed.Count == 0)
         {
-            EndWaits(topic);
+            topic.Confirmed?.Announce();
         }
-    }
-
-    private static void EndWaits(LocalTopic topic)
-    {
-        topic.Waiting.ForEach(waiting => waiting.TrySetResult());
-        topic.Waiting.Clear();
     }
 }

@@ -9,7 +9,7 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
     /// <summary>In milliseconds. Older subscriptions count as this old, which keeps timestamps in range.</summary>
     private const ulong GreatestAge = 365 * TimeSpan.MillisecondsPerDay;
 
-    private readonly Dictionary<Peer, Subscriber> _subscribers = [];
+    private readonly Dictionary<Connection, Subscriber> _subscribers = [];
 
     /// <summary>Returns what to wait for until the subscribers have room; <see langword="null"/> if all have some.</summary>
     public static List<Task>? Waits(LocalTopic topic, bool hasWaited, CancellationToken cancellationToken)
@@ -17,7 +17,7 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
         List<Task>? waits = null;
         foreach (Subscriber subscriber in topic.Subscribers)
         {
-            if (subscriber.Peer.WaitForRoom(hasWaited, cancellationToken) is { } room)
+            if (subscriber.Connection.WaitForRoom(hasWaited, cancellationToken) is { } room)
             {
                 (waits ??= []).Add(room);
             }
@@ -27,46 +27,61 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
     }
 
     /// <summary>Numbers a message, and queues it for the other members.</summary>
-    public void Publish(LocalTopic topic, Memory<byte> message, RentedBytes? rented)
+    public void Publish(LocalTopic topic, Memory<byte> message, RentedBytes? rented, byte[]? trace)
     {
         ulong number = topic.Publish(time);
         TopicMessage.WriteHeader(message.Span, TopicOperation.Message, [topic.Id, number]);
-        long position = log.Add(topic, number, message);
+        long position = log.Add(topic, number, message, trace);
         foreach (Subscriber subscriber in topic.Subscribers)
         {
-            subscriber.Send(message, rented, position);
+            subscriber.Send(message, rented, trace, position);
         }
     }
 
-    public void Linked(Peer peer) => _subscribers.Add(peer, new Subscriber(peer, log.End));
+    public void Linked(Connection connection) => _subscribers.Add(connection, new Subscriber(connection, log.End));
 
-    public void Settled(Peer peer) => _subscribers[peer].IsSettled = true;
-
-    public void Lost(Peer peer)
+    public void Settled(Connection connection)
     {
-        if (_subscribers.Remove(peer, out Subscriber? subscriber))
+        _subscribers[connection].IsSettled = true;
+        Release(connection.Peer);
+    }
+
+    public bool IsBehind(Connection connection) => _subscribers.GetValueOrDefault(connection)?.IsBehind ?? false;
+
+    /// <summary>Keeps the topics of the subscriber while it is expected back. A topic that was forgotten reports too many missed messages.</summary>
+    public void Lost(Connection connection)
+    {
+        if (_subscribers.Remove(connection, out Subscriber? subscriber))
         {
             foreach (LocalTopic topic in subscriber.Topics)
             {
-                topics.Expect(topic);
+                topic.Expected += connection.Peer.Notes<KeptTopics>().Add(topic) ? 1 : 0;
                 Remove(topic, subscriber);
             }
-
-            topics.ReleaseExpected();
         }
     }
 
-    /// <summary>Drops what was kept for members that have not come back.</summary>
-    public void Trim()
+    /// <summary>Stops keeping topics for a peer that is back, or has ended.</summary>
+    public void Release(Peer peer)
     {
-        topics.ReleaseExpected();
-        log.Trim();
+        KeptTopics kept = peer.Notes<KeptTopics>();
+        foreach (LocalTopic topic in kept)
+        {
+            topic.Expected--;
+            topics.ForgetIfUnused(topic);
+        }
+
+        kept.Clear();
+        kept.TrimExcess();
     }
 
+    /// <summary>Drops the messages that are too old to be sent again.</summary>
+    public void Trim() => log.Trim();
+
     /// <inheritdoc cref="TopicOperation.Subscribe"/>
-    public void OnSubscribe(Peer peer, ulong subscription, ulong next, ulong age, string name)
+    public void OnSubscribe(Connection connection, ulong subscription, ulong next, ulong age, string name)
     {
-        Subscriber subscriber = _subscribers[peer];
+        Subscriber subscriber = _subscribers[connection];
         if (subscriber.Topics.Count == TopicTable.MostOfOneMember)
         {
             throw new WireException($"A member can subscribe to at most {TopicTable.MostOfOneMember:N0} topics.");
@@ -86,23 +101,25 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
 
         // The subscription may have been on its way for long. Only the subscriber can tell whether the first message is early enough.
         ulong ageOfLeftOut = leftOut == long.MinValue ? ulong.MaxValue : (ulong)time.GetElapsedTime(leftOut).TotalMilliseconds;
-        peer.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Begin, [subscription, topic.Id, next, ageOfLeftOut]));
+        connection.Send(ExchangeKind.Topics, TopicMessage.Create(TopicOperation.Begin, [subscription, topic.Id, next, ageOfLeftOut]));
     }
 
-    public void OnUnsubscribe(Peer peer, string name)
+    public void OnUnsubscribe(Connection connection, string name)
     {
-        if (topics.Find(name) is { } topic && _subscribers[peer].Remove(topic))
+        if (topics.Find(name) is { } topic && _subscribers[connection].Remove(topic))
         {
-            Remove(topic, _subscribers[peer]);
+            Remove(topic, _subscribers[connection]);
         }
     }
 
     /// <inheritdoc cref="Subscriber.CatchUp"/>
-    public bool CatchUp(Peer peer) => _subscribers.GetValueOrDefault(peer)?.CatchUp(log) ?? false;
+    public bool CatchUp(Connection connection) => _subscribers.GetValueOrDefault(connection)?.CatchUp(log) ?? false;
 
     private void Remove(LocalTopic topic, Subscriber subscriber)
     {
         topic.Subscribers = [.. topic.Subscribers.Where(other => other != subscriber)];
         topics.ForgetIfUnused(topic);
     }
+
+    private sealed class KeptTopics : HashSet<LocalTopic>;
 }

@@ -1,7 +1,7 @@
 namespace Gossip.Messaging.Topics;
 
 /// <summary>The topics of a node. Those without subscribers are forgotten after a while. Guarded by <see cref="TopicExchange"/>.</summary>
-internal sealed class TopicTable(TimeProvider time)
+internal sealed class TopicTable
 {
     /// <summary>The most topics that one member can subscribe to.</summary>
     public const int MostOfOneMember = 500_000;
@@ -9,12 +9,8 @@ internal sealed class TopicTable(TimeProvider time)
     /// <summary>The most topics that are remembered although nothing subscribes to them. They show how much a member missed that was cut off.</summary>
     private const int MostUnused = 10_000;
 
-    /// <summary>How long the topics of a lost subscriber are kept. A topic that was forgotten reports too many missed messages.</summary>
-    private static readonly TimeSpan TimeToReturn = TimeSpan.FromMinutes(1);
-
     private readonly Dictionary<string, LocalTopic> _byName = new(StringComparer.Ordinal);
     private readonly Queue<LocalTopic> _unused = new();
-    private readonly Queue<(LocalTopic Topic, long Since)> _expected = new();
 
     /// <summary>The first number of new topics: above those of all forgotten ones.</summary>
     private ulong _firstNumber = 1;
@@ -53,24 +49,6 @@ internal sealed class TopicTable(TimeProvider time)
             _byName.Remove(oldest.Name);
             _firstNumber = Math.Max(_firstNumber, oldest.Next);
             _forgottenUntil = Math.Max(_forgottenUntil, oldest.LastPublished);
-        }
-    }
-
-    /// <summary>Keeps a topic for a subscriber whose link has ended.</summary>
-    public void Expect(LocalTopic topic)
-    {
-        topic.Expected++;
-        _expected.Enqueue((topic, time.GetTimestamp()));
-    }
-
-    /// <summary>Stops keeping topics for subscribers that have not come back.</summary>
-    public void ReleaseExpected()
-    {
-        while (_expected.Count > MostOfOneMember / 2 || (_expected.Count > 0 && time.GetElapsedTime(_expected.Peek().Since) > TimeToReturn))
-        {
-            LocalTopic topic = _expected.Dequeue().Topic;
-            topic.Expected--;
-            ForgetIfUnused(topic);
         }
     }
 }

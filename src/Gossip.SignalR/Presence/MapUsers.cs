@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Gossip.Messaging;
-using Gossip.Messaging.Maps;
 
 namespace Gossip.SignalR.Presence;
 
@@ -48,6 +47,6 @@ internal sealed class MapUsers(IMessengerAccessor messengers) : ISharedUsers
     private static string? KeyOf(Messenger messenger, string user)
     {
         string key = $"{messenger.Cluster.LocalMember.Name}\n{user}";
-        return Encoding.UTF8.GetByteCount(key) <= MapEntry.MaximumKeyLength ? key : null;
+        return Encoding.UTF8.GetByteCount(key) <= Messenger.MaximumNameLength ? key : null;
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gossip.Events;
 using Gossip.Members;
 using Gossip.Scheduling;
@@ -8,6 +9,7 @@ namespace Gossip.Joining;
 /// Whether this node has joined others, and whether it is looking for them. Changes of the membership show when there are other members. In
 /// between, the member finder reports the state of its search.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and so holds no resources.")]
 internal sealed class JoinStatus
 {
     /// <summary>The number of attempts without a refusal, and of the longest waits between them, after which a refusal no longer counts.</summary>
@@ -19,6 +21,7 @@ internal sealed class JoinStatus
     private readonly NodeContext _node;
     private readonly EventHub _events;
     private readonly List<TaskCompletionSource> _waiting = [];
+    private readonly CancellationTokenSource _searched = new();
     private volatile JoinState _state;
     private IReadOnlyList<JoinFailure> _failures = [];
     private volatile bool _hasJoined;
@@ -82,6 +85,7 @@ internal sealed class JoinStatus
         }
 
         Volatile.Write(ref _failures, failures);
+        _searched.Cancel();
         if (_state == state)
         {
             return;
@@ -92,6 +96,16 @@ internal sealed class JoinStatus
     }
 
     public static InvalidOperationException HasLeft() => new("This node has left the cluster and cannot join again. Start a new node.");
+
+    /// <summary>Waits until this node has joined others, or its first attempt has failed. Completes immediately if it does not search.</summary>
+    public async Task WaitForFirstSearchAsync(CancellationToken cancellationToken)
+    {
+        if (_state == JoinState.Joining)
+        {
+            await Completions.WhenCancelledAsync(_searched.Token, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
 
     public async Task WaitForJoinAsync(CancellationToken cancellationToken)
     {
@@ -122,6 +136,7 @@ internal sealed class JoinStatus
     {
         if (_node.Local.IsLeaving)
         {
+            _searched.Cancel();
             _waiting.ForEach(waiting => waiting.TrySetException(HasLeft()));
             return;
         }
@@ -142,6 +157,7 @@ internal sealed class JoinStatus
         Changed.Set();
         if (state == JoinState.Joined)
         {
+            _searched.Cancel();
             _waiting.ForEach(waiting => waiting.TrySetResult());
         }
     }

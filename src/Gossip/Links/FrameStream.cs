@@ -208,4 +208,7 @@ internal enum FrameKind : byte
 
     /// <summary>The sender proves that it has the offered key, and uses it from the next frame on.</summary>
     KeyChange = 13,
+
+    /// <summary>Answers <see cref="Attached"/>: the sender has no such protocol now, so there is nothing to wait for.</summary>
+    Declined = 14,
 }

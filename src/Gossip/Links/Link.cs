@@ -11,7 +11,7 @@ namespace Gossip.Links;
 /// node's own frames go before data that waits. Can be called from any thread.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The sources hold no resources once they are cancelled, which they are in the end.")]
-internal class Link(FrameStream frames, LinkContext context)
+internal class Link(FrameStream frames, LinkContext context) : IDataLink
 {
     /// <summary>The maximum number of frames that wait. Only a member that sends without reading causes more, and its link ends.</summary>
     private const int MostWaiting = 1024;
@@ -31,6 +31,7 @@ internal class Link(FrameStream frames, LinkContext context)
     private readonly CancellationTokenSource _ended = new();
     private ILinkProtocol? _protocol;
     private volatile bool _acceptsData;
+    private volatile bool _hasDeclined;
     private volatile bool _isClosing;
     private volatile bool _isEndAnnounced;
     private long _lastHeard = context.Time.GetTimestamp();
@@ -63,6 +64,9 @@ internal class Link(FrameStream frames, LinkContext context)
 
     /// <summary>Whether the other side has said goodbye.</summary>
     public bool HasMemberLeft => _isEndAnnounced;
+
+    /// <summary>Whether the other side has said that it has no protocol to attach. It may attach one later.</summary>
+    public bool HasMemberDeclined => _hasDeclined;
 
     /// <summary>Queues a frame. Does nothing if the link has ended or sends its last frames.</summary>
     /// <param name="frame">The frame.</param>
@@ -240,8 +244,17 @@ internal class Link(FrameStream frames, LinkContext context)
 
                     break;
                 case FrameKind.Attached:
-                    _acceptsData = true;
+                    (_acceptsData, _hasDeclined) = (true, false);
                     _wake.Set();
+                    if (_protocol is null)
+                    {
+                        return frame;
+                    }
+
+                    break;
+                case FrameKind.Declined or FrameKind.KeyChange:
+                    _hasDeclined |= frame.Kind == FrameKind.Declined;
+                    _protocol?.Changed();
                     break;
                 case FrameKind.Close:
                     _acceptsData = false;
@@ -272,6 +285,11 @@ internal class Link(FrameStream frames, LinkContext context)
                 await frames.WriteAsync(next.Frame, aborted);
                 _waiting.Reader.TryRead(out _);
                 next.Written?.TrySetResult();
+                if (next.Frame.Kind == FrameKind.KeyChange)
+                {
+                    _protocol?.Changed();
+                }
+
                 continue;
             }
 
@@ -314,4 +332,9 @@ internal interface ILinkProtocol
     /// <summary>Receives the next bytes, which are valid only during the call.</summary>
     /// <exception cref="WireException">The bytes are malformed. The link ends.</exception>
     void Receive(ReadOnlySpan<byte> bytes);
+
+    /// <summary><see cref="Link.IsOutdated"/> or <see cref="Link.HasMemberDeclined"/> may have changed.</summary>
+    void Changed()
+    {
+    }
 }

@@ -26,11 +26,15 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
     private readonly HashSet<Task> _running = [];
     private bool _isClosed;
+    private bool _hasMessenger;
 
     /// <summary>Receives a reliable message from a member, and returns whether there was room for it.</summary>
     public Func<ReadOnlyMemory<byte>, IPEndPoint, bool> TryReceive { get; set; } = (_, _) => false;
 
     public int Count { get; private set; }
+
+    /// <inheritdoc cref="IMessengerNode.SetHasMessenger"/>
+    public bool SetHasMessenger(bool value) => Interlocked.Exchange(ref _hasMessenger, value);
 
     /// <summary>Returns the open link with the member that has this name and address, if there is one.</summary>
     public MemberLink? Find(in NodeAddress address) =>
@@ -245,6 +249,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
                 bool isTaken = frame.Payload.Length is > 0 and <= LinkedMessages.Longest && !link.IsOutdated && Live(link.Member.Name) is not null
                     && TryReceive(frame.Payload, link.Member.EndPoint);
                 link.Send(new Frame(FrameKind.Receipt, new[] { Convert.ToByte(isTaken) }));
+                break;
+            case FrameKind.Attached when !Volatile.Read(ref _hasMessenger):
+                link.Send(new Frame(FrameKind.Declined));
                 break;
             case FrameKind.Receipt:
                 link.Messages.Receive(frame.Payload.Span);

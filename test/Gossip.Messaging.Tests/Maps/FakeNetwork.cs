@@ -114,6 +114,7 @@ internal sealed class FakeNetwork(int seed = 1)
 internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMapOptions? options) : TimeProvider
 {
     private readonly FakeLogger _logger = new();
+    private readonly Dictionary<ulong, Peer> _peers = [];
 
     public string Name { get; } = name;
 
@@ -140,6 +141,7 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
 
     public void Start(bool createsMap = true)
     {
+        _peers.Clear();
         Instance = (ulong)network.Random.NextInt64();
         Exchange = new MapExchange(Instance, this, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this));
         if (createsMap)
@@ -149,6 +151,10 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
 
         Maintain(Exchange);
     }
+
+    public Peer PeerOf(FakeMember other) => _peers.TryGetValue(other.Instance, out Peer? known)
+        ? known
+        : _peers[other.Instance] = new Peer(other.Instance, new Member(other.Name, new IPEndPoint(IPAddress.Loopback, 1)));
 
     public void CreateMap() => Map = Exchange.Map<string>("map", options);
 
@@ -187,8 +193,8 @@ internal sealed class FakeLink
         _network = network;
         One = one;
         Other = other;
-        _toOne = new FakePeer(network, this, sender: other, receiver: one);
-        _toOther = new FakePeer(network, this, sender: one, receiver: other);
+        _toOne = new FakePeer(network, this, sender: other) { Peer = other.PeerOf(one) };
+        _toOther = new FakePeer(network, this, sender: one) { Peer = one.PeerOf(other) };
         _toOne.Back = _toOther;
         _toOther.Back = _toOne;
         _toOne.Open();
@@ -214,7 +220,7 @@ internal sealed class FakeLink
 }
 
 /// <summary>One direction of a link, as its sender sees the receiver.</summary>
-internal sealed class FakePeer(FakeNetwork network, FakeLink link, FakeMember sender, FakeMember receiver) : Peer
+internal sealed class FakePeer(FakeNetwork network, FakeLink link, FakeMember sender) : Connection
 {
     private readonly MapExchange _senderExchange = sender.Exchange;
     private long _latest;
@@ -222,10 +228,6 @@ internal sealed class FakePeer(FakeNetwork network, FakeLink link, FakeMember se
 
     /// <summary>The other direction: what the receiver knows of the sender.</summary>
     public FakePeer Back { get; set; } = null!;
-
-    public override Member Member { get; } = new(receiver.Name, new IPEndPoint(IPAddress.Loopback, 1));
-
-    public override ulong Instance { get; } = receiver.Instance;
 
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {

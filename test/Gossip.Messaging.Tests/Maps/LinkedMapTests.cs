@@ -62,8 +62,8 @@ public sealed class LinkedMapTests
         messengers.Advance(0.5);
 
         Assert.That(async () => await maps[0].SetAsync("meanwhile", 2), Throws.TypeOf<ObjectDisposedException>());
-        messengers.Advance(2);
-        Assert.That(log.Collector.GetSnapshot().Select(record => record.Message), Has.One.Contains("last writes"));
+        messengers.Advance(5);
+        Assert.That(log.Collector.GetSnapshot().Select(record => record.Message), Has.One.Contains("have not confirmed the last messages and changes: node-1"));
     }
 
     [Test]

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.Net;
 using System.Threading.Channels;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
@@ -164,27 +163,19 @@ public sealed class MapExchangeTests
         return network.Records.Select(message => message.ToArray());
     }
 
-    private sealed class RecordingPeer(ulong instance) : Peer
+    private sealed class RecordingPeer(ulong instance) : FakeConnection(instance)
     {
         public List<ReadOnlyMemory<byte>> Sent { get; } = [];
-
-        public override Member Member { get; } = new("peer", new IPEndPoint(IPAddress.Loopback, 1));
-
-        public override ulong Instance => instance;
 
         public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message) => Sent.Add(message);
     }
 
     /// <summary>A member as another one sees it. What it sends is handled on a thread of its own.</summary>
-    private sealed class ThreadedPeer(ulong instance, MapExchange owner) : Peer
+    private sealed class ThreadedPeer(ulong instance, MapExchange owner) : FakeConnection(instance)
     {
         public Channel<ReadOnlyMemory<byte>> Incoming { get; } = Channel.CreateUnbounded<ReadOnlyMemory<byte>>();
 
         public ThreadedPeer Back { get; set; } = null!;
-
-        public override Member Member { get; } = new($"{instance}", new IPEndPoint(IPAddress.Loopback, 1));
-
-        public override ulong Instance => instance;
 
         public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message) => Back.Incoming.Writer.TryWrite(message);
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Tests.Maps;
@@ -58,11 +57,10 @@ public sealed class MapSizeTests
     {
         long bytes = network.Bytes;
         long time = network.Now;
-        long start = Stopwatch.GetTimestamp();
         work();
         bytes = network.Bytes - bytes;
         TestContext.Out.WriteLine(
-            $"{what}: {Stopwatch.GetElapsedTime(start).TotalMilliseconds:N0} ms of work, {(network.Now - time) / TimeSpan.TicksPerMillisecond:N0} ms of virtual time, {bytes:N0} bytes");
+            $"{what}: {(network.Now - time) / TimeSpan.TicksPerMillisecond:N0} ms of virtual time, {bytes:N0} bytes");
         return bytes;
     }
 }

@@ -440,8 +440,8 @@ public sealed class ReplicatedMapTests
     public void A_member_that_repeats_a_comparison_without_reading_takes_no_more_memory()
     {
         var contents = new MapContents(new ReplicatedMapOptions());
-        var link = new MapLink(peer: null!, "map", contents, self: 1);
-        var comparison = new MapComparison("map", contents.Shared, diagnostics: null!, remove: null!);
+        var link = new MapLink(connection: null!, "map", contents, self: 1);
+        var comparison = new MapDifferences("map", contents.Shared, diagnostics: null!, remove: null!);
         byte[] hashes = [.. Enumerable.Repeat((byte)1, SharedEntries.BucketCount * sizeof(ulong))];
 
         for (int i = 0; i < 3; i++)

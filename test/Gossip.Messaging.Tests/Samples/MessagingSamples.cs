@@ -15,6 +15,38 @@ internal static class MessagingSamples
         #endregion
     }
 
+    public static void AddMap(IServiceCollection services, IConfiguration configuration)
+    {
+        #region messaging: add a map
+        services.AddGossip(configuration.GetSection("Gossip")).AddMap<Flag>("flags");
+        #endregion
+    }
+
+    public static async Task JobAsync(Messenger messenger, CancellationToken cancellationToken)
+    {
+        #region messaging: flush
+        await messenger.PublishAsync("prices", new PriceChanged("abc", 12.50m), cancellationToken);
+        await messenger.FlushAsync(cancellationToken); // throws a FlushFailedException that names the members that may lack it
+        #endregion
+    }
+
+    public static async Task<int> NamedRequestAsync(Messenger messenger, CancellationToken cancellationToken)
+    {
+        #region messaging: a request with a name
+        Request<QueueLengthRequest, int> queueLength = messenger.Request<QueueLengthRequest, int>("queue length");
+        int own = await queueLength.AskAsync(messenger.Cluster.LocalMember, new QueueLengthRequest(), cancellationToken);
+        #endregion
+
+        return own;
+    }
+
+    public static async Task TestAsync()
+    {
+        #region messaging: in a test
+        await using Messenger messenger = await Messenger.StartAloneAsync(); // no sockets
+        #endregion
+    }
+
     public static async Task WithoutHostAsync(Cluster cluster)
     {
         #region messaging: without a host

@@ -9,7 +9,7 @@ public sealed class RendezvousTests
 
     private readonly Rendezvous _rendezvous = new("orders", Count);
 
-    private readonly ShardMember[] _members = [.. Enumerable.Range(1, 10).Select(number => new ShardMember($"worker-{number}", Count, peer: null))];
+    private readonly ShardMember[] _members = [.. Enumerable.Range(1, 10).Select(number => new ShardMember($"worker-{number}", Count, connection: null))];
 
     [Test]
     public void Shards_are_spread_evenly()

@@ -99,7 +99,7 @@ internal sealed class ShardNetwork(int seed) : IDisposable
     }
 
     /// <summary>A member as another one sees it.</summary>
-    private sealed class LinkEnd(ShardNetwork network, ShardWorker owner) : Peer
+    private sealed class LinkEnd(ShardNetwork network, ShardWorker owner) : FakeConnection(1, owner.Name)
     {
         private readonly Queue<ReadOnlyMemory<byte>> _onTheWay = new();
 
@@ -109,10 +109,6 @@ internal sealed class ShardNetwork(int seed) : IDisposable
         public LinkEnd? Remote { get; set; }
 
         public bool IsUp { get; set; } = true;
-
-        public override Member Member => owner.Member;
-
-        public override ulong Instance => 1;
 
         public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
         {

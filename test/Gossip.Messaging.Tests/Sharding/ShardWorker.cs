@@ -17,7 +17,7 @@ internal sealed class ShardWorker
     {
         _network = network;
         Member = new Member(name, new IPEndPoint(IPAddress.Loopback, 7946));
-        Exchange = new ShardExchange(() => Member, network.Simulator.Time, network.Log, Pause, MessengerStopping.Token);
+        Exchange = new ShardExchange(name, () => Member, network.Simulator.Time, network.Log, Pause, MessengerStopping.Token);
         Shards = Exchange.Open("orders", count);
     }
 

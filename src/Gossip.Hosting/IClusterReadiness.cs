@@ -1,0 +1,11 @@
+namespace Gossip.Hosting;
+
+/// <summary>
+/// A part on top of a node without which the instance is not ready, such as its messenger. The health check of the cluster asks each one that is
+/// registered as a keyed service, with <see cref="GossipBuilder.Name"/> as the key.
+/// </summary>
+public interface IClusterReadiness
+{
+    /// <summary>Why the part is not ready, as a sentence for people; <see langword="null"/> if it is ready.</summary>
+    string? NotReadyReason { get; }
+}

@@ -1,0 +1,74 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Requests;
+
+namespace Gossip.Messaging;
+
+/// <summary>
+/// Finds out whether peers have handled what this messenger has sent. Connections are ordered, so the answer to any request confirms everything
+/// before it. That works with peers of every version.
+/// </summary>
+internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh mesh, RequestExchange requests)
+{
+    /// <summary>Waits until each peer has handled everything so far, or the token is cancelled.</summary>
+    /// <returns>What has not been confirmed; <see langword="null"/> if all is well.</returns>
+    public async Task<FlushFailedException?> ConfirmAllAsync(CancellationToken cancellationToken)
+    {
+        string[] unsettled = mesh.FindUnsettled();
+
+        // A peer that is linked now must not wait for a member that is not.
+        Peer[] known = [.. peers.All.Where(peer => peer.End is null)];
+        Task<bool[]> first = Task.WhenAll(known.Select(peer => ConfirmAsync(peer, cancellationToken)));
+        await TryAsync(() => mesh.WaitForMembersAsync(cancellationToken));
+        Peer[] later = [.. peers.All.Where(peer => peer.End is null).Except(known)];
+        bool[] confirmed = [.. await first, .. await Task.WhenAll(later.Select(peer => ConfirmAsync(peer, cancellationToken)))];
+
+        ILookup<bool, string> asked = known.Concat(later).Index().ToLookup(peer => confirmed[peer.Index], peer => peer.Item.Member.Name);
+        string[] missing = [.. asked[false].Union(mesh.FindUnsettled().Intersect(unsettled).Except(asked[true]))];
+        bool hasFoundNone = !mesh.HasHadMembers && context.Cluster.JoinState == JoinState.Joining;
+        return missing.Length > 0 || hasFoundNone ? new FlushFailedException(missing) : null;
+    }
+
+    /// <summary>Waits until each peer that is connected now has handled what was sent so far, and its replies have arrived.</summary>
+    public Task RoundTripWithAllAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(peers.Connections.Select(connection => requests.RoundTripAsync(connection, cancellationToken)));
+
+    private async Task<bool> ConfirmAsync(Peer peer, CancellationToken cancellationToken)
+    {
+        bool isConfirmed = false;
+        await TryAsync(async () =>
+        {
+            while (!isConfirmed)
+            {
+                await peers.Changes.UntilAsync(() => peer.Connection is { } next ? next.IsSettled : !MayReturn(peer), cancellationToken);
+                if (peer.Connection is not { } connection)
+                {
+                    return;
+                }
+
+                // The first round trip lets the peer say what it lacks.
+                await requests.RoundTripAsync(connection, cancellationToken);
+                await peers.Changes.UntilAsync(() => peer.Connection != connection || peers.HasSentAll(connection), cancellationToken);
+                isConfirmed = await requests.RoundTripAsync(connection, cancellationToken);
+            }
+        });
+
+        // A process that has ended needs nothing.
+        return isConfirmed || peer.End is PeerEnd.Goodbye or PeerEnd.Crashed;
+    }
+
+    /// <summary>Only members open links, and a node that has left is none.</summary>
+    private bool MayReturn(Peer peer) =>
+        peer.End is null && mesh.IsOpen && context.Cluster.TryGetMember(peer.Member.Name, out Member? member) && member.IsLive;
+
+    private static async Task TryAsync(Func<Task> wait)
+    {
+        try
+        {
+            await wait();
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            return; // the caller reports what is missing
+        }
+    }
+}

@@ -1,0 +1,74 @@
+namespace Gossip.Messaging.Links;
+
+/// <summary>One ordered stream of messages to and from a peer. After a reconnect, there is another object.</summary>
+internal abstract class Connection
+{
+    /// <summary>The other side. Set when it has greeted, before any exchange hears of the connection.</summary>
+    public Peer Peer { get; set; } = null!;
+
+    public Member Member => Peer.Member;
+
+    public ulong Instance => Peer.Instance;
+
+    /// <summary>Whether the two sides have run without a connection for longer than messages are kept.</summary>
+    public bool FollowsGap { get; set; }
+
+    /// <summary>Whether everything has arrived that the peer sent when the connection began.</summary>
+    public bool IsSettled { get; set; }
+
+    /// <summary>Whether the peer has sent or reported all that it published before this connection.</summary>
+    public bool HasCaughtUp { get; set; }
+
+    /// <summary>When something last arrived.</summary>
+    public virtual long LastHeard => 0;
+
+    /// <summary>The trace context of the message that is being received, if it has one.</summary>
+    public byte[]? Trace { get; protected set; }
+
+    /// <summary>Whether a key was removed, and the other side has not shown another one yet. It does so soon, or the link ends.</summary>
+    public virtual bool IsOutdated => false;
+
+    /// <summary>Whether the messenger of the member has ended in order, after everything that it had to send.</summary>
+    public virtual bool HasClosed => false;
+
+    /// <summary>Whether the member has left the cluster. It may still serve its last clients.</summary>
+    public virtual bool HasLeft => false;
+
+    /// <summary>
+    /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls. If the other side does not
+    /// keep up, the link ends.
+    /// </summary>
+    /// <param name="kind">The exchange that the message belongs to.</param>
+    /// <param name="message">The message, which must not change afterwards. The same bytes may go to many connections.</param>
+    public abstract void Send(ExchangeKind kind, ReadOnlyMemory<byte> message);
+
+    /// <summary>Queues a message once there is room for it, however long that takes. Does nothing if the link has ended.</summary>
+    public virtual ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
+    {
+        Send(kind, message);
+        return default;
+    }
+
+    /// <summary>Queues a message that may be left out; <see cref="Flush"/> must follow. A rented buffer is shared until the message is sent.</summary>
+    /// <returns>
+    /// Whether there was room for it. If not, <see cref="IExchange.Drained"/> follows once there is more.
+    /// </returns>
+    public virtual bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace)
+    {
+        rented?.Share();
+        Send(kind, message);
+        return true;
+    }
+
+    /// <summary>Starts to send what is queued. Never waits for the other side.</summary>
+    /// <param name="onThisThread">Whether that may happen within this call. The caller must hold no lock of an exchange then.</param>
+    public virtual void Flush(bool onThisThread)
+    {
+    }
+
+    /// <summary>Waits until there is room for messages that may be left out, but not for long.</summary>
+    /// <param name="hasWaited">Whether the caller has waited for this message before.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The wait, after which the caller asks again; <see langword="null"/> if it can go on.</returns>
+    public virtual Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken) => null;
+}

@@ -1,0 +1,148 @@
+using Gossip.Messaging.Links;
+using Gossip.Wire;
+
+namespace Gossip.Messaging.Maps;
+
+/// <summary>
+/// Finds the differences between this copy of a map and another member's, and offers what is missing or older there. The two first compare the hashes
+/// of their buckets, then the stamps in those that differ. Guarded by <see cref="MapReplica"/>.
+/// </summary>
+/// <param name="map">The name of the map.</param>
+/// <param name="entries">The entries to compare.</param>
+/// <param name="diagnostics">Learns of entries that were removed while the two were apart.</param>
+/// <param name="remove">Removes just this version of an entry: a third member may have written the key again since.</param>
+internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagnostics diagnostics, Action<MapEntry> remove)
+{
+    /// <summary>Compares the hashes of the buckets with the member's.</summary>
+    public void SendDifferences(MapLink link, ref MapReader reader)
+    {
+        link.ForgetBuckets();
+        for (int i = 0; i < SharedEntries.BucketCount; i++)
+        {
+            ulong theirs = reader.ReadUInt64();
+            if (theirs == 0)
+            {
+                OfferMissing(link, entries.Bucket(i));
+            }
+            else if (theirs != entries.Hashes[i])
+            {
+                link.Describe(i);
+            }
+        }
+
+        link.StartRounds();
+    }
+
+    /// <summary>Compares buckets with the stamps of the member's: offers what is missing or older there, and asks for the rest.</summary>
+    public void AnswerStamps(MapLink link, ref MapReader reader)
+    {
+        MapWriter want = MapWriter.Start(MapMessage.Want, map);
+        int empty = want.Length;
+        while (!reader.IsAtEnd)
+        {
+            int bucket = reader.ReadInt32();
+            if (bucket is < 0 or >= SharedEntries.BucketCount)
+            {
+                throw new WireException("A message about a map names an unknown bucket.");
+            }
+
+            int count = reader.ReadCount(MapLink.StampLength);
+            var theirs = new Dictionary<ulong, (long Time, int Writer)>(count);
+            for (int i = 0; i < count; i++)
+            {
+                theirs[reader.ReadUInt64()] = (reader.ReadTime(), reader.ReadInt32());
+            }
+
+            List<MapEntry> missing = [];
+            foreach (MapEntry entry in entries.Bucket(bucket))
+            {
+                if (!theirs.Remove(entry.KeyHash, out (long Time, int Writer) stamp))
+                {
+                    missing.Add(entry);
+                    continue;
+                }
+
+                // Of two writers at the same time only whole stamps tell which is later, so both versions are sent.
+                bool isOther = stamp != (entry.Stamp.Time, (int)entry.Stamp.Writer);
+                if (isOther && stamp.Time <= entry.Stamp.Time)
+                {
+                    link.Offer(entry.Key, isOwned: false);
+                }
+
+                if (isOther && stamp.Time >= entry.Stamp.Time)
+                {
+                    Want(want, entry.KeyHash, isMissing: false);
+                }
+            }
+
+            foreach (ulong keyHash in theirs.Keys)
+            {
+                Want(want, keyHash, isMissing: true);
+            }
+
+            OfferMissing(link, missing);
+        }
+
+        if (want.Length > empty)
+        {
+            link.Connection.Send(ExchangeKind.Maps, want.Written);
+        }
+    }
+
+    private static void Want(MapWriter writer, ulong keyHash, bool isMissing)
+    {
+        writer.Write(keyHash);
+        writer.Write((byte)(isMissing ? 1 : 0));
+    }
+
+    public void SendWanted(MapLink link, ref MapReader reader)
+    {
+        Dictionary<ulong, bool> wanted = [];
+        while (!reader.IsAtEnd)
+        {
+            ulong keyHash = reader.ReadUInt64();
+            wanted[keyHash] = reader.ReadByte() != 0;
+        }
+
+        List<MapEntry> missing = [];
+        foreach (MapEntry entry in wanted.Keys.Select(SharedEntries.BucketOf).Distinct().SelectMany(entries.Bucket))
+        {
+            if (wanted.TryGetValue(entry.KeyHash, out bool isMissing))
+            {
+                if (isMissing)
+                {
+                    missing.Add(entry);
+                }
+                else
+                {
+                    link.Offer(entry.Key, isOwned: false);
+                }
+            }
+        }
+
+        OfferMissing(link, missing);
+    }
+
+    /// <summary>Offers entries that the member lacks. But those that it has removed are removed here too.</summary>
+    private void OfferMissing(MapLink link, IEnumerable<MapEntry> missing)
+    {
+        int removed = 0;
+        foreach (MapEntry entry in missing.ToArray())
+        {
+            if (MapHistory.WasRemovedThere(link, entry))
+            {
+                remove(entry);
+                removed++;
+            }
+            else
+            {
+                link.Offer(entry.Key, isOwned: false);
+            }
+        }
+
+        if (removed > 0)
+        {
+            diagnostics.RemovedWhileApart(map, link.Connection.Member.Name, removed);
+        }
+    }
+}

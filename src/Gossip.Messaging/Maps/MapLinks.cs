@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Maps;
+
+/// <summary>The linked members that have a map of the same name, and what is sent to them. Guarded by <see cref="MapReplica"/>.</summary>
+internal sealed class MapLinks(MapState map)
+{
+    /// <summary>Replaced, never changed: a link can end while something is sent to all.</summary>
+    public MapLink[] All { get; private set; } = [];
+
+    public MapLink? Find(Connection connection) => Array.Find(All, link => link.Connection == connection);
+
+    /// <summary>From now on the member is told every change.</summary>
+    public MapLink Add(Connection connection)
+    {
+        var link = new MapLink(connection, map.Name, map.Contents, map.Self) { Told = connection.Peer.Notes<Confirmed>().GetValueOrDefault(map.Name) };
+        OfferOwned(link);
+        All = [.. All, link];
+        return link;
+    }
+
+    public void Remove(MapLink link)
+    {
+        link.Connection.Peer.Notes<Confirmed>()[map.Name] = link.Told;
+        All = [.. All.Where(other => other != link)];
+    }
+
+    /// <summary>Sends an entry to all members when its turn comes.</summary>
+    public void Offer(string key, bool isOwned)
+    {
+        foreach (MapLink link in All)
+        {
+            link.Offer(key, isOwned);
+        }
+    }
+
+    public void OfferOwned(MapLink link)
+    {
+        foreach (MapEntry entry in map.Contents.OwnedBy(map.Self))
+        {
+            link.Offer(entry.Key, isOwned: true);
+        }
+    }
+
+    /// <summary>Sends what may be sent now. Ends every operation.</summary>
+    public void Pump()
+    {
+        map.History.Forget(map.Contents.Shared, All, map.Clock.Now);
+        foreach (MapLink link in All)
+        {
+            if (link.Pump())
+            {
+                Send(link.Connection, MapMessage.Complete);
+            }
+        }
+    }
+
+    /// <summary>Sends one of the messages that begin with a summary of this copy.</summary>
+    public void Send(Connection connection, MapMessage message)
+    {
+        bool hasBuckets = message is MapMessage.Buckets or MapMessage.Fetch;
+        MapWriter writer = MapWriter.Start(message, map.Name, hasBuckets ? 9000 : 256);
+        new MapSummary(map.Clock.Own, map.History.Forgotten, map.Contents.Shared.Hash, map.Contents.HashOwnedBy(map.Self)).Write(writer);
+        foreach (ulong hash in hasBuckets ? map.Contents.Shared.Hashes : [])
+        {
+            writer.Write(hash);
+        }
+
+        connection.Send(ExchangeKind.Maps, writer.Written);
+    }
+
+    /// <summary>For each map: the <see cref="MapLink.Told"/> of a peer when its last connection ended.</summary>
+    private sealed class Confirmed : ConcurrentDictionary<string, long>;
+}

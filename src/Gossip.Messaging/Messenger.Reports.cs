@@ -1,0 +1,52 @@
+using Gossip.Messaging.Requests;
+
+namespace Gossip.Messaging;
+
+/// <content>What a messenger and its members measure.</content>
+public sealed partial class Messenger
+{
+    private const string ReportRequest = "gossip: report";
+
+    /// <summary>The number of other members that messages can be exchanged with now.</summary>
+    public int LinkCount => _parts.Peers.LinkCount;
+
+    /// <summary>Returns the other members that messages can be exchanged with now.</summary>
+    /// <returns>The members, in no particular order.</returns>
+    public IReadOnlyList<Member> GetLinkedMembers() =>
+        [.. _parts.Peers.Connections.Where(connection => connection.IsSettled).Select(connection => connection.Member)];
+
+    /// <summary>Returns what this messenger has done since its start, and what it holds.</summary>
+    /// <returns>The numbers at this moment.</returns>
+    public MessengerStatistics GetStatistics() => new()
+    {
+        Published = _parts.Topics.PublishedCount,
+        Received = _parts.Topics.ReceivedCount,
+        Missed = _parts.Topics.MissedCount,
+        Gaps = _parts.Topics.GapCount,
+        Maps = [.. _parts.Maps.Replicas.Select(map => KeyValuePair.Create(map.Name, map.Count))],
+    };
+
+    /// <summary>Asks a member what it measures. Every messenger answers this.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <returns>The report, or <see langword="null"/> if the member does not answer.</returns>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
+    public async Task<MemberReport?> AskForReportAsync(Member member, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        try
+        {
+            // Not through Request: a page that asks every second would fill the traces.
+            var question = new Question(RequestExchange.TypeOf(ReportRequest), new byte[RequestExchange.RequestHeaderLength]);
+            return MemberReport.Read((await _parts.Requests.AskAsync(member, question, cancellationToken)).Span);
+        }
+        catch (RequestFailedException)
+        {
+            return null;
+        }
+    }
+
+    private void AnswerReports() =>
+        Request<byte[], byte[]>(ReportRequest).Answer((_, _, _) => ValueTask.FromResult(MemberReport.Of(Cluster, this).Write()));
+}

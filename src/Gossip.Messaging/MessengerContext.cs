@@ -1,0 +1,71 @@
+using Gossip.Links;
+using Gossip.Scheduling;
+using Gossip.Transports;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Messaging;
+
+/// <summary>What nearly every part of a messenger needs. In a host, the messenger exists before its node does.</summary>
+internal sealed class MessengerContext
+{
+    private volatile IMessengerNode? _node;
+
+    public MessengerContext(GossipOptions node, MessengerOptions options, TaskScheduler scheduler, int? randomSeed)
+    {
+        (NodeOptions, Options) = (node, options);
+        Logger = new GuardedLogger(node.LoggerFactory.CreateLogger("Gossip"));
+        Log = new MessengerLog(Logger);
+        Host = new ActorHost(scheduler, Time, (part, exception, _) => Node.PartFailed(part, exception));
+        Errands = new Errands((part, exception) => Node.PartFailed(part, exception));
+
+        // With a fixed seed, the time keeps the messengers of one node apart.
+        Random random = randomSeed is { } seed ? new Random(~(seed + 2 + Time.GetTimestamp().GetHashCode())) : new Random();
+        Instance = (ulong)random.NextInt64(1, long.MaxValue);
+    }
+
+    public GossipOptions NodeOptions { get; }
+
+    public MessengerOptions Options { get; }
+
+    public TimeProvider Time => NodeOptions.TimeProvider;
+
+    public string Name => NodeOptions.NodeName;
+
+    public ILogger Logger { get; }
+
+    public MessengerLog Log { get; }
+
+    /// <summary>Runs the loops, from the start of the node on.</summary>
+    public ActorHost Host { get; }
+
+    /// <summary>Those that are started before the node wait for it.</summary>
+    public Errands Errands { get; }
+
+    /// <summary>Identifies this run of the messenger.</summary>
+    public ulong Instance { get; }
+
+    public bool HasNode => _node is not null;
+
+    /// <exception cref="InvalidOperationException">The node has not started.</exception>
+    public IMessengerNode Node
+    {
+        get => _node ?? throw new InvalidOperationException(
+            "The node of this messenger has not started. It starts with the host, before any hosted service: use the messenger after that.");
+        set => _node = value;
+    }
+
+    public Cluster Cluster => Node.Cluster;
+}
+
+/// <summary>The log messages about the life of a messenger, with stable event ids.</summary>
+internal sealed partial class MessengerLog(ILogger logger)
+{
+    [LoggerMessage(210, LogLevel.Warning, "The messenger has waited {Seconds} s for {Missing}, and continues without")]
+    public partial void StartedWithout(double seconds, string missing);
+
+    [LoggerMessage(211, LogLevel.Warning, "The messenger stops before it has delivered everything. {Reason}")]
+    public partial void StoppedUndelivered(string reason);
+
+    [LoggerMessage(212, LogLevel.Warning, "The messenger did not stop within {Seconds} s, because {Parts} did not end")]
+    public partial void HeldUp(double seconds, string parts);
+}

@@ -1,0 +1,188 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Diagnostics.Metrics;
+using Gossip.Links;
+using Gossip.Messaging.Keys;
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
+using Gossip.Messaging.Requests;
+using Gossip.Messaging.Sharding;
+using Gossip.Messaging.Topics;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging;
+
+/// <summary>The parts of a messenger: wires them, starts them and stops them.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and the meter is disposed when the messenger stops.")]
+internal sealed class MessengerParts
+{
+    /// <summary>How long the links may take to close, after the peers have confirmed everything or the time for that is over.</summary>
+    private static readonly TimeSpan TimeToClose = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Confirmations _confirmations;
+    private readonly Meter _metrics;
+    private volatile bool _isClosing;
+
+    public MessengerParts(MessengerContext context)
+    {
+        Context = context;
+        _metrics = MessengerMetrics.Create(context.NodeOptions);
+        var serializer = new PlainOrSerialized(context.Options.Serializer);
+        Codec = new MessageCodec(serializer);
+        Peers = new Peers(context.Time, context.Options.Application.Trim());
+        Mesh = new Mesh(context, Peers) { ClusterEnded = End, SelfLeft = Drain };
+        Life = new LifeCycle(context, Mesh);
+        Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
+        Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
+        Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(context.Instance, context.Time, serializer, new MapDiagnostics(context.Logger, _metrics, context.Time))
+        {
+            Changes = Peers.Changes,
+            Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout)),
+            WaitUntilLinkedAsync = LinkedAsync,
+        };
+        Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
+            context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)
+        {
+            WaitUntilLinkedAsync = Life.WaitUntilLinkedAsync,
+        };
+        _confirmations = new Confirmations(context, Peers, Mesh, Requests);
+        Keys = new KeyRotator(context, Requests);
+        Keys.Listen();
+        MessengerMetrics.AddTo(_metrics, Peers, Topics);
+    }
+
+    public MessengerContext Context { get; }
+
+    public MessageCodec Codec { get; }
+
+    public Peers Peers { get; }
+
+    public Mesh Mesh { get; }
+
+    public LifeCycle Life { get; }
+
+    public TopicExchange Topics { get; }
+
+    public RequestExchange Requests { get; }
+
+    public MapExchange Maps { get; }
+
+    public ShardExchange Shards { get; }
+
+    public KeyRotator Keys { get; }
+
+    /// <summary>Cancelled when the messenger has stopped.</summary>
+    public CancellationToken Ended => _ending.Token;
+
+    /// <summary>Whether the application has published or written something that others should have.</summary>
+    private bool HasAccepted => Topics.PublishedCount > 0 || Maps.Replicas.Any(map => map.HasWritten);
+
+    /// <exception cref="InvalidOperationException">The node has a messenger already.</exception>
+    public void Start(IMessengerNode node)
+    {
+        if (node.SetHasMessenger(true))
+        {
+            End();
+            throw new InvalidOperationException("This cluster has a messenger already. Use that one, or dispose it first.");
+        }
+
+        Context.Node = node;
+        Peers.Start();
+        Context.Host.Start("errands", Context.Errands.RunAsync);
+        Context.Host.Start("peers", Peers.RunAsync);
+        Context.Host.Start("topics", Topics.RunAsync);
+        Context.Host.Start("maps", Maps.RunAsync);
+        Context.Host.StartAside("files of maps", Maps.SaveAsync);
+        Mesh.Start();
+        Context.Host.Start("the start of the messenger", Life.RunAsync);
+    }
+
+    public void ThrowIfClosing() => ObjectDisposedException.ThrowIf(_isClosing, typeof(Messenger));
+
+    /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
+    public async ValueTask LinkedAsync(CancellationToken cancellationToken)
+    {
+        ThrowIfClosing();
+        await Life.WaitUntilLinkedAsync(cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        ThrowIfClosing();
+    }
+
+    /// <summary>Waits until all peers have handled everything so far, for at most <see cref="MessengerOptions.FlushTimeout"/>.</summary>
+    /// <returns>What has not been confirmed; <see langword="null"/> if all is well.</returns>
+    public async Task<FlushFailedException?> FlushAsync(CancellationToken cancellationToken)
+    {
+        using var deadline = new Deadline(Context.Options.FlushTimeout, Context.Time, cancellationToken);
+        return await _confirmations.ConfirmAllAsync(deadline.Token);
+    }
+
+    /// <summary>Refuses further work, delivers what was accepted, says goodbye to the peers, and ends all loops.</summary>
+    public async Task StopAsync()
+    {
+        _isClosing = true;
+        Life.MoveTo(MessengerState.Draining);
+        Maps.Close();
+        Topics.Close();
+        if (!Context.HasNode)
+        {
+            End();
+            return;
+        }
+
+        if (HasAccepted)
+        {
+            await Life.WaitUntilLinkedAsync(CancellationToken.None);
+        }
+
+        // A copy that was never written may still be the one from which a newcomer loads.
+        if (Life.State != MessengerState.Stopped && (HasAccepted || Maps.Replicas.Any()) && await FlushAsync(CancellationToken.None) is { } failure && HasAccepted)
+        {
+            Context.Log.StoppedUndelivered(failure.Message);
+        }
+
+        await Context.Host.RunAsync(() => Mesh.CloseAsync(TimeToClose));
+        End();
+        TimeSpan timeout = Context.NodeOptions.Limits.LeaveTimeout;
+        if (await Context.Host.StopAsync(timeout) is { Count: > 0 } heldUp)
+        {
+            Context.Log.HeldUp(timeout.TotalSeconds, string.Join(", ", heldUp));
+        }
+
+        Context.Node.SetHasMessenger(false);
+    }
+
+    /// <summary>A peer without the map does not answer. After a round trip, all that have it have answered.</summary>
+    private async Task LoadAsync(MapReplica map, CancellationToken timeout)
+    {
+        try
+        {
+            await _confirmations.RoundTripWithAllAsync(timeout);
+            await Peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the messenger has stopped
+        }
+        finally
+        {
+            map.IsLoaded = true;
+            Peers.Changes.Announce();
+        }
+    }
+
+    private void Drain()
+    {
+        Life.MoveTo(MessengerState.Draining);
+        Shards.Retire();
+    }
+
+    /// <summary>Ends all subscriptions, watches and requests.</summary>
+    private void End()
+    {
+        _ending.Cancel();
+        Requests.Close();
+        Maps.Close();
+        Life.MoveTo(MessengerState.Stopped);
+        _metrics.Dispose();
+    }
+}

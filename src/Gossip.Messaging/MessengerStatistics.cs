@@ -1,0 +1,20 @@
+namespace Gossip.Messaging;
+
+/// <summary>What a messenger has done since its start, and what it holds.</summary>
+public sealed record MessengerStatistics
+{
+    /// <summary>The number of messages that it has published.</summary>
+    public long Published { get; init; }
+
+    /// <summary>The number of messages that have arrived from other members.</summary>
+    public long Received { get; init; }
+
+    /// <summary>The number of messages of other members that are known to be lost on the way.</summary>
+    public long Missed { get; init; }
+
+    /// <summary>How often an unknown number of messages may have been lost (<see cref="Received{T}.IsEstimate"/>).</summary>
+    public long Gaps { get; init; }
+
+    /// <summary>The names of its maps, in the order in which they were opened, each with the number of its entries.</summary>
+    public IReadOnlyList<KeyValuePair<string, int>> Maps { get; init; } = [];
+}

@@ -1,0 +1,138 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Gossip.Messaging.Requests;
+
+namespace Gossip.Messaging;
+
+/// <summary>A named kind of request. Every member can answer it and ask it. The types may be renamed or moved, because only the name travels.</summary>
+/// <typeparam name="TRequest">The type of the requests.</typeparam>
+/// <typeparam name="TAnswer">The type of the answers.</typeparam>
+public sealed class Request<TRequest, TAnswer>
+{
+    private readonly MessengerParts _parts;
+    private readonly MessageScope _scope;
+    private readonly ulong _type;
+
+    internal Request(MessengerParts parts, string name, MessageScope scope) =>
+        (_parts, Name, _scope, _type) = (parts, name, scope, RequestExchange.TypeOf(name));
+
+    /// <summary>The name of the request.</summary>
+    public string Name { get; }
+
+    /// <inheritdoc cref="Messenger.Answer{TRequest, TAnswer}"/>
+    public IDisposable Answer(Func<TRequest, Member, CancellationToken, ValueTask<TAnswer>> answer)
+    {
+        ArgumentNullException.ThrowIfNull(answer);
+        return _parts.Requests.Handlers.TryAdd(Name, AnswerAsync, _scope)
+            ? new Answering(_parts.Requests, _type)
+            : throw new InvalidOperationException($"Requests of type {Name} are answered already.");
+
+        async ValueTask<Memory<byte>> AnswerAsync(ReadOnlyMemory<byte> request, Member member, CancellationToken cancellationToken) =>
+            _parts.Codec.Write(await answer(_parts.Codec.Read<TRequest>(request), member, cancellationToken), RequestExchange.AnswerHeaderLength);
+    }
+
+    /// <inheritdoc cref="Messenger.AskAsync{TRequest, TAnswer}"/>
+    public async Task<TAnswer> AskAsync(Member member, TRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        Memory<byte> bytes = _parts.Codec.Write(request, RequestExchange.RequestHeaderLength);
+        await _parts.LinkedAsync(cancellationToken);
+        return await SendAsync(member, bytes, cancellationToken);
+    }
+
+    /// <inheritdoc cref="Messenger.AskAllAsync{TRequest, TAnswer}"/>
+    public async IAsyncEnumerable<Answer<TAnswer>> AskAllAsync(TRequest request, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        Memory<byte> bytes = _parts.Codec.Write(request, RequestExchange.RequestHeaderLength);
+        await _parts.LinkedAsync(cancellationToken);
+        await _parts.Mesh.WaitForMembersAsync(cancellationToken);
+        Member[] members = [_parts.Context.Cluster.LocalMember, .. _parts.Peers.Connections.Select(connection => connection.Member)];
+        Channel<Answer<TAnswer>> answers = Channel.CreateUnbounded<Answer<TAnswer>>();
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+
+        // Each member gets a copy, with a header of its own.
+        Task all = Task.WhenAll(members.Select(async member => answers.Writer.TryWrite(await TryAskAsync(member, bytes.ToArray(), end.Token))));
+        try
+        {
+            foreach (Member member in _parts.Mesh.FindUnlinked().ExceptBy(members.Select(member => member.Name), member => member.Name))
+            {
+                yield return Failed(member, RequestFailure.NotConnected, $"{member.Name} could not be asked: it is not connected.");
+            }
+
+            for (int i = 0; i < members.Length; i++)
+            {
+                Answer<TAnswer> answer = await answers.Reader.ReadAsync(cancellationToken);
+                if (answer.Failure is not { Failure: RequestFailure.NotSupported })
+                {
+                    yield return answer;
+                }
+            }
+        }
+        finally
+        {
+            end.Cancel();
+            await all;
+        }
+    }
+
+    private static Answer<TAnswer> Failed(Member member, RequestFailure failure, string message) =>
+        new(member, default, new RequestFailedException(member, failure, message));
+
+    private async Task<Answer<TAnswer>> TryAskAsync(Member member, byte[] request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new Answer<TAnswer>(member, await SendAsync(member, request, cancellationToken), null);
+        }
+        catch (RequestFailedException failure)
+        {
+            return new Answer<TAnswer>(member, default, failure);
+        }
+        catch (Exception exception)
+        {
+            return Failed(member, RequestFailure.Failed, $"The request to {member.Name} failed: {exception.Message}");
+        }
+    }
+
+    private async Task<TAnswer> SendAsync(Member member, Memory<byte> request, CancellationToken cancellationToken)
+    {
+        using Activity? activity = Tracing.Start("ask", ActivityKind.Client, Name, _parts.Context.Name);
+        try
+        {
+            return Read(member, await _parts.Requests.AskAsync(member, new Question(_type, request, _scope, Tracing.ContextOf(activity)), cancellationToken));
+        }
+        catch (RequestFailedException failure)
+        {
+            activity?.SetStatus(ActivityStatusCode.Error, failure.Failure.ToString());
+            throw;
+        }
+    }
+
+    private TAnswer Read(Member member, ReadOnlyMemory<byte> answer)
+    {
+        try
+        {
+            return _parts.Codec.Read<TAnswer>(answer);
+        }
+        catch (Exception exception)
+        {
+            throw new RequestFailedException(
+                member, RequestFailure.Failed, $"The answer of {member.Name} cannot be read as {typeof(TAnswer)}: {exception.GetBaseException().Message}");
+        }
+    }
+
+    private sealed class Answering(RequestExchange requests, ulong type) : IDisposable
+    {
+        private int _isDisposed;
+
+        /// <summary>The second call does nothing: there may be another answer for this type by then.</summary>
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
+            {
+                requests.Handlers.Remove(type);
+            }
+        }
+    }
+}

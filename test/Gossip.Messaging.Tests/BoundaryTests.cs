@@ -1,0 +1,43 @@
+using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using System.Runtime.CompilerServices;
+
+namespace Gossip.Messaging.Tests;
+
+/// <summary>What the messenger may use of the core, and other packages of the messenger.</summary>
+public sealed class BoundaryTests
+{
+    private static readonly string[] Interface = ["IMessengerNode", "IDataLink", "ILinkProtocol", "AsMessengerNode"];
+
+    /// <summary>These hold no state of a node.</summary>
+    private static readonly string[] Helpers = ["WireException", "GuardedLogger", "GuardedCounter", "EnumTags`1", "LeftOut"];
+
+    [Test]
+    public void The_messenger_uses_the_internals_of_a_node_through_one_interface()
+    {
+        Assembly core = typeof(Cluster).Assembly;
+        using var file = new PEReader(File.OpenRead(typeof(Messenger).Assembly.Location));
+        MetadataReader metadata = file.GetMetadataReader();
+        Type? Find(TypeReference type) => core.GetType($"{metadata.GetString(type.Namespace)}.{metadata.GetString(type.Name)}");
+
+        IEnumerable<string> types =
+            from handle in metadata.TypeReferences
+            let type = Find(metadata.GetTypeReference(handle))
+            where type is { IsVisible: false, Namespace: not "Gossip.Scheduling" }
+            select type.Name;
+        IEnumerable<string> members =
+            from member in metadata.MemberReferences.Select(metadata.GetMemberReference)
+            where member.Parent.Kind == HandleKind.TypeReference
+            let type = Find(metadata.GetTypeReference((TypeReferenceHandle)member.Parent))
+            let name = metadata.GetString(member.Name)
+            where type is { IsVisible: true } && type.GetMember(name).Length == 0
+            select name;
+
+        Assert.That(types.Concat(members).Except(Helpers), Is.EquivalentTo(Interface));
+    }
+
+    [Test]
+    public void Only_tests_see_the_internals_of_the_messenger() => Assert.That(
+        typeof(Messenger).Assembly.GetCustomAttributes<InternalsVisibleToAttribute>().Select(friend => friend.AssemblyName), Has.All.EndsWith("Tests"));
+}
