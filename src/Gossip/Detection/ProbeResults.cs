@@ -12,6 +12,9 @@ internal sealed class ProbeResults(NodeContext node, RoundTrips roundTrips, Ping
     /// <summary>Whether the application wants the payload of acks.</summary>
     public bool WantPayloads => observations.AreWanted;
 
+    /// <summary>Whether members have answered the latest probes only over streams.</summary>
+    public bool GetsNoPackets => answers.Reachability == PacketReachability.Blocked;
+
     /// <summary>Stretches a time by this node's health (Lifeguard §IV-A).</summary>
     public TimeSpan Stretch(TimeSpan time) => node.Health.Stretch(time);
 

@@ -129,6 +129,7 @@ internal sealed class Prober(
         else if (streamResult.IsAnswered)
         {
             results.Succeed(target, ProbeOutcome.PacketsBlocked, attempt.Started);
+            addressWatch.Look(target.EndPoint, results.GetsNoPackets);
             if (node.Diagnostics.Throttle.Allows(LogCause.PacketsBlocked, out LeftOut leftOut))
             {
                 node.Diagnostics.Log.PacketsBlocked(target.Name, target.EndPoint, node.Local.EndPoint, leftOut);

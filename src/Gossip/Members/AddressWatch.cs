@@ -7,8 +7,8 @@ namespace Gossip.Members;
 /// <summary>
 /// Notices that this node's address has changed while it runs: with a new lease, in another network, or on another host. It looks when a ping was
 /// not answered and before each exchange of state, which costs a node in a healthy cluster almost nothing. If other members suspect this node,
-/// its address is compared with the one from which this machine reaches them: of several addresses, the one chosen first may be unreachable. A name
-/// that this node advertises is then resolved again.
+/// or answer it only over streams, its address is compared with the one from which this machine reaches them: of several addresses, the one chosen
+/// first may be unreachable. After a suspicion, a name that this node advertises is also resolved again.
 /// </summary>
 internal sealed class AddressWatch(NodeContext node, ITransport transport, MembershipMailbox mailbox, Errands errands)
 {
@@ -21,12 +21,13 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
 
     /// <summary>Advertises the current address if the advertised one is no longer this node's. A configured address stays.</summary>
     /// <param name="other">A node that this node wants to reach.</param>
-    public void Look(IPEndPoint other)
+    /// <param name="getsNoPackets">Whether members answer only over streams. Their suspicions do not arrive either then.</param>
+    public void Look(IPEndPoint other, bool getsNoPackets = false)
     {
         try
         {
             IPEndPoint before = node.Local.EndPoint;
-            bool isDoubted = node.Local.Accusations != _accusations;
+            bool isAccused = node.Local.Accusations != _accusations, isDoubted = isAccused || getsNoPackets;
             _accusations = node.Local.Accusations;
             IPEndPoint present = AdvertiseAddress.Renew(
                 before,
@@ -40,7 +41,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
                 mailbox.Post(new MembershipCommand.Move(present));
             }
 
-            if (isDoubted && !_isResolving && node.Options.ResolveAdvertised is { } resolve)
+            if (isAccused && !_isResolving && node.Options.ResolveAdvertised is { } resolve)
             {
                 _isResolving = true;
                 errands.Start("resolving the advertised name", stopping => ResolveAsync(resolve, other, stopping));

@@ -84,7 +84,7 @@ internal sealed class RestartTests : ChaosTest
 
     /// <summary>
     /// A machine that boots: the node starts when there is only the bridge of a container runtime, and advertises that. Its lease comes later. Others
-    /// cannot reach it at the bridge, and suspect it until it advertises the address that leads to them.
+    /// cannot reach it at the bridge. Its first probe shows that, and it advertises the address that leads to them before their suspicion ends.
     /// </summary>
     [Test]
     public async Task A_node_that_started_before_its_network_advertises_the_right_address_soon()
@@ -108,9 +108,10 @@ internal sealed class RestartTests : ChaosTest
         await Task.Delay(GossipOptions.Lan().PushPullInterval + TimeSpan.FromSeconds(5));
 
         Assert.That(others.Select(other => other.Events.ToList().Last(change => change.Name == node.Name)), Has.All.Matches<AgentEvent>(IsThere), "it stays so");
+        AssertNoNodeFailed();
         Measured($"all had it at its address {took.TotalSeconds:0.0} s after the lease");
 
-        // On a slow machine the others may give it up before it has noticed, and then see it join.
+        // A member that gossip did not tell of the first address sees it join at the second.
         bool IsThere(AgentEvent change) => change.Kind is "updated" or "joined" && change.Name == node.Name && change.Address == $"{connected.EndPoint}";
     }
 
