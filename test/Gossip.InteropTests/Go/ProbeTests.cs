@@ -2,39 +2,51 @@ using Gossip.InteropTests.Processes;
 
 namespace Gossip.InteropTests.Go;
 
-/// <summary>What the members do for each other when a ping stays without answer.</summary>
+/// <summary>
+/// What the members do for each other when a ping stays without answer. A busy machine can make any single probe fail, so suspicions outlast the
+/// test here, and each test waits for a series of probes that is impossible without the help.
+/// </summary>
 internal sealed class ProbeTests : MemberlistTest
 {
-    private static readonly TimeSpan s_severalProbes = TimeSpan.FromSeconds(20);
+    private const int LongestSuspicion = 255;
+
+    private static readonly string[] s_patientPeer = ["--suspicion-multiplier", $"{LongestSuspicion}"];
+
+    private static readonly TimeSpan s_severalProbes = 2 * Patience.Limit;
 
     [Test]
     public async Task A_stream_ping_keeps_a_node_alive_when_its_packets_are_lost()
     {
         var transport = new OneWayTransport();
-        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(options => options with { Transport = transport });
+        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(options => Patient(options) with { Transport = transport }, s_patientPeer);
 
         transport.Mute(peer.Name);
 
-        await LogsAsync(peer, $"Was able to connect to {node.Name} but other probes failed", times: 2);
-        Assert.That(await peer.SeesAliveAsync(node.Name), Is.True);
-        Assert.That(CountLogged(peer, $"Suspect {node.Name}"), Is.LessThanOrEqualTo(1), "suspected, as one may be on a machine that stands still for a moment");
+        await Eventually.Async(
+            () => peer.Process.Errors.ToList().Reverse()
+                .TakeWhile(line => !line.Contains($"Suspect {node.Name}", StringComparison.Ordinal))
+                .Count(line => line.Contains($"Was able to connect to {node.Name} but other probes failed", StringComparison.Ordinal)) >= 3,
+            s_severalProbes,
+            "three probes in a row are answered over a stream, without a suspicion");
     }
 
     [Test]
     public async Task A_node_pings_an_unreachable_member_through_a_memberlist_peer()
     {
         var transport = new OneWayTransport();
-        (GossipNode node, MemberlistPeer relay) = await StartNodeWithPeerAsync(options => options with { Transport = transport, AllowStreamPing = _ => false });
-        MemberlistPeer other = await StartPeerAsync("other", "--join", relay.Address);
-        await SeeEachOtherAsync(node, other);
-        using var probes = new MetricLog(node.Name, "gossip.probes", "gossip.outcome");
+        (GossipNode node, MemberlistPeer relay) = await StartNodeWithPeerAsync(
+            options => Patient(options) with { Transport = transport, AllowStreamPing = _ => false }, s_patientPeer);
+        MemberlistPeer other = await StartPeerAsync("other", [.. s_patientPeer, "--join", relay.Address]);
+        await SeeEachOtherAsync(node, other, s_severalProbes);
 
         transport.Mute(other.Name);
+        using var probes = new MetricLog(node.Name, "gossip.probes", "gossip.outcome");
 
         // Every other probe is of the member that hears nothing; without help three of six would fail.
-        await Eventually.Async(() => probes.Count("acknowledged") + probes.Count("acknowledged_late") >= 6, s_severalProbes, "six probes are acknowledged");
-        Assert.That(probes.Count("failed"), Is.LessThanOrEqualTo(1), "failed, as one may on a machine that stands still for a moment");
-        Assert.That(transport.MutedPackets, Is.GreaterThanOrEqualTo(3));
+        await Eventually.Async(
+            () => probes.ToList().TakeLast(6).Count(outcome => outcome is "acknowledged" or "acknowledged_late") == 6 && transport.MutedPackets >= 3,
+            s_severalProbes,
+            "six probes in a row are acknowledged");
     }
 
     /// <summary>Three relays, since a memberlist that looks for one among few members does not always find it.</summary>
@@ -42,11 +54,11 @@ internal sealed class ProbeTests : MemberlistTest
     public async Task A_memberlist_peer_pings_an_unreachable_member_through_a_node()
     {
         var transport = new OneWayTransport();
-        GossipNode mute = await StartNodeAsync("mute", options => options with { Transport = transport });
-        MemberlistPeer peer = await StartPeerAsync("peer", "--no-stream-pings", "--join", mute.Address);
-        GossipNode[] relays = await Task.WhenAll(Enumerable.Range(1, 3).Select(i => StartNodeAsync($"relay-{i}")));
+        GossipNode mute = await StartNodeAsync("mute", options => Patient(options) with { Transport = transport });
+        MemberlistPeer peer = await StartPeerAsync("peer", [.. s_patientPeer, "--no-stream-pings", "--join", mute.Address]);
+        GossipNode[] relays = await Task.WhenAll(Enumerable.Range(1, 3).Select(i => StartNodeAsync($"relay-{i}", Patient)));
         await Task.WhenAll(relays.Select(relay => relay.JoinAsync(peer)));
-        await Task.WhenAll(relays.Append(mute).Select(node => SeeEachOtherAsync(node, peer)));
+        await Task.WhenAll(relays.Append(mute).Select(node => SeeEachOtherAsync(node, peer, s_severalProbes)));
 
         transport.Mute(peer.Name);
 
@@ -58,15 +70,14 @@ internal sealed class ProbeTests : MemberlistTest
     }
 
     /// <summary>
-    /// A probe of a dead member fails; the nack of the helper tells the prober that this is not its own fault. On a machine that
-    /// stands still for a moment a nack is late, but not at every probe.
+    /// A probe of a dead member fails; the nack of the helper tells the prober that this is not its own fault.
     /// </summary>
     [Test]
     public async Task A_nack_keeps_a_memberlist_peer_healthy_when_it_probes_a_dead_member()
     {
-        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(LanRules.WaitForSuspicions);
-        MemberlistPeer victim = await StartPeerAsync("victim", "--join", node.Address);
-        await Task.WhenAll(peer.WaitForAsync("joined", victim.Name, Soon), node.WaitForAsync<MemberJoined>(victim.Name, Soon));
+        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(options => Patient(LanRules.WaitForSuspicions(options)), s_patientPeer);
+        MemberlistPeer victim = await StartPeerAsync("victim", [.. s_patientPeer, "--join", node.Address]);
+        await Task.WhenAll(peer.WaitForAsync("joined", victim.Name, s_severalProbes), node.WaitForAsync<MemberJoined>(victim.Name, s_severalProbes));
 
         await victim.Process.KillAsync();
 
@@ -77,8 +88,7 @@ internal sealed class ProbeTests : MemberlistTest
             "the peer's health score stays 0 after a failed probe");
     }
 
-    private static Task LogsAsync(MemberlistPeer peer, string text, int times) => Eventually.Async(
-        () => CountLogged(peer, text) >= times, s_severalProbes, $"{peer.Name} logs {times} times '{text}'");
+    private static GossipOptions Patient(GossipOptions options) => options with { SuspicionMultiplier = LongestSuspicion };
 
     private static int CountLogged(MemberlistPeer peer, string text) =>
         peer.Process.Errors.ToList().Count(line => line.Contains(text, StringComparison.Ordinal));

@@ -27,6 +27,7 @@ type options struct {
 	verifyOutgoing   bool
 	delegateVersions string
 	pushPullInterval time.Duration
+	suspicionMult    int
 	noStreamPings    bool
 	observePings     bool
 	refuseMerge      string
@@ -49,6 +50,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.BoolVar(&o.verifyOutgoing, "verify-outgoing", true, "encrypt what is sent, when there is a key")
 	flags.StringVar(&o.delegateVersions, "delegate-versions", "0,0,0", "the application's versions, as `MIN,MAX,CUR`")
 	flags.DurationVar(&o.pushPullInterval, "push-pull-interval", 30*time.Second, "how often to exchange the whole state")
+	flags.IntVar(&o.suspicionMult, "suspicion-multiplier", 4, "how many probe intervals a suspicion lasts at least")
 	flags.BoolVar(&o.noStreamPings, "no-stream-pings", false, "try no stream when a ping by packet fails")
 	flags.BoolVar(&o.observePings, "observe-pings", false, "tell of each answered probe, and put a payload into answers")
 	flags.StringVar(&o.refuseMerge, "refuse-merge", "", "refuse every other cluster in a join, for this `REASON`")
@@ -79,6 +81,7 @@ func (o *options) config(app *application) (*memberlist.Config, error) {
 	c.ProtocolVersion = uint8(o.protocol)
 	c.EnableCompression = !o.noCompression
 	c.DisableTcpPings = o.noStreamPings
+	c.SuspicionMult = o.suspicionMult
 	c.PushPullInterval = o.pushPullInterval
 	c.Delegate, c.Events, c.Merge, c.Conflict = app, app, app, app
 	if o.patient {
