@@ -52,8 +52,8 @@ internal sealed class MixedTests : MixedClusterTest
     }
 
     /// <summary>
-    /// A rolling upgrade of the .NET half. Serf shows a member that leaves without Serf's own goodbye as failed, hence each agent at most once,
-    /// and no other node. An agent can be back before a Serf agent has heard that it left.
+    /// A rolling upgrade of the .NET half. Serf shows a member that leaves without Serf's own goodbye as failed, hence each agent once, and no
+    /// other node. Each agent stays away until all Serf agents know: news of its return would overtake a goodbye that is still on its way.
     /// </summary>
     [Test]
     public async Task Serf_fails_no_other_member_during_a_rolling_restart_of_the_agents()
@@ -64,14 +64,15 @@ internal sealed class MixedTests : MixedClusterTest
         {
             await Running[i].Process.WriteLineAsync("leave");
             await Running[i].Process.ExitAsync(GossipOptions.Lan().Limits.LeaveTimeout + ProtocolBounds.BusyMachine);
+            await Eventually.Async(
+                () => Serfs.All(serf => serf.Failed.Contains(Running[i].Name)), Bounds.EveryoneNotices, $"Serf knows that {Running[i].Name} is gone");
             Running[i] = await StartAgentAsync(Running[i].Host, "--join", Serfs[i].Address);
             await AgreeAsync(AllNodes, Bounds.Agreement, $"{Running[i].Name} is back");
         }
 
         string[] away = [.. Running.Select(agent => agent.Name)];
         AssertNoNodeFailed(mayBe: null);
-        Assert.That(Serfs.Select(serf => serf.Failed), Is.All.SubsetOf(away));
-        Assert.That(Serfs.SelectMany(serf => serf.Failed), Is.Not.Empty);
+        Assert.That(Serfs.Select(serf => serf.Failed), Is.All.EqualTo(away));
     }
 
     private async Task<INode[]> FindOutTheDeadAsync(int percent)
