@@ -1,5 +1,5 @@
 // The tests wait far more than they compute.
 [assembly: Parallelizable(ParallelScope.All)]
-[assembly: LevelOfParallelism(6)]
+[assembly: LevelOfParallelism(12)]
 [assembly: FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [assembly: Category("Long")]
