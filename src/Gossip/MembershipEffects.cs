@@ -41,6 +41,7 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
     public void SuspicionBegan(in Accusation accusation, Suspicion suspicion, Member suspect)
     {
         detection.SuspicionTimers.Schedule(accusation.Name, suspicion);
+        detection.Suspects.Start(accusation.Name, suspicion);
         if (node.Options.ReportSuspicions)
         {
             events.Raise(new MemberSuspected(suspect, accusation.Accuser, suspect.StateChangedAt) { Reason = accusation.Reason });

@@ -53,6 +53,7 @@ internal sealed class DetectionParts
     public readonly ProbeAnswers Answers;
     public readonly PingObservations Observations;
     public readonly SuspicionTimers SuspicionTimers;
+    public readonly SuspectCheck Suspects;
     public readonly ClaimVerifier Claims;
     public readonly CrashCheck Crashes;
     public readonly MemberWatches Watches;
@@ -66,6 +67,7 @@ internal sealed class DetectionParts
         Answers = new ProbeAnswers(node.Table);
         Observations = new PingObservations(node.Options, node.Diagnostics);
         SuspicionTimers = new SuspicionTimers(mailbox, node.Time);
+        Suspects = new SuspectCheck(node, network.Pinger, errands);
         Claims = new ClaimVerifier(node, mailbox, network.Pinger, errands);
         Crashes = new CrashCheck(node, mailbox, network.Pinger, errands);
         Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);

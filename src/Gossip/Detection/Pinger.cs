@@ -76,6 +76,16 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
             || (thoroughly && !cancellationToken.IsCancellationRequested && await AnswersOthersAsync(target, probe)),
         cancellationToken);
 
+    /// <summary>Whether a suspect answers a ping that tells it of the suspicion. The ping has no news, which would be lost on a dead member.</summary>
+    public Task<bool> AnswersAccusationAsync(Member suspect, CancellationToken cancellationToken) => ExpectAsync(
+        suspect.Address,
+        async probe =>
+        {
+            BeginProbe(suspect, probe);
+            return sender.Send(suspect.Address, suspect.Versions.ProtocolMaximum) && await probe.WaitAsync(node.Options.ProbeTimeout);
+        },
+        cancellationToken);
+
     /// <summary>Says goodbye to a node.</summary>
     /// <returns>Whether the node has received it: an ack means that the packet arrived, and with it the goodbye.</returns>
     public Task<bool> SayGoodbyeAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
@@ -91,6 +101,13 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
     /// <returns>Whether the packet was passed to the network.</returns>
     public bool SendProbe(Member target, PendingProbe probe)
     {
+        BeginProbe(target, probe);
+        sender.Piggyback();
+        return sender.Send(target.Address, target.Versions.ProtocolMaximum);
+    }
+
+    private void BeginProbe(Member target, PendingProbe probe)
+    {
         sender.Begin();
         LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local);
         sender.AddMessage();
@@ -100,9 +117,6 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
             AccusationMessage.Write(sender.Message, MessageType.Suspect, target.Incarnation, target.Name, node.Local.Name);
             sender.AddMessage();
         }
-
-        sender.Piggyback();
-        return sender.Send(target.Address, target.Versions.ProtocolMaximum);
     }
 
     /// <summary>Gives a ping a sequence number, and expects its answer while the caller waits.</summary>

@@ -25,6 +25,7 @@ internal sealed record ProtocolRules
         AnswerAccusers = false,
         VerdictOnNacks = false,
         DetectCrashes = false,
+        AskSuspects = false,
     };
 
     /// <summary>A suspect that is pinged learns of the suspicion (Lifeguard §IV-C).</summary>
@@ -65,4 +66,7 @@ internal sealed record ProtocolRules
 
     /// <summary>Members are watched over open streams, and one whose machine refuses connections is declared failed without a suspicion timeout.</summary>
     public bool DetectCrashes { get; init; } = true;
+
+    /// <summary>Suspects are pinged, and one that answers but stays suspect is asked for its state, which has its refutation.</summary>
+    public bool AskSuspects { get; init; } = true;
 }

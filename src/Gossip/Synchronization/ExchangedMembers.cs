@@ -122,15 +122,16 @@ internal sealed class ExchangedMembers(
     public async Task<int> MergeAnswerAsync(PushPullState state, long asked, CancellationToken cancellationToken)
     {
         int known = node.Table.Snapshot.Count;
-        ThrowIfRefused(await TryMergeAsync(state, cancellationToken));
+        ThrowIfRefused(await TryMergeAsync(state, only: null, cancellationToken));
         int unknown = Math.Max(0, node.Table.Snapshot.Count - known);
         return unknown + pause.Heard(state.Nodes, asked);
     }
 
+    /// <summary>Merges all members of a state, or only the one with the given name.</summary>
     /// <returns>The reason why the state was refused, or <see langword="null"/>.</returns>
-    public async Task<string?> TryMergeAsync(PushPullState state, CancellationToken cancellationToken)
+    public async Task<string?> TryMergeAsync(PushPullState state, string? only, CancellationToken cancellationToken)
     {
-        List<RemoteMember> members = node.Options.MemberFilter is null ? Read(state) : await Aside.CallAsync(() => Read(state));
+        List<RemoteMember> members = node.Options.MemberFilter is null ? Read(state, only) : await Aside.CallAsync(() => Read(state, only));
         TaskCompletionSource<string?> done = Completions.New<string?>();
         mailbox.Post(new MembershipCommand.Merge(members, done));
         return await done.AwaitAsync(cancellationToken);
@@ -155,7 +156,7 @@ internal sealed class ExchangedMembers(
     }
 
     /// <summary>Reads the members. Malformed and refused members are counted and left out.</summary>
-    private List<RemoteMember> Read(PushPullState state)
+    private List<RemoteMember> Read(PushPullState state, string? only)
     {
         var members = new List<RemoteMember>(state.Header.NodeCount);
         foreach (PushPullNode other in state.Nodes)
@@ -164,7 +165,7 @@ internal sealed class ExchangedMembers(
             {
                 node.Diagnostics.Metrics.Dropped(DropReason.Malformed, TrafficKind.PushPull);
             }
-            else if (admission.Admits(member))
+            else if ((only is null || member.News.Name == only) && admission.Admits(member))
             {
                 members.Add(member);
             }

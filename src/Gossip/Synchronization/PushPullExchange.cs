@@ -73,6 +73,29 @@ internal sealed class PushPullExchange(
         }
     }
 
+    /// <summary>
+    /// Gets the state of a suspect, and applies only what it says of itself. One of the two nodes may be slow or cut off, so neither takes over
+    /// the other's suspicions.
+    /// </summary>
+    /// <returns>Whether the suspect answered.</returns>
+    public async Task<bool> AskAboutItselfAsync(NodeAddress suspect, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using Stream stream = await ConnectAsync(suspect, cancellationToken);
+            using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
+            PushPullState state = await AskAsync(stream, reader, codec, cancellationToken);
+            members.ThrowIfRefused(await members.TryMergeAsync(state, only: suspect.Name, cancellationToken));
+            return true;
+        }
+        catch (Exception exception)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            node.Diagnostics.PushPullFailed(suspect, exception);
+            return false;
+        }
+    }
+
     private void Fail(GuardedActivity activity, ExchangeRole role, bool join, long started, Exception exception, CancellationToken cancellationToken)
     {
         if (!cancellationToken.IsCancellationRequested)
@@ -117,7 +140,7 @@ internal sealed class PushPullExchange(
         ReadOnlyMemory<byte> localState = await _application.GetLocalStateAsync(join, cancellationToken);
         var before = new OutgoingState(members.ToTell(), members.FindGoodbyes(state), localState, Join: false);
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
-        string? fault = await members.TryMergeAsync(state, cancellationToken);
+        string? fault = await members.TryMergeAsync(state, only: null, cancellationToken);
         // Sent even if the merge was refused: the other side finds the same fault in this state.
         await SendStateAsync(
             StreamRole.Listener, before, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));

@@ -64,6 +64,10 @@ internal sealed class SerfNode : INode
     /// <param name="name">The member's name.</param>
     public async Task<IReadOnlyDictionary<string, string>?> TagsOfAsync(string name) => (await _agent.MemberAsync(name))?.Tags;
 
+    /// <summary>Makes it exchange its state with a member.</summary>
+    /// <param name="member">The member.</param>
+    public Task ExchangeStateAsync(INode member) => _agent.JoinAsync(member);
+
     /// <summary>Sets one of its tags.</summary>
     /// <param name="tag">As <c>key=value</c>.</param>
     public Task SetTagAsync(string tag) => _agent.SetTagAsync(tag);

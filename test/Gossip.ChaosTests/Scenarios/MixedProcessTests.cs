@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net.Sockets;
 using Gossip.ChaosTests.Expectations;
 using Gossip.ChaosTests.Network;
@@ -63,9 +64,9 @@ internal sealed class MixedProcessTests : MixedClusterTest
         Measured($"gone for {gone.TotalSeconds:0.0} s");
     }
 
-    /// <summary>Serf gossips its refutation and never repeats it. A member that misses it calls the paused Serf agent failed for a while.</summary>
-    [Test]
-    public async Task Of_briefly_paused_nodes_only_a_Serf_agent_may_fail_and_it_recovers()
+    /// <summary>Serf gossips its refutation and never repeats it. An agent that misses it has to ask for it.</summary>
+    [TestCaseSource(nameof(PauseRuns))]
+    public async Task Briefly_paused_Serf_and_Gossip_nodes_do_not_fail(int run)
     {
         await StartMixedAsync();
         INode[] stopped = [Running[^1], Serfs[^1]];
@@ -75,10 +76,17 @@ internal sealed class MixedProcessTests : MixedClusterTest
         {
             await Task.WhenAll(stopped.Select(node => node.Process.PauseAsync(pause)));
             await AgreeAsync(AllNodes, Bounds.Agreement, "all agree again");
+
+            // A Serf agent can miss a refutation too, and lists a suspect as alive. It must not carry that suspicion into the next pause.
+            await Task.WhenAll(Serfs.Select(serf => serf.ExchangeStateAsync(Running[0])));
             await Task.Delay(pause);
         }
 
-        AssertNoNodeFailed(Serfs[^1]);
-        Measured($"three times {pause.TotalSeconds:0.0} s: no other node called failed");
+        AssertNoNodeFailed();
+        Measured($"run {run}, three times {pause.TotalSeconds:0.0} s: no node called failed");
     }
+
+    // One run, or as many as GOSSIP_PAUSE_RUNS says.
+    private static IEnumerable<int> PauseRuns() =>
+        Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("GOSSIP_PAUSE_RUNS") ?? "1", CultureInfo.InvariantCulture));
 }

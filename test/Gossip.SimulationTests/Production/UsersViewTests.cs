@@ -29,8 +29,8 @@ public sealed class UsersViewTests
         subject.Crash();
         Assert.That(cluster.RunUntil(() => observer.StateOf(subject) == MemberState.Suspect, TimeSpan.FromMinutes(1)));
 
-        // It joins no other node, so the suspicion expires while it runs.
-        cluster.Restart(subject);
+        // The others do not reach it, so the suspicion expires while it runs.
+        cluster.Network.Divide([cluster.Restart(subject).Transport]);
         Assert.That(cluster.RunUntil(() => observer.StateOf(subject) == MemberState.Failed, TimeSpan.FromMinutes(2)));
 
         Assert.That(view.FalseVerdicts, Is.Empty);
