@@ -23,9 +23,13 @@ internal static class InstanceProgram
     private static readonly Lazy<Task<string>> s_released = new(BuildReleasedAsync);
 
     /// <summary>Returns the path of the assembly. Builds the released code if artifacts/ does not have it yet.</summary>
-    public static async Task<string> PathAsync(Code code) => code == Code.Released
-        ? await s_released.Value
-        : Path.Combine(Repository.Root, Project, Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory), "Instance.dll");
+    public static async Task<string> PathAsync(Code code)
+    {
+        // Always first, so that no process starts for a test that is skipped, and none runs during the build.
+        string released = await s_released.Value;
+        string output = Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory);
+        return code == Code.Released ? released : Path.Combine(Repository.Root, Project, output, "Instance.dll");
+    }
 
     private static async Task<string> BuildReleasedAsync()
     {
