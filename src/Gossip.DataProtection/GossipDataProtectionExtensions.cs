@@ -1,11 +1,12 @@
+using Gossip;
 using Gossip.DataProtection;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.AspNetCore.DataProtection;
 
@@ -33,18 +34,29 @@ public static class GossipDataProtectionExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrWhiteSpace(folder);
         IServiceCollection services = builder.Services;
-        services.TryAddSingleton(provider => new KeyExchange(
-            new FileSystemXmlRepository(Writable(folder), provider.GetRequiredService<ILoggerFactory>()),
-            provider.GetService<IMessengerAccessor>() ?? throw new InvalidOperationException(
-                "PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging()."),
-            provider.GetRequiredService<ILoggerFactory>()));
-        services.AddOptions<KeyManagementOptions>().Configure<KeyExchange>((options, keys) => options.XmlRepository = keys);
+        if (!services.Any(service => service.ServiceType == typeof(KeyRepository)))
+        {
+            AddKeys(services, folder);
+        }
 
-        // The framework reads the keys when its own service starts, so this one comes before all others.
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<KeyExchange>()));
-        services.Replace(ServiceDescriptor.Singleton<IKeyManager>(
-            provider => new SharedKeyManager(ActivatorUtilities.CreateInstance<XmlKeyManager>(provider), provider.GetRequiredService<KeyExchange>())));
+        services.AddOptions<KeyManagementOptions>().Configure<KeyRepository>((options, keys) => options.XmlRepository = keys);
         return builder;
+    }
+
+    private static void AddKeys(IServiceCollection services, string folder)
+    {
+        services.AddSingleton(provider => new KeyLog(provider.GetRequiredService<ILoggerFactory>()));
+        services.AddSingleton(provider => provider.GetService<IMessengerAccessor>() is null
+            ? throw new InvalidOperationException("PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging().")
+            : new KeyRepository(new FileSystemXmlRepository(Writable(folder), provider.GetRequiredService<ILoggerFactory>())));
+        services.AddSingleton(provider => new KeyExchange(
+            provider.GetRequiredService<KeyRepository>(),
+            provider.GetRequiredService<Messenger>(),
+            provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider,
+            provider.GetRequiredService<KeyLog>()));
+        services.OpenWithMessenger((provider, _) => provider.GetRequiredService<KeyExchange>().Open(provider.GetRequiredService<Cluster>()));
+        services.Replace(ServiceDescriptor.Singleton<IKeyManager>(
+            provider => new SharedKeyManager(ActivatorUtilities.CreateInstance<XmlKeyManager>(provider), provider.GetRequiredService<KeyRepository>())));
     }
 
     /// <summary>An instance that cannot store keys rejects every login. It must not start, or a deployment would replace the working ones.</summary>

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 namespace Gossip.DataProtection;
 
 /// <summary>Makes the framework read the keys again when some have arrived from other instances. By itself it does so once a day.</summary>
-internal sealed class SharedKeyManager(IKeyManager inner, KeyExchange keys) : IKeyManager
+internal sealed class SharedKeyManager(IKeyManager inner, KeyRepository keys) : IKeyManager
 {
     public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate) => inner.CreateNewKey(activationDate, expirationDate);
 

@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.DataProtection;
+
+/// <summary>The log messages about keys, with stable event ids.</summary>
+internal sealed partial class KeyLog(ILoggerFactory loggers)
+{
+    private readonly ILogger _logger = loggers.CreateLogger("Gossip.DataProtection");
+
+    [LoggerMessage(1, LogLevel.Information, "Data protection keys arrived from {Member}: {Count}.")]
+    public partial void Arrived(int count, string member);
+
+    [LoggerMessage(3, LogLevel.Warning, "An instance did not send its data protection keys: {Reason}")]
+    public partial void NotAnswered(string reason);
+
+    [LoggerMessage(4, LogLevel.Error, "The data protection keys cannot be exchanged. This instance tries again.")]
+    public partial void NotExchanged(Exception exception);
+
+    [LoggerMessage(5, LogLevel.Warning, "A message of {Member} about data protection keys was dropped: {Reason}")]
+    public partial void Dropped(string member, string reason);
+
+    [LoggerMessage(6, LogLevel.Warning, "The data protection keys have changed after the messenger stopped. Other instances get the change when this one starts again with its folder.")]
+    public partial void ChangedAfterStop();
+}

@@ -1,0 +1,74 @@
+using System.Security.Cryptography;
+using Gossip.Security;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.DataProtection.Tests;
+
+/// <summary>Instances that protect data for each other. Each has a folder of its own, as on machines of their own.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal abstract class InstanceTest : IAsyncDisposable
+{
+    /// <summary>The name of the topic and of the request.</summary>
+    protected const string Wire = "gossip: data protection keys";
+
+    private readonly string _folder = TemporaryFolder.Create("keys");
+
+    protected HostFixture Hosts { get; } = new();
+
+    /// <summary>The seeds of the next instance. If there are none, that instance becomes the seed.</summary>
+    protected string[] Seeds { get; set; } = [];
+
+    public ValueTask DisposeAsync() => Hosts.DisposeAsync();
+
+    protected string FolderOf(string name) => Path.Combine(_folder, name);
+
+    protected async Task<IHost> StartAsync(string name, Action<IDataProtectionBuilder>? configure = null)
+    {
+        IHost host = Build(name, configure);
+        await host.StartAsync();
+        Seeds = Seeds is [] ? [host.Cluster().LocalMember.EndPoint.ToString()] : Seeds;
+        return host;
+    }
+
+    protected IHost Build(string name, Action<IDataProtectionBuilder>? configure = null)
+    {
+        string[] seeds = Seeds;
+        return Hosts.Build(services =>
+        {
+            services.AddGossip(Hosts.Quick(name))
+                .Configure(options => (options.Keyring, options.Seeds) = (new Keyring(new byte[32]), seeds))
+                .AddMessaging(options => options.StartTimeout = options.FlushTimeout = options.RequestTimeout = Patience.Limit);
+            IDataProtectionBuilder protection = services.AddDataProtection().PersistKeysToGossip(FolderOf(name));
+            configure?.Invoke(protection);
+        });
+    }
+}
+
+/// <summary>Short ways to the data protection of an instance.</summary>
+internal static class InstanceExtensions
+{
+    public static IKeyManager Manager(this IHost host) => host.Services.GetRequiredService<IKeyManager>();
+
+    public static Guid[] Keys(this IHost host) => [.. host.Manager().GetAllKeys().Select(key => key.KeyId)];
+
+    /// <summary>Makes a key that protects from now on.</summary>
+    public static Guid MakeKey(this IHost host) => host.Manager().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90)).KeyId;
+
+    public static string Protect(this IHost host, string text) => host.Services.GetDataProtector("cookies").Protect(text);
+
+    /// <returns><see langword="null"/> if the cookie is rejected.</returns>
+    public static string? Read(this IHost host, string cookie)
+    {
+        try
+        {
+            return host.Services.GetDataProtector("cookies").Unprotect(cookie);
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+}
