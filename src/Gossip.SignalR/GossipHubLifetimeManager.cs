@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
+using Gossip.Messaging;
 using Gossip.SignalR.Clients;
 using Gossip.SignalR.Presence;
 using Gossip.SignalR.Servers;
@@ -31,7 +32,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     private static readonly string s_hub = typeof(THub).Name;
 
     private readonly HubTopics _topics = new(typeof(THub));
-    private readonly IHubBus _bus;
+    private readonly HubBus _bus;
     private readonly HubAudiences _audiences;
     private readonly HubRequests _requests;
     private readonly HubPresence _presence;
@@ -43,23 +44,22 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     private readonly Channel<(HubNotice.GroupChange Request, Task Change)> _groupChanges =
         Channel.CreateBounded<(HubNotice.GroupChange, Task)>(new BoundedChannelOptions(1000) { SingleReader = true, SingleWriter = true });
 
-    private readonly Task _listening;
     private readonly Task _receiving;
     private readonly Task _answering;
     private bool _isProtocolMissing;
+    private bool _hasSentOutsideHost;
 
     public GossipHubLifetimeManager(
-        IHubBusFactory buses, HubFormats<THub> formats, HubPresence presence, ILoggerFactory loggers, TimeProvider? time = null, IHostApplicationLifetime? host = null)
+        HubMessenger messenger, HubFormats<THub> formats, HubPresence presence, ILoggerFactory loggers, TimeProvider? time = null, IHostApplicationLifetime? host = null)
     {
         _hostStopping = host?.ApplicationStopping ?? default;
         _presence = presence;
         _time = time ?? TimeProvider.System;
         _log = new SignalRLog(loggers.CreateLogger(SignalRLog.Category));
         _formats = formats;
-        _bus = buses.Open();
+        _requests = new HubRequests(IsConnected, _time);
+        _bus = new HubBus(messenger, _topics.Server(_requests.ServerId));
         _audiences = new HubAudiences(_bus);
-        _requests = new HubRequests(id => _audiences.Find(id) is not null || _bus.HasOtherSubscribers(_topics.Connection(id)), _time);
-        _listening = _bus.SubscribeAsync(_topics.Server(_requests.ServerId));
         _receiving = ReceiveAsync(_stopping.Token);
         _answering = AnswerAsync(_stopping.Token);
     }
@@ -85,10 +85,10 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     {
         if (_audiences.Find(connection.ConnectionId) is { } client)
         {
-            Task removed = _audiences.RemoveAsync(client);
+            _audiences.Remove(client);
             _requests.ConnectionClosed(client.Id);
             Task offline = client.User is { } user ? _presence.DisconnectedAsync(user) : Task.CompletedTask;
-            await Task.WhenAll(client.FinishAsync(), removed, offline);
+            await Task.WhenAll(client.FinishAsync(), offline);
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     {
         try
         {
-            await _listening.WaitAsync(cancellationToken);
+            await _bus.WaitForOthersAsync().WaitAsync(cancellationToken);
             object? result = await _requests.SendAsync(
                 connectionId,
                 typeof(T),
@@ -209,6 +209,15 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     private async Task SendAsync(
         IEnumerable<string> topics, InvocationMessage invocation, IReadOnlyList<string>? excluded, CancellationToken cancellationToken)
     {
+        if (_bus.IsStarting)
+        {
+            await _bus.WaitForOthersAsync();
+        }
+        else if (!_bus.IsRunning && !Interlocked.Exchange(ref _hasSentOutsideHost, true))
+        {
+            _log.NotRunning(s_hub);
+        }
+
         IReadOnlySet<string> except = excluded is { Count: > 0 } ? excluded.ToHashSet(StringComparer.Ordinal) : ReadOnlySet<string>.Empty;
         var message = new SerializedHubMessage(invocation);
         byte[]? forOthers = null;
@@ -217,7 +226,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
             if (_bus.HasOtherSubscribers(topic))
             {
                 forOthers ??= new HubNotice.Invocation(except, _formats.Serialize(message)).ToBytes();
-                await _bus.PublishAsync(topic, forOthers, cancellationToken);
+                await _bus.PublishAsync(topic, forOthers);
             }
 
             await Task.WhenAll(_audiences.Of(topic).Where(client => !except.Contains(client.Id)).Select(client => client.WriteAsync(message)))
@@ -235,7 +244,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
 
         try
         {
-            await _listening.WaitAsync(cancellationToken);
+            await _bus.WaitForOthersAsync().WaitAsync(cancellationToken);
             await _requests.SendAsync(
                 connectionId,
                 typeof(void),
@@ -249,18 +258,19 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         }
     }
 
-    private Task PublishAsync(string topic, HubNotice notice) => _bus.PublishAsync(topic, notice.ToBytes(), _stopping.Token).AsTask();
+    private Task PublishAsync(string topic, HubNotice notice) => _bus.PublishAsync(topic, notice.ToBytes()).AsTask();
+
+    private bool IsConnected(string connectionId) => _audiences.Find(connectionId) is not null || _bus.HasOtherSubscribers(_topics.Connection(connectionId));
 
     private async Task ReceiveAsync(CancellationToken stopping)
     {
         try
         {
-            await _listening.WaitAsync(stopping);
-            await foreach (BusMessage message in _bus.ReadAsync(stopping))
+            await foreach (Received<ReadOnlyMemory<byte>> message in _bus.ReadAsync(stopping))
             {
                 if (message.Missed > 0)
                 {
-                    _log.Missed(message.Missed, message.Sender, s_hub);
+                    _log.Missed(message.Missed, message.Publisher.Name, s_hub);
                     continue;
                 }
 
@@ -271,7 +281,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
                 catch (Exception exception)
                 {
                     stopping.ThrowIfCancellationRequested();
-                    _log.MessageFailed(message.Sender, s_hub, exception);
+                    _log.MessageFailed(message.Publisher.Name, s_hub, exception);
                 }
             }
         }
@@ -288,9 +298,9 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         }
     }
 
-    private async Task HandleAsync(BusMessage message, CancellationToken stopping)
+    private async Task HandleAsync(Received<ReadOnlyMemory<byte>> message, CancellationToken stopping)
     {
-        switch (HubNotice.Read(message.Bytes))
+        switch (HubNotice.Read(message.Message))
         {
             case HubNotice.Invocation invocation:
                 await DeliverAsync(message, invocation);
@@ -313,7 +323,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     }
 
     /// <summary>Passes on a message of another server. A client that takes nothing is disconnected, because all others wait.</summary>
-    private async Task DeliverAsync(BusMessage source, HubNotice.Invocation invocation)
+    private async Task DeliverAsync(Received<ReadOnlyMemory<byte>> source, HubNotice.Invocation invocation)
     {
         var message = new SerializedHubMessage([.. invocation.Formats.Select(format => new SerializedMessage(format.Key, format.Value))]);
         var full = new List<(HubClient Client, Task HasRoom)>();
@@ -329,7 +339,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
                 if (!_isProtocolMissing)
                 {
                     _isProtocolMissing = true;
-                    _log.ProtocolIsMissing(s_hub, client.Protocol.Name, source.Sender);
+                    _log.ProtocolIsMissing(s_hub, client.Protocol.Name, source.Publisher.Name);
                 }
 
                 continue;

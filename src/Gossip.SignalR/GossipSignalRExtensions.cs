@@ -11,7 +11,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class GossipSignalRExtensions
 {
     /// <summary>
-    /// Lets the hubs of this server reach the clients of all servers in the cluster, and adds <see cref="IPresence"/>. Needs a cluster with a messenger
+    /// Lets the hubs of this server reach the clients of all servers of the application, and adds <see cref="IPresence"/>. Needs a cluster with a messenger
     /// (<c>AddGossip(…).AddMessaging()</c>). All servers must have the same hub protocols.
     /// </summary>
     /// <param name="builder">SignalR.</param>
@@ -23,22 +23,17 @@ public static class GossipSignalRExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         string name = clusterName ?? Options.Options.DefaultName;
-        builder.Services.AddSingleton<IHubBusFactory>(services => new MessengerBuses(Messengers(services, name)));
-        builder.Services.AddSingleton<ISharedUsers>(services => new MapUsers(Messengers(services, name)));
-        return builder.AddHubManager();
-    }
-
-    /// <summary>Adds everything but the connection to other servers.</summary>
-    internal static ISignalRServerBuilder AddHubManager(this ISignalRServerBuilder builder)
-    {
+        builder.Services.AddSingleton(services => MessengerOf(services, name));
         builder.Services.TryAddSingleton(typeof(HubFormats<>));
         builder.Services.Replace(ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(GossipHubLifetimeManager<>)));
         builder.Services.TryAddSingleton<HubPresence>();
         builder.Services.TryAddSingleton<IPresence>(services => services.GetRequiredService<HubPresence>());
+        builder.Services.OpenWithMessenger((services, _) => services.GetRequiredService<HubPresence>().Start(), name);
         return builder;
     }
 
-    private static IMessengerAccessor Messengers(IServiceProvider services, string cluster) =>
-        services.GetKeyedService<IMessengerAccessor>(cluster) ?? throw new InvalidOperationException(
+    private static HubMessenger MessengerOf(IServiceProvider services, string cluster) => services.GetKeyedService<Messenger>(cluster) is { } messenger
+        ? new HubMessenger(messenger, services.GetRequiredKeyedService<IMessengerAccessor>(cluster))
+        : throw new InvalidOperationException(
             $"SignalR needs the messenger of a cluster. Add one: services.AddGossip({(cluster.Length > 0 ? $"\"{cluster}\", " : "")}…).AddMessaging().");
 }

@@ -2,8 +2,8 @@ namespace Gossip.SignalR;
 
 /// <summary>
 /// Tells which users are connected to the hubs of any server. A user is a client's <c>Context.UserIdentifier</c>. Clients without one are not
-/// counted, nor are those whose identifier has more than 250 bytes as UTF-8. Changes on other servers arrive within a fraction of a second. The users of a server that ends without leaving are online until its
-/// failure is detected.
+/// counted. It knows the users of all servers of the application when the host has started. Changes on this server show immediately, and those on
+/// other servers within a fraction of a second. The users of a server that ends without leaving are online until its failure is detected.
 /// </summary>
 public interface IPresence
 {
@@ -19,7 +19,7 @@ public interface IPresence
     /// servers has gone offline. Changes that come faster than they are read are merged for each user, so the last one is never missed.
     /// </summary>
     /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>The changes until the host is disposed.</returns>
+    /// <returns>The changes until the host has stopped.</returns>
     IAsyncEnumerable<OnlineUser> WatchAsync(CancellationToken cancellationToken = default);
 }
 

@@ -29,4 +29,10 @@ internal sealed partial class SignalRLog(ILogger logger)
 
     [LoggerMessage(146, LogLevel.Critical, "Users that connect to other servers or disconnect are no longer noticed")]
     public partial void PresenceFailed(Exception exception);
+
+    [LoggerMessage(147, LogLevel.Warning, "A message of {Hub} reaches no other server, because the host has not started or has stopped. This is logged once")]
+    public partial void NotRunning(string hub);
+
+    [LoggerMessage(148, LogLevel.Warning, "Other servers are not told that a user is online here")]
+    public partial void UserNotShared(Exception exception);
 }

@@ -28,7 +28,7 @@ internal abstract class ClusterHubTests : HubTests
     {
         HubServer server = await HubServer.StartAsync(signalR =>
         {
-            signalR.Services.AddGossip(Options($"server {number}")).Configure(options => options.Seeds = _seeds).AddMessaging();
+            signalR.Services.AddGossip(Options($"server {number}")).Configure(options => options.Seeds = _seeds).AddMessaging(HubCluster.Patient);
             signalR.AddMessagePackProtocol().AddGossip();
         });
         _seeds = [server.Services.GetRequiredService<Cluster>().LocalMember.EndPoint.ToString()];
@@ -105,19 +105,6 @@ internal sealed class GossipHubTests : ClusterHubTests
         await First.Hub.Clients.All.SendAsync("Say", "last");
         Assert.That(await clients[0].UntilAsync("last"), Is.EqualTo(numbers));
         Assert.That(await clients[1].UntilAsync("last"), Is.EqualTo(numbers));
-    }
-
-    [Test]
-    public async Task Users_are_online_until_they_or_their_server_are_gone()
-    {
-        await using IAsyncEnumerator<OnlineUser> watch = First.Services.GetRequiredService<IPresence>().WatchAsync().GetAsyncEnumerator();
-        await using TestClient client = await First.ConnectAsync("ada");
-        await Second.ConnectAsync("ada");
-        await WaitForAsync(watch, "ada on server 0, server 1");
-        _hosts.CutOff(Second.Services.GetRequiredService<Cluster>());
-        await WaitForAsync(watch, "ada on server 0");
-        await client.Connection.StopAsync();
-        await WaitForAsync(watch, "ada is offline");
     }
 
     [Test]

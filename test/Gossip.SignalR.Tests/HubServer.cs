@@ -24,6 +24,8 @@ internal sealed class HubServer : IAsyncDisposable
 
     public IServiceProvider Services => _application.Services;
 
+    public IPresence Presence => Services.GetRequiredService<IPresence>();
+
     public static async Task<HubServer> StartAsync(Action<ISignalRServerBuilder> connect, params ILoggerProvider[] logs)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -499,16 +499,6 @@ internal abstract class HubTests
         return (clients, [.. sent]);
     }
 
-    /// <summary>Waits until the watch tells this.</summary>
-    protected static async Task WaitForAsync(IAsyncEnumerator<OnlineUser> watch, string expected)
-    {
-        do
-        {
-            Assert.That(await watch.MoveNextAsync().AsTask().WaitAsync(TestClient.Enough));
-        }
-        while (watch.Current.ToString() != expected);
-    }
-
     protected static async Task<T> InvokeAsync<T>(ISingleClientProxy client, string method, params object?[] arguments)
     {
         using var deadline = new CancellationTokenSource(TestClient.Enough);

@@ -6,7 +6,7 @@ namespace Gossip.SignalR.Clients;
 /// The clients of this server by topic: all of them, each connection, user and group. This server subscribes to a topic while it has a client
 /// there.
 /// </summary>
-internal sealed class HubAudiences(IHubBus bus)
+internal sealed class HubAudiences(HubBus bus)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, HubClient> _clients = new(StringComparer.Ordinal);
@@ -24,12 +24,15 @@ internal sealed class HubAudiences(IHubBus bus)
     }
 
     /// <summary>Removes a client from all of its topics.</summary>
-    public Task RemoveAsync(HubClient client)
+    public void Remove(HubClient client)
     {
         lock (_lock)
         {
             _clients.Remove(client.Id);
-            return Task.WhenAll(client.Topics.ToArray().Select(topic => Leave(client, topic)).ToArray());
+            foreach (string topic in client.Topics.ToArray())
+            {
+                Leave(client, topic);
+            }
         }
     }
 
@@ -57,7 +60,18 @@ internal sealed class HubAudiences(IHubBus bus)
     {
         lock (_lock)
         {
-            return !_clients.TryGetValue(connectionId, out HubClient? client) ? null : isAdded ? Enter(client, topic) : Leave(client, topic);
+            if (!_clients.TryGetValue(connectionId, out HubClient? client))
+            {
+                return null;
+            }
+
+            if (isAdded)
+            {
+                return Enter(client, topic);
+            }
+
+            Leave(client, topic);
+            return Task.CompletedTask;
         }
     }
 
@@ -77,21 +91,13 @@ internal sealed class HubAudiences(IHubBus bus)
         return audience.Subscribed;
     }
 
-    private Task Leave(HubClient client, string topic)
+    private void Leave(HubClient client, string topic)
     {
-        if (!client.Topics.Remove(topic))
+        if (client.Topics.Remove(topic) && _audiences[topic].RemoveIsLast(client))
         {
-            return Task.CompletedTask;
+            _audiences.Remove(topic);
+            bus.Unsubscribe(topic);
         }
-
-        Audience audience = _audiences[topic];
-        if (!audience.RemoveIsLast(client))
-        {
-            return Task.CompletedTask;
-        }
-
-        _audiences.Remove(topic);
-        return bus.UnsubscribeAsync(topic);
     }
 
     private sealed class Audience(Task subscribed)

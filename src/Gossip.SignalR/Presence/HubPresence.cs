@@ -1,10 +1,14 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Gossip.Messaging;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.SignalR.Presence;
 
-/// <summary>Counts the clients of each user on this server, shares which users it has, and collects those of all servers.</summary>
+/// <summary>
+/// Counts the clients of each user on this server, shares which users it has, and collects those of the other servers. A change on this server can
+/// be read as soon as it is made.
+/// </summary>
 internal sealed class HubPresence : IPresence, IAsyncDisposable
 {
     private readonly Lock _lock = new();
@@ -12,15 +16,17 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
     private readonly Dictionary<string, OnlineUser> _users = new(StringComparer.Ordinal);
     private readonly HashSet<Watcher> _watchers = [];
     private readonly CancellationTokenSource _stopping = new();
-    private readonly ISharedUsers _shared;
+    private readonly Messenger _messenger;
+    private readonly MapUsers _shared;
     private readonly SignalRLog _log;
-    private readonly Task _following;
+    private Task? _following;
+    private bool _hasEnded;
 
-    public HubPresence(ISharedUsers shared, ILoggerFactory loggers)
+    public HubPresence(HubMessenger host, ILoggerFactory loggers)
     {
-        _shared = shared;
+        _messenger = host.Messenger;
+        _shared = new MapUsers(_messenger);
         _log = new SignalRLog(loggers.CreateLogger(SignalRLog.Category));
-        _following = FollowAsync(_stopping.Token);
     }
 
     /// <inheritdoc />
@@ -35,9 +41,21 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         }
     }
 
+    /// <summary>Begins to follow the other servers. The messenger is not ready before their users can be read here.</summary>
+    public void Start()
+    {
+        if (_following is null)
+        {
+            var loaded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _messenger.LoadBeforeReady("the users that are online", loaded.Task.WaitAsync);
+            _following = FollowAsync(loaded, _stopping.Token);
+        }
+    }
+
     /// <inheritdoc />
     public bool IsOnline(string user)
     {
+        ArgumentNullException.ThrowIfNull(user);
         lock (_lock)
         {
             return _users.ContainsKey(user);
@@ -51,7 +69,7 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         {
             int clients = _clients.GetValueOrDefault(user);
             _clients[user] = clients + 1;
-            return clients == 0 ? _shared.AddAsync(user) : Task.CompletedTask;
+            return clients == 0 ? ChangeOwnAsync(user, isThere: true) : Task.CompletedTask;
         }
     }
 
@@ -66,7 +84,7 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
             }
 
             _clients.Remove(user);
-            return _shared.RemoveAsync(user);
+            return ChangeOwnAsync(user, isThere: false);
         }
     }
 
@@ -80,6 +98,10 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
             _watchers.Add(watcher);
             watcher.Changed.UnionWith(_users.Keys);
             watcher.Signal.Writer.TryWrite(true);
+            if (_hasEnded)
+            {
+                watcher.Signal.Writer.TryComplete();
+            }
         }
 
         try
@@ -119,7 +141,26 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _following;
+        await (_following ?? Task.CompletedTask);
+        EndWatches();
+    }
+
+    /// <summary>Called under the lock, so that the map gets the changes of a user in their order. A failure does not cost the client its connection.</summary>
+    private async Task ChangeOwnAsync(string user, bool isThere)
+    {
+        Apply(new UserChange(user, _messenger.NodeName, isThere));
+        try
+        {
+            await (isThere ? _shared.AddAsync(user) : _shared.RemoveAsync(user));
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the messenger has stopped, and its entries have gone with it
+        }
+        catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
+        {
+            _log.UserNotShared(exception);
+        }
     }
 
     private OnlineUser[] TakeChanges(Watcher watcher)
@@ -132,16 +173,29 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         }
     }
 
-    private async Task FollowAsync(CancellationToken stopping)
+    private async Task FollowAsync(TaskCompletionSource loaded, CancellationToken stopping)
     {
         try
         {
-            await foreach (SharedUserChange change in _shared.WatchAsync(stopping))
+            await _shared.WaitUntilLoadedAsync(stopping);
+            await using IAsyncEnumerator<UserChange> changes = _shared.WatchAsync(stopping).GetAsyncEnumerator(stopping);
+            while (true)
             {
-                Apply(change);
+                ValueTask<bool> next = changes.MoveNextAsync();
+                if (!next.IsCompleted)
+                {
+                    loaded.TrySetResult(); // everything that the map has is applied
+                }
+
+                if (!await next)
+                {
+                    return;
+                }
+
+                Apply(changes.Current);
             }
         }
-        catch (OperationCanceledException)
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
             return; // the host stops, or has failed to start
         }
@@ -152,9 +206,18 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
                 _log.PresenceFailed(exception);
             }
         }
+        finally
+        {
+            loaded.TrySetResult();
+            EndWatches();
+        }
+    }
 
+    private void EndWatches()
+    {
         lock (_lock)
         {
+            _hasEnded = true;
             foreach (Watcher watcher in _watchers)
             {
                 watcher.Signal.Writer.TryComplete();
@@ -162,7 +225,7 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         }
     }
 
-    private void Apply(SharedUserChange change)
+    private void Apply(UserChange change)
     {
         lock (_lock)
         {

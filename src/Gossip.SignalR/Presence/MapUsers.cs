@@ -1,52 +1,61 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using Gossip.Messaging;
 
 namespace Gossip.SignalR.Presence;
 
-/// <summary>Keeps the users in a replicated map, in entries that their server owns. The key is the name of the server, a line feed and the user.</summary>
-internal sealed class MapUsers(IMessengerAccessor messengers) : ISharedUsers
+/// <summary>
+/// The users of each server, in entries of a replicated map that go with their server. The key is the name of the server, a line feed and the user.
+/// If the map does not take that text as a key, it is the value, and the key is its hash.
+/// </summary>
+internal sealed class MapUsers(Messenger messenger)
 {
-    /// <inheritdoc />
-    public async Task AddAsync(string user)
+    private readonly ReplicatedMap<string> _map = messenger.Map<string>("signalr/users", new ReplicatedMapOptions { Scope = MessageScope.Application });
+
+    /// <summary>Adds a user to those of this server. Calls take effect in their order.</summary>
+    public ValueTask AddAsync(string user)
     {
-        Messenger messenger = await messengers.WaitUntilStartedAsync();
-        if (KeyOf(messenger, user) is { } key)
-        {
-            await Map(messenger).SetOwnedAsync(key, "");
-        }
+        (string key, string value) = EntryOf(user);
+        return _map.SetOwnedAsync(key, value);
     }
 
-    /// <inheritdoc />
-    public async Task RemoveAsync(string user)
-    {
-        Messenger messenger = await messengers.WaitUntilStartedAsync();
-        if (KeyOf(messenger, user) is { } key)
-        {
-            await Map(messenger).RemoveAsync(key);
-        }
-    }
+    /// <summary>Removes a user from those of this server.</summary>
+    public async ValueTask RemoveAsync(string user) => await _map.RemoveAsync(EntryOf(user).Key);
 
-    /// <inheritdoc />
-    public async IAsyncEnumerable<SharedUserChange> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <inheritdoc cref="ReplicatedMap{T}.WaitUntilLoadedAsync"/>
+    public Task WaitUntilLoadedAsync(CancellationToken cancellationToken) => _map.WaitUntilLoadedAsync(cancellationToken);
+
+    /// <summary>Watches the users of the other servers. Those that are there now come first, without a wait.</summary>
+    public async IAsyncEnumerable<UserChange> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        Messenger messenger = await messengers.WaitUntilStartedAsync(cancellationToken);
-        await foreach (MapChange<string> change in Map(messenger).WatchAsync(cancellationToken))
+        // A removal has no value.
+        var textsOfHashes = new Dictionary<string, string>(StringComparer.Ordinal);
+        await foreach (MapChange<string> change in _map.WatchAsync(cancellationToken))
         {
-            int end = change.Key.IndexOf('\n', StringComparison.Ordinal);
-            if (end > 0)
+            string text = change.Value is { Length: > 0 } value ? textsOfHashes[change.Key] = value
+                : textsOfHashes.Remove(change.Key, out string? former) ? former
+                : change.Key;
+            if (text.Split('\n', 2) is [{ Length: > 0 } server, var user] && server != messenger.NodeName)
             {
-                yield return new SharedUserChange(change.Key[(end + 1)..], change.Key[..end], !change.IsRemoved);
+                yield return new UserChange(user, server, !change.IsRemoved);
             }
         }
     }
 
-    private static ReplicatedMap<string> Map(Messenger messenger) => messenger.Map<string>("signalr/users");
-
-    /// <summary>The key, or <see langword="null"/> if the map does not take it.</summary>
-    private static string? KeyOf(Messenger messenger, string user)
+    private (string Key, string Value) EntryOf(string user)
     {
-        string key = $"{messenger.Cluster.LocalMember.Name}\n{user}";
-        return Encoding.UTF8.GetByteCount(key) <= Messenger.MaximumNameLength ? key : null;
+        string text = $"{messenger.NodeName}\n{user}";
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
+        return bytes.Length <= Messenger.MaximumNameLength && Encoding.UTF8.GetString(bytes) == text
+            ? (text, "")
+            : (Convert.ToHexString(SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan()))), text);
     }
 }
+
+/// <summary>A user that was added to those of a server, or removed.</summary>
+/// <param name="User">The identifier of the user.</param>
+/// <param name="Server">The name of the server.</param>
+/// <param name="IsThere">Whether the user was added.</param>
+internal readonly record struct UserChange(string User, string Server, bool IsThere);

@@ -1,0 +1,14 @@
+using Gossip.Messaging;
+
+namespace Gossip.SignalR;
+
+/// <summary>The messenger of the cluster to which the hubs belong.</summary>
+/// <param name="messenger">The messenger, which exists before its host starts.</param>
+/// <param name="started">Tells whether the host has started it.</param>
+internal sealed class HubMessenger(Messenger messenger, IMessengerAccessor started)
+{
+    public Messenger Messenger => messenger;
+
+    /// <summary>Whether the host has started the messenger, and has not stopped it. It may still be linking with other servers.</summary>
+    public bool IsRunning => started.Current is { State: not MessengerState.Stopped };
+}
