@@ -7,7 +7,7 @@ namespace Gossip.Caching;
 /// Follows the topics on which the caches of all instances announce changes, until it is disposed or the messenger closes. Handles one notice at a
 /// time, those of one instance in the order in which it sent them.
 /// </summary>
-internal sealed class CacheNotices<T>(IMessengerAccessor messengers, ILogger logger, string[] topics, Func<Received<T>, ValueTask> handle)
+internal sealed class CacheNotices<T>(Messenger messenger, ILogger logger, string[] topics, Func<Received<T>, ValueTask> handle)
     : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -22,7 +22,7 @@ internal sealed class CacheNotices<T>(IMessengerAccessor messengers, ILogger log
     {
         var subscribed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _running = RunAsync(subscribed, _stopping.Token);
-        return messengers.Current is null ? Task.CompletedTask : subscribed.Task;
+        return subscribed.Task;
     }
 
     /// <inheritdoc />
@@ -36,8 +36,7 @@ internal sealed class CacheNotices<T>(IMessengerAccessor messengers, ILogger log
     {
         try
         {
-            Messenger messenger = await messengers.WaitUntilStartedAsync(cancellationToken).ConfigureAwait(false);
-            Subscription<T> subscription = messenger.Subscribe<T>();
+            Subscription<T> subscription = messenger.Subscribe<T>(MessageScope.Application);
             await using (subscription.ConfigureAwait(false))
             {
                 foreach (string topic in topics)

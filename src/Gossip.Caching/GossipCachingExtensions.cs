@@ -4,7 +4,6 @@ using Gossip.Hosting;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ZiggyCreatures.Caching.Fusion;
 
@@ -18,7 +17,7 @@ public static class GossipCachingExtensions
 
     /// <summary>
     /// Uses the cluster as the backplane: what is set, removed, expired or cleared on one instance expires on all others. An instance that missed
-    /// notices expires all its entries. Adds the cluster and its <see cref="Messenger"/> to the host, unless they are there.
+    /// notices expires all its entries. The cache is created when the host starts. Adds the cluster and its <see cref="Messenger"/> to the host, unless they are there.
     /// </summary>
     /// <param name="builder">The cache.</param>
     /// <param name="cluster">The name with which the cluster was added; by default the one without a name.</param>
@@ -27,8 +26,15 @@ public static class GossipCachingExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         AddMessaging(builder.Services, cluster);
-        return builder.WithBackplane(services => new GossipBackplane(
-            services, services.GetRequiredKeyedService<IMessengerAccessor>(cluster), services.GetRequiredService<ILogger<GossipBackplane>>()));
+        builder.Services.OpenWithMessenger((services, _) => services.GetRequiredService<IFusionCacheProvider>().GetCache(builder.CacheName), cluster);
+        return builder
+            .WithOptions(options => options.WaitForInitialBackplaneSubscribe = true)
+            .WithDefaultEntryOptions(options => options.AllowBackgroundBackplaneOperations = false)
+            .WithBackplane(services => new GossipBackplane(
+                services,
+                services.GetRequiredKeyedService<Messenger>(cluster),
+                services.GetRequiredKeyedService<IMessengerAccessor>(cluster),
+                services.GetRequiredService<ILogger<GossipBackplane>>()));
     }
 
     /// <summary>
@@ -61,11 +67,13 @@ public static class GossipCachingExtensions
         services.Add(ServiceDescriptor.KeyedSingleton(typeof(HybridCache), Wrapped, type));
         services.AddSingleton<HybridCache>(provider => new GossipHybridCache(
             provider.GetRequiredKeyedService<HybridCache>(Wrapped), provider.GetRequiredKeyedService<IMessengerAccessor>(cluster), includeSet));
-        services.AddSingleton<IHostedService>(provider => new HybridCacheListener(
+        services.AddSingleton(provider => new HybridCacheListener(
             provider.GetRequiredKeyedService<HybridCache>(Wrapped),
             provider.GetRequiredService<IMemoryCache>(),
-            provider.GetRequiredKeyedService<IMessengerAccessor>(cluster),
+            provider.GetRequiredKeyedService<Messenger>(cluster),
             provider.GetRequiredService<ILogger<HybridCacheListener>>()));
+        services.OpenWithMessenger(
+            (provider, messenger) => messenger.LoadBeforeReady("the subscription of the cache", provider.GetRequiredService<HybridCacheListener>().StartAsync), cluster);
         return builder;
     }
 

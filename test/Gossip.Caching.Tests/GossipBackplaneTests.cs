@@ -15,6 +15,22 @@ public sealed class GossipBackplaneTests
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
 
     [Test]
+    public async Task A_job_with_the_documented_setup_reaches_a_cache_that_was_just_resolved()
+    {
+        await using var hosts = new GossipHosts();
+        IHost server = await hosts.StartAsync(services => services.AddFusionCache().WithGossipBackplane());
+        IHost job = hosts.Build(services => services.AddFusionCache().WithGossipBackplane());
+        await job.StartAsync();
+        IFusionCache cache = server.Services.GetRequiredService<IFusionCache>();
+        await cache.SetAsync("price", 1, options => options.SetDuration(Long).SetSkipBackplaneNotifications(true));
+
+        await job.Services.GetRequiredService<IFusionCache>().RemoveAsync("price");
+        await job.StopAsync();
+
+        await Eventually.Async(() => !cache.TryGet<int>("price").HasValue);
+    }
+
+    [Test]
     public async Task An_instance_that_was_cut_off_expires_its_entries()
     {
         await using var hosts = new GossipHosts { KeepsMessages = false };

@@ -41,6 +41,7 @@ internal sealed class GossipHosts : IAsyncDisposable
                 options.Transport = transport;
                 _ = KeepsMessages ? options.Patient() : options.Watchful();
             })
+            .AddMessaging(options => options.StartTimeout = options.FlushTimeout = Patience.Limit)
             .AddMessaging(options => options.MaximumLogBytes = KeepsMessages ? options.MaximumLogBytes : 0);
         configure(builder.Services);
         IHost host = builder.Build();

@@ -7,7 +7,8 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 namespace Gossip.Caching.Fusion;
 
 /// <summary>Carries the notices of one FusionCache over a topic. The cache subscribes when it is created and unsubscribes when it is disposed.</summary>
-internal sealed class GossipBackplane(IServiceProvider services, IMessengerAccessor messengers, ILogger<GossipBackplane> logger) : IFusionCacheBackplane
+internal sealed class GossipBackplane(IServiceProvider services, Messenger messenger, IMessengerAccessor messengers, ILogger<GossipBackplane> logger)
+    : IFusionCacheBackplane
 {
     /// <summary>The name of the topic. The cache may publish before it has subscribed, and only the subscription names the channel.</summary>
     private readonly TaskCompletionSource<string> _topic = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,7 +20,7 @@ internal sealed class GossipBackplane(IServiceProvider services, IMessengerAcces
     {
         string topic = options.ChannelName ?? options.CacheName;
         _topic.TrySetResult(topic);
-        var notices = new CacheNotices<byte[]>(messengers, logger, [topic], received => HandleAsync(received, options));
+        var notices = new CacheNotices<byte[]>(messenger, logger, [topic], received => HandleAsync(received, options));
         if (Interlocked.Exchange(ref _notices, notices) is { } former)
         {
             await former.DisposeAsync().ConfigureAwait(false);
