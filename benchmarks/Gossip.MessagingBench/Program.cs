@@ -20,11 +20,14 @@ subscribe.SetAction(async parsed =>
     await Worker.SubscribeAsync(bus);
 });
 
+var busyLink = new Command("busy-link", "Compares a ping with a short message while a topic fills a slow line, over TLS.");
+busyLink.SetAction(_ => BusyLink.MeasureAsync());
+
 var lengths = new Option<int[]>("--bytes") { Description = "The lengths of the messages.", DefaultValueFactory = _ => [100, 10_000], AllowMultipleArgumentsPerToken = true };
 var rate = new Option<int>("--rate") { Description = "The messages a second at which the latency is measured.", DefaultValueFactory = _ => 1000 };
 var seconds = new Option<double>("--seconds") { Description = "How long the latency is measured in each round.", DefaultValueFactory = _ => 1 };
 var rounds = new Option<int>("--rounds") { Description = "The number of rounds. The median counts.", DefaultValueFactory = _ => 35 };
-var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, publish, subscribe };
+var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, publish, subscribe, busyLink };
 root.SetAction(async parsed =>
 {
     int port = FreePort();

@@ -1,8 +1,6 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.Text;
 using Gossip.Security;
-using Gossip.Tests.Transports.Tls;
 using Gossip.Transports.Tls;
 using Gossip.Wire;
 
@@ -108,33 +106,6 @@ public sealed class TlsTests
 
         await Assert.ThatAsync(() => alice.PingAsync(bob.LocalMember, _limit.Token), Throws.Nothing);
         handshakes.Set();
-    }
-
-    /// <summary>
-    /// Shows why packets avoid a busy link (docs/architecture.md). A short reliable message goes before all data that waits for
-    /// its link, as a ping would, but not before the data that the kernel has taken.
-    /// </summary>
-    [Test]
-    [Explicit("measures; needs a slow network")]
-    public async Task A_ping_is_faster_than_a_message_on_a_busy_link()
-    {
-        await using Cluster alice = await StartAsync("alice", GossipOptions.Lan()), bob = await StartAsync("bob", GossipOptions.Lan());
-        await bob.JoinAsync([$"alice/{alice.LocalMember.EndPoint}"], _limit.Token);
-        await using Messenger first = Messenger.Start(alice, SocketTests.Patient), second = Messenger.Start(bob, SocketTests.Patient);
-        await second.Subscribe<byte[]>().AddAsync("bulk", _limit.Token);
-        List<double> pings = [], messages = [];
-
-        for (long began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began).TotalSeconds < 20;)
-        {
-            await first.PublishAsync("bulk", new byte[4 << 20], _limit.Token);
-            pings.Add((await alice.PingAsync(bob.LocalMember, _limit.Token)).TotalMilliseconds);
-            long sent = Stopwatch.GetTimestamp();
-            await alice.SendAsync(bob.LocalMember, new byte[50], Delivery.Reliable, _limit.Token);
-            messages.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
-        }
-
-        TestContext.Out.WriteLine($"ping: {pings.Order().ElementAt(pings.Count / 2):0} ms (median), {pings.Max():0} ms (longest)");
-        TestContext.Out.WriteLine($"link: {messages.Order().ElementAt(pings.Count / 2):0} ms (median), {messages.Max():0} ms (longest)");
     }
 
     private async Task<byte[]> ExchangeAsync(TlsTransport from, Cluster to, ArrayBufferWriter<byte> message)

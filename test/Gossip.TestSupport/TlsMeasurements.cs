@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Gossip.Tests.Transports.Tls;
+namespace Gossip.TestSupport;
 
 /// <summary>What one node's TLS transport measures, as any user of the meter can: by the instrument's name, and the reason after it.</summary>
 internal sealed class TlsMeasurements : IDisposable
