@@ -1,5 +1,4 @@
 using System.Text;
-using Gossip.Links;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Topics;

@@ -1,4 +1,3 @@
-using Gossip.Links;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
-using Gossip.Links;
 using Gossip.Messaging.Keys;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;

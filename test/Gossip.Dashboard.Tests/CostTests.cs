@@ -21,8 +21,8 @@ internal sealed class CostTests
         await using Cluster first = await StartAsync("first"), second = await StartAsync("second");
         await second.JoinAsync([$"{first.LocalMember.EndPoint}"]);
         await using Messenger asker = Messenger.Start(first), asked = Messenger.Start(second);
-        Assert.That(await asker.Reports.AskAsync(second.LocalMember, CancellationToken.None), Is.Not.Null);
-        var node = new MadeUpNode(500) { Asking = cancelled => asker.Reports.AskAsync(second.LocalMember, cancelled) };
+        Assert.That(await asker.AskForReportAsync(second.LocalMember, CancellationToken.None), Is.Not.Null);
+        var node = new MadeUpNode(500) { Asking = cancelled => asker.AskForReportAsync(second.LocalMember, cancelled) };
         await using Site site = await Site.StartAsync(node, isReal: true);
         await MeasureAsync(TimeSpan.FromSeconds(2));
         double without = await MeasureAsync(Span);

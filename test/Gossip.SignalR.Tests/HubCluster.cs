@@ -45,7 +45,8 @@ internal sealed class HubCluster : IAsyncDisposable
     /// <summary>Adds the next node, with a messenger.</summary>
     public void AddNode(IServiceCollection services, string? application = null) =>
         services.AddGossip(Hosts.Quick($"server {_count++}"))
-            .Configure(options => (options.Seeds, options.Application) = (_seeds, application))
+            .Configure(options => options.Seeds = _seeds)
+            .ConfigureHosting(options => options.Application = application)
             .AddMessaging(Patient);
 
     /// <summary>Has later nodes join this one.</summary>

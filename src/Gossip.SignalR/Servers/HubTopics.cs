@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Gossip.Messaging.Topics;
+using Gossip.Messaging;
 
 namespace Gossip.SignalR.Servers;
 
@@ -30,6 +30,6 @@ internal sealed class HubTopics(Type hub)
     {
         // The way through UTF-8 replaces what is not valid Unicode.
         byte[] name = Encoding.UTF8.GetBytes($"signalr/{hub}/{kind}/{id}");
-        return name.Length <= TopicMessage.MaximumNameLength ? Encoding.UTF8.GetString(name) : $"signalr/{Convert.ToHexString(SHA256.HashData(name))}";
+        return name.Length <= Messenger.MaximumNameLength ? Encoding.UTF8.GetString(name) : $"signalr/{Convert.ToHexString(SHA256.HashData(name))}";
     }
 }

@@ -1,0 +1,35 @@
+namespace Gossip.Links;
+
+/// <summary>A <see cref="Link"/>, as the protocol on it sees it.</summary>
+internal interface IDataLink
+{
+    /// <inheritdoc cref="Link.IsOutdated"/>
+    bool IsOutdated { get; }
+
+    /// <inheritdoc cref="Link.HasMemberClosed"/>
+    bool HasMemberClosed { get; }
+
+    /// <inheritdoc cref="Link.HasMemberLeft"/>
+    bool HasMemberLeft { get; }
+
+    /// <inheritdoc cref="Link.HasMemberDeclined"/>
+    bool HasMemberDeclined { get; }
+
+    /// <inheritdoc cref="Link.Attach"/>
+    void Attach(ILinkProtocol protocol);
+
+    /// <inheritdoc cref="Link.Wake"/>
+    void Wake(bool onThisThread = false);
+
+    /// <inheritdoc cref="Link.Close"/>
+    void Close(TimeSpan? patience = null);
+
+    /// <inheritdoc cref="Link.Abort"/>
+    void Abort();
+
+    /// <summary>Ends the link after a while, on another thread.</summary>
+    void AbortAfter(TimeSpan delay);
+
+    /// <inheritdoc cref="Link.WaitForEndAsync"/>
+    Task WaitForEndAsync(CancellationToken cancellationToken);
+}
