@@ -2,9 +2,8 @@ using Gossip;
 using Gossip.DataProtection;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.AspNetCore.DataProtection.Repositories;
+using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -14,8 +13,8 @@ namespace Microsoft.AspNetCore.DataProtection;
 public static class GossipDataProtectionExtensions
 {
     /// <summary>
-    /// Keeps the keys in a folder of this instance, and exchanges them with all other instances. What one of them protects, such as a login cookie,
-    /// the others can read. A new instance gets their keys before it would make one of its own. Needs a cluster with a messenger
+    /// Keeps the keys in a folder of this instance, and exchanges them with the other instances of its application. What one of them protects, such as
+    /// a login cookie, the others can read. A new instance gets their keys before it would make one of its own. Needs a cluster with a messenger
     /// (<c>AddGossip(…).AddMessaging()</c>), and the host does not start unless the cluster is encrypted and the folder is writable.
     /// </summary>
     /// <param name="builder">The data protection.</param>
@@ -27,7 +26,7 @@ public static class GossipDataProtectionExtensions
     /// <remarks>
     /// The keys are as secret in the folder as on any disk. To encrypt them there as well, use a certificate that all instances have
     /// (<c>ProtectKeysWithCertificate</c>). If the instances run from folders with different paths, give them one name with
-    /// <c>SetApplicationName</c>.
+    /// <c>SetApplicationName</c>. Keys stay within <c>Gossip:Application</c>; without that option, within one <c>SetApplicationName</c>.
     /// </remarks>
     public static IDataProtectionBuilder PersistKeysToGossip(this IDataProtectionBuilder builder, string folder)
     {
@@ -48,30 +47,24 @@ public static class GossipDataProtectionExtensions
         services.AddSingleton(provider => new KeyLog(provider.GetRequiredService<ILoggerFactory>()));
         services.AddSingleton(provider => provider.GetService<IMessengerAccessor>() is null
             ? throw new InvalidOperationException("PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging().")
-            : new KeyRepository(new FileSystemXmlRepository(Writable(folder), provider.GetRequiredService<ILoggerFactory>())));
+            : new KeyRepository(KeyFolder.Open(folder, provider.GetRequiredService<ILoggerFactory>()), provider.GetRequiredService<KeyLog>()));
         services.AddSingleton(provider => new KeyExchange(
             provider.GetRequiredService<KeyRepository>(),
+            provider.GetRequiredService<IKeyManager>(),
+            ApplicationName.Of(provider),
             provider.GetRequiredService<Messenger>(),
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider,
             provider.GetRequiredService<KeyLog>()));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredService<KeyExchange>().Open(provider.GetRequiredService<Cluster>()));
-        services.Replace(ServiceDescriptor.Singleton<IKeyManager>(
-            provider => new SharedKeyManager(ActivatorUtilities.CreateInstance<XmlKeyManager>(provider), provider.GetRequiredService<KeyRepository>())));
-    }
 
-    /// <summary>An instance that cannot store keys rejects every login. It must not start, or a deployment would replace the working ones.</summary>
-    private static DirectoryInfo Writable(string folder)
-    {
-        try
+        // A provider of the application's own stays as it is.
+        ServiceDescriptor? ring = services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider) && !service.IsKeyedService);
+        if (ring?.ImplementationType?.Assembly == typeof(IKeyRingProvider).Assembly)
         {
-            DirectoryInfo directory = Directory.CreateDirectory(folder);
-            File.Create(Path.Combine(directory.FullName, $"{Guid.NewGuid():N}.tmp"), bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
-            return directory;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new InvalidOperationException(
-                $"PersistKeysToGossip cannot write to the folder '{folder}'. Choose a writable folder, or mount a volume there. {exception.Message}", exception);
+            services[services.IndexOf(ring)] = ServiceDescriptor.Singleton<IKeyRingProvider>(provider => new CurrentKeyRing(
+                provider.GetRequiredService<KeyRepository>(),
+                provider.GetRequiredService<IKeyManager>(),
+                manager => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, manager)));
         }
     }
 }

@@ -1,23 +1,25 @@
 using System.Threading.Channels;
 using System.Xml;
 using Gossip.Messaging;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
 
 namespace Gossip.DataProtection;
 
 /// <summary>
-/// Keeps the keys of all instances equal. Keys are few, so each message has all keys of its sender. An instance publishes them when it has started
-/// and after each change of its own. It compares them with those of all others before it is ready, and after any sign that they differ.
+/// Keeps the keys of an application's instances equal. Keys are few, so each message has all keys of its sender. An instance publishes them when it
+/// has started and after each change of its own. It compares them with those of all others before it is ready, and after any sign that they differ.
 /// </summary>
 /// <remarks>Commit 5f4fbe9 uses the same topic and request. It publishes single elements, and its requests are empty.</remarks>
-internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeProvider time, KeyLog log) : IAsyncDisposable
+internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, ApplicationName application, Messenger messenger, TimeProvider time, KeyLog log)
+    : IAsyncDisposable
 {
     private const string Name = "gossip: data protection keys";
 
     /// <summary>How long this instance waits before it repeats a comparison that failed.</summary>
     private static readonly TimeSpan TimeToRecover = TimeSpan.FromSeconds(30);
 
-    private readonly Request<string, string> _comparison = messenger.Request<string, string>(Name);
-    private readonly Subscription<string> _subscription = messenger.Subscribe<string>();
+    private readonly Request<string, string> _comparison = messenger.Request<string, string>(Name, MessageScope.Application);
+    private readonly Subscription<string> _subscription = messenger.Subscribe<string>(MessageScope.Application);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
 
@@ -28,7 +30,7 @@ internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeP
     private readonly List<Task> _running = [];
 
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
-    /// <exception cref="InvalidOperationException">The cluster is not encrypted.</exception>
+    /// <exception cref="InvalidOperationException">The cluster is not encrypted, or a file is damaged.</exception>
     public void Open(Cluster cluster)
     {
         if (!cluster.IsEncrypted)
@@ -38,7 +40,7 @@ internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeP
                 + "instances, for example Gossip:Keys in the configuration; `openssl rand -base64 32` makes one.");
         }
 
-        _ = keys.Read(); // an instance with a damaged file must not start
+        keys.Open();
         _comparison.Answer((request, member, _) => ValueTask.FromResult(Answer(request, member)));
         Own(ReceiveAsync());
         Own(CompareWhenInDoubtAsync());
@@ -96,7 +98,7 @@ internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeP
     {
         try
         {
-            await messenger.PublishAsync(Name, Describe()).ConfigureAwait(false);
+            await messenger.PublishAsync(Name, TextOf(keys.Read())).ConfigureAwait(false);
         }
         catch (ObjectDisposedException)
         {
@@ -117,7 +119,7 @@ internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeP
         {
             try
             {
-                if (received.Missed > 0 || Take(received.Message, received.Publisher))
+                if (received.Missed > 0 || (Take(received.Message, received.Publisher) is { } theirs && keys.Read().Except(theirs).Count > 0))
                 {
                     Doubt();
                 }
@@ -154,7 +156,7 @@ internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeP
         bool isComplete = true;
         try
         {
-            await foreach (Answer<string> answer in _comparison.AskAllAsync(Describe(), cancellationToken).ConfigureAwait(false))
+            await foreach (Answer<string> answer in _comparison.AskAllAsync(TextOf(keys.Read()), cancellationToken).ConfigureAwait(false))
             {
                 if (answer.IsAnswered)
                 {
@@ -186,31 +188,28 @@ internal sealed class KeyExchange(KeyRepository keys, Messenger messenger, TimeP
         {
             Doubt(); // 5f4fbe9 asks each instance that it meets, and does not bring its own keys
         }
-        else
-        {
-            Take(request, member);
-        }
 
-        return Describe();
+        return TextOf(request is "" || Take(request, member) is not null ? keys.Read() : KeySet.Empty);
     }
 
-    private string Describe() => new KeyMessage(keys.Read()).ToText();
+    private string TextOf(KeySet set) => new KeyMessage(application, set).ToText();
 
     /// <summary>Takes what is new in a message.</summary>
-    /// <returns>Whether the message lacks something that this instance has.</returns>
-    private bool Take(string text, Member sender)
+    /// <returns>The keys in it; <see langword="null"/> unless it is from another instance of this application.</returns>
+    private KeySet? Take(string text, Member sender)
     {
-        if (sender.Name == messenger.NodeName || Parse(text, sender) is not { } message)
+        if (sender.Name == messenger.NodeName || Parse(text, sender) is not { } message || !application.SharesWith(message.Application))
         {
-            return false;
+            return null;
         }
 
-        if (keys.Merge(message.Elements) is > 0 and int count)
+        if (keys.Merge(message.Keys) is > 0 and int count)
         {
             log.Arrived(count, sender.Name);
+            CacheExpiration.Trigger(manager, log);
         }
 
-        return keys.Read().ExceptBy(message.Elements.Select(element => element.Name), element => element.Name).Any();
+        return message.Keys;
     }
 
     private KeyMessage? Parse(string text, Member sender)

@@ -21,4 +21,10 @@ internal sealed partial class KeyLog(ILoggerFactory loggers)
 
     [LoggerMessage(6, LogLevel.Warning, "The data protection keys have changed after the messenger stopped. Other instances get the change when this one starts again with its folder.")]
     public partial void ChangedAfterStop();
+
+    [LoggerMessage(7, LogLevel.Error, "A change of the data protection keys cannot be stored in {Folder}. It is in effect, and is kept in memory.")]
+    public partial void NotStored(string folder, Exception exception);
+
+    [LoggerMessage(8, LogLevel.Warning, "With this version of ASP.NET Core, keys that arrive do not cancel IKeyManager.GetCacheExpirationToken. They are in effect.")]
+    public partial void TokenNotCancelled(Exception exception);
 }

@@ -2,8 +2,10 @@ using System.Security.Cryptography;
 using Gossip.Security;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Gossip.DataProtection.Tests;
 
@@ -50,12 +52,17 @@ internal abstract class InstanceTest : IAsyncDisposable
 /// <summary>Short ways to the data protection of an instance.</summary>
 internal static class InstanceExtensions
 {
-    public static IKeyManager Manager(this IHost host) => host.Services.GetRequiredService<IKeyManager>();
+    public static XmlKeyManager Manager(this IHost host) => (XmlKeyManager)host.Services.GetRequiredService<IKeyManager>();
+
+    public static IDeletableXmlRepository Store(this IHost host) =>
+        (IDeletableXmlRepository)host.Services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository!;
 
     public static Guid[] Keys(this IHost host) => [.. host.Manager().GetAllKeys().Select(key => key.KeyId)];
 
     /// <summary>Makes a key that protects from now on.</summary>
     public static Guid MakeKey(this IHost host) => host.Manager().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90)).KeyId;
+
+    public static Guid MakeExpiredKey(this IHost host) => host.Manager().CreateNewKey(DateTimeOffset.UtcNow.AddYears(-3), DateTimeOffset.UtcNow.AddYears(-2)).KeyId;
 
     public static string Protect(this IHost host, string text) => host.Services.GetDataProtector("cookies").Protect(text);
 

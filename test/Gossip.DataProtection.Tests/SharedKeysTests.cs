@@ -93,6 +93,7 @@ internal sealed class SharedKeysTests : InstanceTest
     [TestCase("<keys><key id='../elsewhere' /></keys>")]
     [TestCase("<keys><revocation><key id='none' /></revocation></keys>")]
     [TestCase("<keys><revocation><revocationDate>soon</revocationDate><key id='*' /></revocation></keys>")]
+    [TestCase("<keys deleted='../elsewhere' />")]
     [TestCase("")]
     public async Task A_message_that_cannot_be_read_does_not_end_the_exchange_of_keys(string message)
     {

@@ -1,0 +1,53 @@
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
+
+namespace Gossip.DataProtection;
+
+/// <summary>
+/// Puts each change of the keys into effect for the next request. The framework's provider goes on serving its former ring while it reads the new
+/// one. A new provider has no former ring, so each change gets a new provider.
+/// </summary>
+/// <param name="keys">The keys.</param>
+/// <param name="manager">The key manager of the application.</param>
+/// <param name="create">Creates the framework's provider.</param>
+internal sealed class CurrentKeyRing(KeyRepository keys, IKeyManager manager, Func<IKeyManager, IKeyRingProvider> create) : IKeyRingProvider
+{
+    private readonly Lock _gate = new();
+    private volatile Generation? _current;
+
+    /// <inheritdoc />
+    public IKeyRing GetCurrentKeyRing() => (Find() ?? Renew()).GetCurrentKeyRing();
+
+    private IKeyRingProvider? Find() =>
+        _current is { Expiration.IsCancellationRequested: false } current && current.Version == keys.Version ? current.Provider : null;
+
+    private IKeyRingProvider Renew()
+    {
+        lock (_gate)
+        {
+            return Find() ?? (_current = new Generation(keys.Version, create(new RingManager(keys, manager)), manager.GetCacheExpirationToken())).Provider;
+        }
+    }
+
+    private sealed record Generation(long Version, IKeyRingProvider Provider, CancellationToken Expiration);
+
+    /// <summary>The key manager as the framework's provider sees it.</summary>
+    private sealed class RingManager(KeyRepository keys, IKeyManager inner) : IKeyManager
+    {
+        /// <summary>A provider without a ring tries at each request. While all keys are revoked in advance, each try would store a useless key.</summary>
+        public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate) =>
+            keys.Read().Elements.Max(element => element.RevokesAllBefore) is { } date && date > activationDate
+                ? throw new InvalidOperationException(
+                    $"All data protection keys made before {date:O} are revoked, and a new one would be too. Wait until then, or delete that revocation.")
+                : inner.CreateNewKey(activationDate, expirationDate);
+
+        public IReadOnlyCollection<IKey> GetAllKeys() => inner.GetAllKeys();
+
+        /// <summary>A change replaces the provider, so it need not follow any.</summary>
+        public CancellationToken GetCacheExpirationToken() => CancellationToken.None;
+
+        public void RevokeAllKeys(DateTimeOffset revocationDate, string? reason = null) => inner.RevokeAllKeys(revocationDate, reason);
+
+        public void RevokeKey(Guid keyId, string? reason = null) => inner.RevokeKey(keyId, reason);
+    }
+}

@@ -1,0 +1,80 @@
+using System.Xml.Linq;
+using Gossip.Hosting;
+using Gossip.Messaging;
+using Gossip.Security;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.DataProtection.Tests;
+
+/// <summary>Several applications in one cluster.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class ApplicationTests : InstanceTest
+{
+    [TestCase(null, "shop", null, "shop")]
+    [TestCase(null, null, null, null)]
+    [TestCase(null, null, null, "/srv/a/")]
+    [TestCase(null, "größe <\u0001>", null, "größe <\u0001>")]
+    [TestCase("shop", "shop", "shop", null)]
+    public async Task One_application_shares_keys(string? application, string? name, string? otherApplication, string? otherName)
+    {
+        IHost first = await StartAsync("a", application, name);
+        IHost second = await StartAsync("b", otherApplication, otherName);
+        Assert.That(second.Keys(), Is.EqualTo(first.Keys()));
+
+        Guid made = second.MakeKey();
+
+        await Eventually.Async(() => first.Keys().Contains(made));
+    }
+
+    [TestCase(null, "admin", null, "blog")]
+    [TestCase(null, "admin", null, "Admin")]
+    [TestCase(null, "admin", null, null)]
+    [TestCase("admin", "shop", "blog", "shop")]
+    [TestCase("admin", null, null, null)]
+    public async Task Two_applications_share_nothing(string? application, string? name, string? otherApplication, string? otherName)
+    {
+        IHost admin = await StartAsync("a", application, name);
+        string cookie = admin.Protect("boss");
+        IHost blog = await StartAsync("b", otherApplication, otherName);
+
+        blog.MakeKey();
+        blog.Manager().RevokeAllKeys(DateTimeOffset.UtcNow);
+        await blog.Services.GetRequiredService<Messenger>().FlushAsync();
+
+        // When this key has arrived, admin has read all earlier messages.
+        Guid last = (await StartAsync("c", application, name)).MakeKey();
+        await Eventually.Async(() => admin.Keys().Contains(last));
+        Assert.That(admin.Keys().Intersect(blog.Keys()), Is.Empty);
+        Assert.That(admin.Read(cookie), Is.EqualTo("boss"));
+    }
+
+    [Test]
+    public async Task An_instance_that_names_nothing_gets_and_gives_keys()
+    {
+        IHost shop = await StartAsync("a", application: null, "shop");
+        await using Cluster cluster = await Cluster.StartAsync(Hosts.Options("former") with { Keyring = new Keyring(new byte[32]) });
+        await using Messenger former = Messenger.Start(cluster, new MessengerOptions { StartTimeout = Patience.Limit, RequestTimeout = Patience.Limit });
+        var revocation = new XElement("revocation", new XElement("key", new XAttribute("id", shop.Keys().Single())));
+        Request<string, string> request = former.Request<string, string>(Wire);
+        using IDisposable answering = request.Answer((_, _, _) => ValueTask.FromResult(new XElement("keys", revocation).ToString()));
+        await cluster.JoinAsync(Seeds);
+
+        string answer = await request.AskAsync(shop.Cluster().LocalMember, "");
+
+        Assert.That(XElement.Parse(answer).Elements("key").Select(key => (Guid)key.Attribute("id")!), Is.EqualTo(shop.Keys()));
+        await Eventually.Async(() => shop.Manager().GetAllKeys().Single().IsRevoked);
+    }
+
+    /// <summary>Each instance runs from a path of its own.</summary>
+    private Task<IHost> StartAsync(string node, string? application, string? name) => StartAsync(node, protection =>
+    {
+        protection.Services.AddSingleton<IApplicationDiscriminator>(new ContentRoot($"/srv/{node}/"));
+        protection.Services.Configure<GossipHostingOptions>(options => options.Application = application);
+        _ = name is null ? protection : protection.SetApplicationName(name);
+    });
+
+    private sealed record ContentRoot(string Discriminator) : IApplicationDiscriminator;
+}
