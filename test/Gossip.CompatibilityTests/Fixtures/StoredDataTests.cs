@@ -5,8 +5,10 @@ using Gossip.Security;
 using Gossip.Simulation.Network;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gossip.CompatibilityTests.Fixtures;
 
@@ -95,16 +97,7 @@ internal sealed class StoredDataTests
     [Test]
     public async Task A_key_folder_opens_whole()
     {
-        string folder = Copy("keys");
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        builder.Services.AddGossip(options =>
-        {
-            options.Transport = new InMemoryNetwork().CreateTransport();
-            options.Keyring = new Keyring(Keyring.GenerateKey());
-        }).ConfigureHosting(options => options.DrainTime = TimeSpan.Zero).AddMessaging();
-        builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(folder);
-        using IHost host = builder.Build();
-        await host.StartAsync();
+        using IHost host = await StartWithKeysAsync(Copy("keys"));
         IDataProtector protector = host.Services.GetDataProtector("login");
 
         using (Assert.EnterMultipleScope())
@@ -119,6 +112,45 @@ internal sealed class StoredDataTests
         }
 
         await host.StopAsync();
+    }
+
+    [Test]
+    public async Task A_deletion_of_format_1_wins_over_the_files_of_an_earlier_folder()
+    {
+        string folder = Copy("keys-deleted-1");
+        foreach (string file in Directory.GetFiles(Fixture("keys")))
+        {
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
+        }
+
+        using IHost host = await StartWithKeysAsync(folder);
+
+        Assert.That(host.Services.GetDataProtector("login").Unprotect(await File.ReadAllTextAsync(Fixture("payloads/valid.txt"))), Is.EqualTo("Zoë 🍵"));
+        Assert.That(Directory.GetFiles(folder, "*-004cf8f0-*").Select(Path.GetExtension), Is.EqualTo([".deleted-v1"]));
+        await host.StopAsync();
+    }
+
+    /// <summary>Commit 5f4fbe9 reads its folder with the same class of the framework.</summary>
+    [Test]
+    public void The_framework_does_not_see_a_deletion_of_format_1()
+    {
+        var folder = new FileSystemXmlRepository(new DirectoryInfo(Copy("keys-deleted-1")), NullLoggerFactory.Instance);
+
+        Assert.That(folder.GetAllElements().Select(element => (string?)element.Attribute("id")), Is.EqualTo(["422f3eeb-f32d-45f7-91fd-c53ab91fae80"]));
+    }
+
+    private static async Task<IHost> StartWithKeysAsync(string folder)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddGossip(options =>
+        {
+            options.Transport = new InMemoryNetwork().CreateTransport();
+            options.Keyring = new Keyring(Keyring.GenerateKey());
+        }).ConfigureHosting(options => options.DrainTime = TimeSpan.Zero).AddMessaging();
+        builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(folder);
+        IHost host = builder.Build();
+        await host.StartAsync();
+        return host;
     }
 
     private static string Fixture(string path) => Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures", path);
