@@ -12,6 +12,7 @@ public sealed class HostingBindingTests
     {
         [nameof(GossipHostingOptions.Preset)] = "Wan",
         [nameof(GossipHostingOptions.ClusterName)] = "shop",
+        [nameof(GossipHostingOptions.Application)] = "web",
         [nameof(GossipHostingOptions.LabelFromClusterName)] = "False",
         [nameof(GossipHostingOptions.Keys)] = "env:A, file:/b",
         [nameof(GossipHostingOptions.SeedFile)] = "/etc/seeds",

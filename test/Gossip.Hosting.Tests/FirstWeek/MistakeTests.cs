@@ -111,12 +111,13 @@ public sealed class MistakeTests
     {
         using var service = new TcpListener(IPAddress.Loopback, 0);
         service.Start();
-        Task serving = AnswerAsync(service, "HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
+        using var stopping = new CancellationTokenSource();
+        Task serving = AnswerAsync(service, "HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray(), stopping.Token);
 
         IHost host = await StartAsync("node", hasKey ? Key : null, "shop", $"{service.LocalEndpoint}");
 
         Assert.That(await FailureAsync(host), Does.Contain("Something else seems to listen there. Is this the port in the BindEndPoints of that node?"));
-        service.Stop();
+        await stopping.CancelAsync();
         await serving;
     }
 
@@ -232,18 +233,18 @@ public sealed class MistakeTests
     }
 
     /// <summary>Answers every connection, and keeps it open.</summary>
-    private static async Task AnswerAsync(TcpListener service, byte[] answer)
+    private static async Task AnswerAsync(TcpListener service, byte[] answer, CancellationToken stopping)
     {
         var clients = new List<TcpClient>();
         try
         {
             while (true)
             {
-                clients.Add(await service.AcceptTcpClientAsync());
-                await clients[^1].GetStream().WriteAsync(answer);
+                clients.Add(await service.AcceptTcpClientAsync(stopping));
+                await clients[^1].GetStream().WriteAsync(answer, stopping);
             }
         }
-        catch (SocketException)
+        catch (OperationCanceledException)
         {
             clients.ForEach(client => client.Dispose());
         }

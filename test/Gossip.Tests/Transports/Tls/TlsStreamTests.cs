@@ -100,6 +100,7 @@ public sealed class TlsStreamTests : TlsFixture
         TlsTransport bob = await StartAsync(Options("bob") with { MaximumHandshakes = 8 });
         TlsTransport alice = await StartAsync("alice");
         Assert.That(await RefusalAsync(alice, AddressOf("bob", bob)), Is.EqualTo("no refusal"));
+        await EventuallyAsync(() => bob.Statistics.ConnectionsAccepted == 1); // until then, that handshake has one of the places
         var strangers = new List<Socket>();
         foreach (string address in (string[])["127.0.0.2", "127.0.0.3"])
         {
