@@ -17,12 +17,15 @@ internal sealed class Comparison : IAsyncDisposable
 
     public required string Name { get; init; }
 
+    public required string Program { get; init; }
+
     /// <summary>Starts the processes.</summary>
     /// <param name="system">"gossip", "redis" or "sockets".</param>
     /// <param name="address">The address of the server, if the system has one.</param>
-    public static async Task<Comparison> StartAsync(string system, string address)
+    /// <param name="otherBuild">This program as another commit builds it, to run in place of this one.</param>
+    public static async Task<Comparison> StartAsync(string system, string address, string? otherBuild = null)
     {
-        var comparison = new Comparison { Name = system };
+        var comparison = new Comparison { Name = otherBuild ?? system, Program = otherBuild ?? Environment.ProcessPath! };
         string publisher = await comparison.StartProcessAsync("publish", system, address);
         await comparison.StartProcessAsync("subscribe", system, publisher);
         await comparison.StartProcessAsync("subscribe", system, publisher);
@@ -110,7 +113,7 @@ internal sealed class Comparison : IAsyncDisposable
     /// <summary>Starts this program with other arguments, and returns its first line.</summary>
     private async Task<string> StartProcessAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(Program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
 
         // Many virtual machines hide the processor's cache from .NET, which then collects garbage after every 256 KiB. This is what it does with a cache.
         start.Environment["DOTNET_GCgen0size"] = "0x1000000";

@@ -27,9 +27,21 @@ var lengths = new Option<int[]>("--bytes") { Description = "The lengths of the m
 var rate = new Option<int>("--rate") { Description = "The messages a second at which the latency is measured.", DefaultValueFactory = _ => 1000 };
 var seconds = new Option<double>("--seconds") { Description = "How long the latency is measured in each round.", DefaultValueFactory = _ => 1 };
 var rounds = new Option<int>("--rounds") { Description = "The number of rounds. The median counts.", DefaultValueFactory = _ => 35 };
-var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, publish, subscribe, busyLink };
+var against = new Option<FileInfo>("--against") { Description = "This program as another commit builds it. Compares with that, and not with Redis." }.AcceptExistingOnly();
+var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, against, publish, subscribe, busyLink };
 root.SetAction(async parsed =>
 {
+    if (parsed.GetValue(against) is { } otherBuild)
+    {
+        foreach (int length in parsed.GetValue(lengths)!)
+        {
+            await using Comparison other = await Comparison.StartAsync("gossip", "", otherBuild.FullName), own = await Comparison.StartAsync("gossip", "");
+            await CompareAsync([other, own], length, parsed.GetValue(rate), parsed.GetValue(seconds), parsed.GetValue(rounds));
+        }
+
+        return;
+    }
+
     int port = FreePort();
     string command = $"redis-server --bind 127.0.0.1 --port {port} --save '' --appendonly no > /dev/null & cat; kill $!";
 
