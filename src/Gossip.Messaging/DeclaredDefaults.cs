@@ -28,7 +28,7 @@ internal sealed class DeclaredDefaults<T> : IMessagePackFormatter<T>
         [
             .. from member in members
                let position = Array.FindIndex(_parameters, parameter => Matches(parameter, member))
-               where position >= 0 || member is PropertyInfo { SetMethod.IsPublic: true } or FieldInfo { IsInitOnly: false }
+               where position >= 0 || IsWritable(member)
                select new Slot(Encoding.UTF8.GetBytes(member.Name), member, position),
         ];
     }
@@ -48,6 +48,14 @@ internal sealed class DeclaredDefaults<T> : IMessagePackFormatter<T>
             .OrderByDescending(candidate => candidate.IsDefined(typeof(SerializationConstructorAttribute)))
             .ThenByDescending(candidate => candidate.GetParameters().Length)
             .FirstOrDefault(candidate => candidate.GetParameters().All(parameter => members.Any(member => Matches(parameter, member))));
+
+        // A parameter would overwrite the initial value of a member that can be set.
+        if (constructor?.GetParameters().All(parameter => members.Any(member => Matches(parameter, member) && IsWritable(member))) == true
+            && !constructor.IsDefined(typeof(SerializationConstructorAttribute)))
+        {
+            constructor = type.GetConstructor(Type.EmptyTypes) ?? constructor;
+        }
+
         bool isPlain = !members.Append(type).Any(member => Has(member, IsSteering)) && members.DistinctBy(member => member.Name).Count() == members.Length
             && !typeof(IMessagePackSerializationCallbackReceiver).IsAssignableFrom(type);
         return isPlain && (constructor is not null || type.IsValueType) ? new DeclaredDefaults<T>(formatter, constructor, members) : formatter;
@@ -82,6 +90,8 @@ internal sealed class DeclaredDefaults<T> : IMessagePackFormatter<T>
 
     private static bool IsData(MemberInfo member) =>
         member is FieldInfo || (member is PropertyInfo { GetMethod.IsPublic: true } property && property.GetIndexParameters().Length == 0);
+
+    private static bool IsWritable(MemberInfo member) => member is PropertyInfo { SetMethod.IsPublic: true } or FieldInfo { IsInitOnly: false };
 
     private static bool Has(MemberInfo member, Func<object, bool> condition) => member.GetCustomAttributes(inherit: true).Any(condition);
 

@@ -21,6 +21,7 @@ public sealed class NextVersionTests
         AssertLikeJson<Price, WithInitializers>(old);
         AssertLikeJson<Price, WithSetters>(old);
         AssertLikeJson<Price, WithBoth>(old);
+        AssertLikeJson<Price, WithTwoConstructors>(old);
         AssertLikeJson<Price, AsStruct>(old);
         AssertLikeJson<Price, Replaced>(old);
         AssertLikeJson<Dictionary<string, Price[]>, Dictionary<string, List<WithParameters>>>(new() { ["a"] = [old, old] });
@@ -112,6 +113,16 @@ public sealed class NextVersionTests
 
     public sealed class WithSetters
     {
+        public decimal Amount { get; set; }
+
+        public string Currency { get; set; } = "EUR";
+    }
+
+    public sealed class WithTwoConstructors()
+    {
+        public WithTwoConstructors(decimal amount, string currency)
+            : this() => (Amount, Currency) = (amount, currency);
+
         public decimal Amount { get; set; }
 
         public string Currency { get; set; } = "EUR";
