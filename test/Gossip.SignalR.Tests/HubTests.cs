@@ -202,6 +202,7 @@ internal abstract class HubTests
         await clients[1].Connection.InvokeAsync("Join", "chess");
         await clients[1].Connection.StopAsync();
         await clients[1].Connection.StartAsync();
+        await clients[1].Connection.InvokeAsync("Ready"); // the start returns before the server has added the client
         await First.Hub.Clients.Group("chess").SendAsync("Say", "check");
         await AssertReceivedAsync(clients, [], [], []);
     }
