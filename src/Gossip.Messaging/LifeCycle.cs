@@ -19,6 +19,9 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
 
     public MessengerState State => _state;
 
+    /// <summary>Whether the first step is over.</summary>
+    public bool IsLinked => _isLinked;
+
     private TimeSpan Timeout => context.Options.StartTimeout;
 
     /// <summary>Moves on to a later state. An earlier one is ignored.</summary>

@@ -99,13 +99,8 @@ internal sealed class MessengerParts
     public void ThrowIfClosing() => ObjectDisposedException.ThrowIf(_isClosing, typeof(Messenger));
 
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
-    public async ValueTask LinkedAsync(CancellationToken cancellationToken)
-    {
-        ThrowIfClosing();
-        await Life.WaitUntilLinkedAsync(cancellationToken);
-        cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfClosing();
-    }
+    public ValueTask LinkedAsync(CancellationToken cancellationToken) =>
+        Life.IsLinked && !_isClosing && !cancellationToken.IsCancellationRequested ? default : WaitUntilLinkedAsync(cancellationToken);
 
     /// <summary>Waits until all peers have handled everything so far, for at most <see cref="MessengerOptions.FlushTimeout"/>.</summary>
     /// <returns>What has not been confirmed; <see langword="null"/> if all is well.</returns>
@@ -148,6 +143,14 @@ internal sealed class MessengerParts
         }
 
         Context.Node.SetHasMessenger(false);
+    }
+
+    private async ValueTask WaitUntilLinkedAsync(CancellationToken cancellationToken)
+    {
+        ThrowIfClosing();
+        await Life.WaitUntilLinkedAsync(cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        ThrowIfClosing();
     }
 
     /// <summary>A peer without the map does not answer. After a round trip, all that have it have answered.</summary>

@@ -300,9 +300,9 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
             case ExchangeKind.Trace:
                 Trace = message.Length <= Tracing.LongestContext ? message.ToArray() : null;
                 return;
-            default:
-                // A later version may have more kinds. Those are ignored.
-                peers.Exchanges.GetValueOrDefault(kind)?.Receive(this, message);
+            // A later version may have more kinds. Those are ignored.
+            case var _ when peers.Exchanges.TryGetValue(kind, out IExchange? exchange):
+                exchange.Receive(this, message);
                 break;
         }
 
