@@ -22,6 +22,8 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     private readonly HostingLog _log;
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _givingUp = new();
+
+    /// <summary>Never disposed: a second stop may still cancel it, as under <c>WebApplicationFactory</c>. It has no timer.</summary>
     private readonly CancellationTokenSource _handling = new();
     private Task _supervision = Task.CompletedTask;
     private Task _handlers = Task.CompletedTask;
@@ -202,7 +204,6 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         {
             await ended.ConfigureAwait(false);
             _givingUp.Dispose();
-            _handling.Dispose();
         }
         else
         {
