@@ -20,10 +20,6 @@
   - href: security.md
   - href: telemetry.md
   - href: looking-into-a-cluster.md
-- name: Understand it
-  items:
-  - href: architecture.md
-  - href: protocol.md
   - href: coming-from-memberlist.md
 - name: Samples
   items:
@@ -32,13 +28,17 @@
   - href: samples/ShardingWorker/README.md
   - href: samples/WebService/README.md
   - href: samples/Aspire/README.md
+- name: For contributors
+  items:
+  - href: architecture.md
+  - href: protocol.md
+  - href: measurements/tests.md
+  - href: measurements/exploration.md
+  - href: measurements/fuzzing.md
+  - href: measurements/why-gossip.md
 - name: Measurements
   items:
   - href: measurements/benchmarks.md
   - href: measurements/performance.md
-  - href: measurements/evaluation.md
   - href: measurements/reliability.md
-  - href: measurements/exploration.md
-  - href: measurements/fuzzing.md
-  - href: measurements/why-gossip.md
-  - href: measurements/tests.md
+  - href: measurements/evaluation.md

@@ -2,7 +2,7 @@ using Gossip.Laboratory.Production;
 
 namespace Gossip.SimulationTests.Production;
 
-/// <summary>Clusters live as in production. docs/measurements/reliability.md says what a year looked like.</summary>
+/// <summary>Clusters live as in production. docs/measurements/reliability.md says what must hold.</summary>
 public sealed class ProductionTests
 {
     [Test]

@@ -8,27 +8,14 @@ internal sealed class RulesExperiment : Experiment
 {
     private const string Conclusion = """
 
-        ### What became the default, and why
+        ### The defaults
 
-        The first ten are on by default (`ProtocolRules.All`); none of them needs support by the other side. The eleventh is an option,
-        `AdaptiveProbeTimeout`, and off.
+        Rules 1 to 10 are on by default; [protocol.md](../protocol.md#10-what-this-library-does-beyond-memberlist-on-the-same-wire) gives their reasons. Rule 4 alone slows detection
+        after many crashes, which rule 1 prevents. Rule 10 matters in clusters smaller than these, and depends on rule 8.
 
-        | rule | why |
-        | --- | --- |
-        | 1 nack in time | after many simultaneous crashes, the last ones are detected sooner: nacks keep the health score of healthy members low |
-        | 2 answer stale news | costs nothing if no news is stale; a member that comes back learns that it was declared failed without waiting for gossip |
-        | 3 buddy on relays | as in the Lifeguard paper; a suspect behind a bad link learns of the suspicion from the indirect ping |
-        | 4 scale probing | a third fewer false positives of slow members; alone it slows down healthy members after many crashes, which rule 1 prevents |
-        | 5 follow up joins | all members agree sooner after many have joined or come back, at the cost of some bytes in those seconds |
-        | 6 repeat refutations | costs a message only if a refutation was lost; members that missed it do not declare the member failed |
-        | 7 buddy on acks | a suspect that pings learns of the suspicion within a round trip, in a packet that is sent anyway; alone a third fewer false positives of slow members |
-        | 8 time to answer | members that were never slow almost never declare a member failed that answers: the suspicion and the dead message of a slow or unheard member arrive together, and only slow members still believe them. No crash is detected later: when a dead message arrives, all members have suspected the crashed one for longer than the time to answer |
-        | 9 answer accusers | costs a packet only if a running member is accused; the accuser receives the refutation even if gossip misses it, as can happen with few members and few retransmissions (`MuteMemberTests`); alone a fifth fewer false positives of slow members, and half as many as all other rules together without it |
-        | 10 verdict on nacks | costs some bytes with a nack, and has no other effect if gossip reaches all members, as it nearly always does with the 32 or more members of these scenarios. With five members and few retransmissions, gossip misses one member in every other crash, which then waits for the longest suspicion (`VerdictOnNackTests`, [reliability.md](reliability.md)). The rule depends on rule 8: alone, ten running members were declared failed in churn |
-        | 11 adaptive timeout | off: without loss, a crash is detected 0.4 s sooner, with no more false positives. But if 40 % of all packets are lost, the answer of some relay is usually missing, and a crash is detected later. Members that often pause for longer than the probe timeout are suspected and refute more often, which costs bytes |
+        Rule 11, `AdaptiveProbeTimeout`, is off. It detects a crash sooner without loss, but later under heavy loss, and members that often pause cost more bytes.
 
-        If only a loss or a crash decides, differences of some hundredths of a second in "notice" are chance: over 400 seeds of "loss", detection
-        with all rules is 0.01 s later than with none on average, with a standard error of 0.04 s, and 0.02 s sooner at the median.
+        Differences of some hundredths of a second in "notice" are chance.
 
         """;
 
