@@ -62,7 +62,8 @@ internal sealed partial class GrafanaTests : TelemetryTest
         using var meter = new Meter(new MeterOptions(name) { Tags = [new("gossip.node", "a")] });
         int port = FreePort.Next().Port;
         using MeterProvider metrics = Sdk.CreateMeterProviderBuilder().AddMeter(name).AddPrometheusHttpListener(options => options.Port = port).Build();
-        foreach (string[] row in new DocumentationPage("docs/telemetry.md").RowsOf("instrument"))
+        var page = new DocumentationPage("docs/telemetry.md");
+        foreach (string[] row in page.RowsOf("instrument").Concat(page.RowsOf("metric")))
         {
             Action<KeyValuePair<string, object?>[]> measure = Create(meter, row[0].Trim('`'), row[1], row[2].Trim('`'));
             foreach (KeyValuePair<string, object?>[] tags in Combinations(row[3]))
