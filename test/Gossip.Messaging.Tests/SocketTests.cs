@@ -158,6 +158,7 @@ public sealed class SocketTests
 
     [Test]
     [Category("Long")]
+    [Category("RealTime")]
     public async Task No_member_is_suspected_while_messages_flow_at_full_speed()
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));

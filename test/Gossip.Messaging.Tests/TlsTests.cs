@@ -53,6 +53,7 @@ public sealed class TlsTests
     [Test]
     [Sequential]
     [Category("Long")] // it has to see a link within the 2 s that it lasts
+    [Category("RealTime")]
     public async Task Packets_share_the_link_of_two_members_except_while_it_is_busy([Values] bool hasKey, [Values] bool isReliable)
     {
         string name = $"alice-{Guid.NewGuid():N}";

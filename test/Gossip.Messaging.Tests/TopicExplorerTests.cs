@@ -17,9 +17,14 @@ public sealed class TopicExplorerTests
 
     [Test]
     [Category("Long")]
-    public void No_message_is_repeated_reordered_or_missed_silently_in_many_runs()
+    public void No_message_is_repeated_reordered_or_missed_silently_in_many_runs() => ExploreMany(first: 1000);
+
+    [Test]
+    [Category("Exhaustive")]
+    public void No_message_is_repeated_reordered_or_missed_silently_with_new_seeds() => ExploreMany(Environment.TickCount & 0xffffff);
+
+    private static void ExploreMany(int first)
     {
-        int first = Environment.TickCount & 0xffffff;
         TestContext.Out.WriteLine($"{FirstSeed}={first}");
         for (int i = 0; i < 500; i++)
         {

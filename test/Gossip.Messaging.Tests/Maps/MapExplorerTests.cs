@@ -15,6 +15,16 @@ public sealed class MapExplorerTests
     [Category("Long")]
     public void All_maps_are_equal_after_the_faults_stop_in_many_more_runs()
     {
+        for (int seed = 1000; seed < 3000; seed++)
+        {
+            Explore(seed);
+        }
+    }
+
+    [Test]
+    [Category("Exhaustive")]
+    public void All_maps_are_equal_after_the_faults_stop_with_new_seeds()
+    {
         int first = Environment.TickCount;
         for (int seed = first; seed < first + 2000; seed++)
         {
