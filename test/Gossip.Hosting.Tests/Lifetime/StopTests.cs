@@ -25,6 +25,18 @@ public sealed class StopTests
     }
 
     [Test]
+    public async Task A_second_stop_that_ends_after_the_disposal_does_not_fail()
+    {
+        (_, IHost host) = await TogetherAsync();
+        IHostedLifecycleService[] services = [.. host.Services.GetServices<IHostedService>().OfType<IHostedLifecycleService>()];
+        await host.StopAsync();
+        await ((IAsyncDisposable)host).DisposeAsync();
+
+        Assert.That(services, Is.Not.Empty);
+        Assert.That(() => Task.WhenAll(services.Select(service => service.StoppedAsync(CancellationToken.None))), Throws.Nothing);
+    }
+
+    [Test]
     public async Task The_node_leaves_before_other_services_stop_and_shuts_down_last()
     {
         var witness = new Witness();
