@@ -42,8 +42,15 @@ internal sealed class TopicTests : ClusterTest
         foreach (GossipAgent agent in agents)
         {
             await agent.Process.WriteLineAsync("subscribe numbers");
-            await agent.AskAsync("health", "health"); // answered once the subscription is known
+            await agent.Process.WriteLineAsync("subscribe hello");
         }
+
+        // A subscription does not wait for a slow member. Links are ordered, so a member whose greeting arrives knows the first subscription too.
+        await Eventually.Async(async () =>
+        {
+            await Task.WhenAll(agents.Select(agent => agent.Process.WriteLineAsync("publish hello hello")));
+            return agents.All(agent => agent.Events.ToList().Where(line => line.Content == "hello").DistinctBy(line => line.From).Count() == agents.Length);
+        });
     }
 
     private static async Task PublishAsync(GossipAgent[] agents, int first, int end)
@@ -59,7 +66,7 @@ internal sealed class TopicTests : ClusterTest
         string[] expected = [.. Enumerable.Range(0, Messages).Select(number => $"{number}")];
         foreach ((GossipAgent subscriber, GossipAgent publisher) in agents.SelectMany(subscriber => agents.Select(publisher => (subscriber, publisher))))
         {
-            bool IsOfPublisher(AgentEvent line) => line.Kind == "published" && line.From == publisher.Name;
+            bool IsOfPublisher(AgentEvent line) => line.Kind == "published" && line.Topic == "numbers" && line.From == publisher.Name;
 
             await subscriber.Events.WaitForAsync(
                 line => IsOfPublisher(line) && line.Content == expected[^1], Soon, $"{subscriber.Name} gets the last message of {publisher.Name}");

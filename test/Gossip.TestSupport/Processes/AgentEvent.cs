@@ -29,6 +29,9 @@ internal sealed record AgentEvent(JsonElement Json)
     /// <summary>The message or state it tells of, when that is text.</summary>
     public string? Content => Text("text");
 
+    /// <summary>The topic of a published message.</summary>
+    public string? Topic => Text("topic");
+
     /// <summary>The sender of the message, if known.</summary>
     public string? From => Text("from");
 
