@@ -143,6 +143,17 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <exception cref="InvalidOperationException">This process uses 256 other groups already.</exception>
     public Shards Shards(string name, int count) => _parts.Shards.Open(name, count);
 
+    /// <inheritdoc cref="Shards(string, int)"/>
+    /// <param name="name">The name of the group, 1 to 255 bytes as UTF-8.</param>
+    /// <param name="count">The number of shards, 1 to 4,096.</param>
+    /// <param name="options">The options; used by the first call only.</param>
+    public Shards Shards(string name, int count, ShardOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        CheckScope(options.Scope);
+        return _parts.Shards.Open(name, count, options);
+    }
+
     /// <summary>
     /// Refuses further work, waits like <see cref="FlushAsync"/>, and closes all connections, which takes at most 2 seconds more. Subscriptions end,
     /// and requests fail. May be called any number of times.

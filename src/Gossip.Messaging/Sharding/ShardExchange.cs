@@ -37,7 +37,7 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
     /// <summary>Returns the group of this name.</summary>
     /// <exception cref="ArgumentException">The name or the count is out of range, or this node has opened the group with another count.</exception>
     /// <exception cref="InvalidOperationException">This node has opened 256 other groups.</exception>
-    public Shards Open(string name, int count)
+    public Shards Open(string name, int count, ShardOptions? options = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Encoding.UTF8.GetByteCount(name), MaximumNameLength, nameof(name));
@@ -54,10 +54,10 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
                     throw new InvalidOperationException($"A messenger can have {MaximumGroups} groups of shards.");
                 }
 
-                group = new ShardGroup(name, count, node, _connections.Keys, time, pause);
+                group = new ShardGroup(name, count, node, _connections.Keys, time, pause) { Options = options ?? new() };
                 _groups.Add(name, group);
                 others = [.. _connections.Values.Select(groups => groups.GetValueOrDefault(name)).OfType<ShardMember>()];
-                foreach (ShardMember member in others.Where(member => member.Count == count))
+                foreach (ShardMember member in others.Where(group.Includes))
                 {
                     group.Add(member);
                 }
@@ -98,10 +98,22 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
             _connections.Remove(connection, out Dictionary<string, ShardMember>? groups);
             foreach ((string name, ShardMember member) in groups ?? [])
             {
-                if (_groups.TryGetValue(name, out ShardGroup? group) && group.Count == member.Count)
+                if (_groups.TryGetValue(name, out ShardGroup? group) && group.Includes(member))
                 {
                     group.Remove(member);
                 }
+            }
+        }
+    }
+
+    /// <inheritdoc />
+    public void Ended(Peer peer)
+    {
+        lock (_gate)
+        {
+            foreach (ShardGroup group in _groups.Values.Where(group => group.Options.IsSticky && peer.End == PeerEnd.Crashed))
+            {
+                group.Release(peer);
             }
         }
     }
@@ -152,7 +164,7 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
                 groups.Add(said.Group, member = new ShardMember(connection.Member.Name, said.Count, connection));
             }
 
-            if (!_groups.TryGetValue(said.Group, out group) || group.Count != said.Count)
+            if (!_groups.TryGetValue(said.Group, out group) || !group.Includes(member!))
             {
                 member!.Held = said.Held;
                 member.Draining = said.Draining;
@@ -177,7 +189,7 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
 
     private void CheckCount(ShardMember member, ShardGroup group)
     {
-        if (member.Count != group.Count)
+        if (member.Count != group.Count && group.IsInScope(member))
         {
             _log.CountDiffers(member.Name, group.Name, member.Count, group.Count);
         }

@@ -23,6 +23,9 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>The timestamps from which shards that no member holds can be taken.</summary>
     private readonly long[] _freeAt = new long[count];
 
+    /// <summary>The peers that held shards when their links ended, if that is the reason for the pause.</summary>
+    private readonly Peer?[] _lostWith = new Peer?[count];
+
     /// <summary>The shards that the application was told to begin, and not yet to stop.</summary>
     private readonly BitArray _begun = new(count);
 
@@ -33,6 +36,8 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public string Name => name;
 
     public int Count => count;
+
+    public required ShardOptions Options { get; init; }
 
     /// <summary>Whether the application watches, and has not cancelled that.</summary>
     public bool IsWanted { get; private set; }
@@ -48,9 +53,14 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
 
     /// <summary>Returns the member that holds a shard, as far as this node knows.</summary>
     public ShardMember? HolderOf(int shard) =>
-        _rendezvous[shard] is { } due && due.Held[shard] ? due
+        DueTo(shard) is { } due && due.Held[shard] ? due
         : _self.Held[shard] ? _self
         : _others.Find(member => member.Held[shard]);
+
+    public bool IsInScope(ShardMember member) => Options.Scope == MessageScope.Cluster || member.Connection!.Peer.IsIn(Options.Scope);
+
+    /// <summary>Whether another member shares this work.</summary>
+    public bool Includes(ShardMember member) => member.Count == count && IsInScope(member);
 
     /// <summary>Adds another member, which has the same number of shards.</summary>
     public void Add(ShardMember member)
@@ -68,10 +78,26 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>Removes a member that may still work on its shards for a while.</summary>
     public void Remove(ShardMember member)
     {
-        Reserve(shard => member.Held[shard] || member.Draining[shard] || _rendezvous[shard] == member);
+        Reserve(shard => member.Held[shard] || member.Draining[shard] || DueTo(shard) == member);
+        for (int shard = 0; shard < count; shard++)
+        {
+            _lostWith[shard] = member.Held[shard] ? member.Connection?.Peer : _lostWith[shard];
+        }
+
         _others.Remove(member);
         _rendezvous.Remove(member);
         Settle(hasNews: false);
+        Changed.Set();
+    }
+
+    /// <summary>Ends the pause for the shards of a peer whose process has ended.</summary>
+    public void Release(Peer peer)
+    {
+        for (int shard = 0; shard < count; shard++)
+        {
+            _freeAt[shard] = _lostWith[shard] == peer ? long.MinValue : _freeAt[shard];
+        }
+
         Changed.Set();
     }
 
@@ -171,7 +197,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
 
         for (int shard = 0; shard < count; shard++)
         {
-            if (_begun[shard] && _rendezvous[shard] != _self)
+            if (_begun[shard] && DueTo(shard) != _self)
             {
                 _begun[shard] = false;
                 _stopping = shard;
@@ -199,7 +225,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         bool hasTaken = false;
         for (int shard = 0; shard < count; shard++)
         {
-            if (_rendezvous[shard] != _self || _self.Held[shard] || IsHeldByAnother(shard) || IsDraining(shard))
+            if (DueTo(shard) != _self || _self.Held[shard] || IsHeldByAnother(shard) || IsDraining(shard))
             {
                 continue;
             }
@@ -225,6 +251,12 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         }
     }
 
+    /// <summary>Returns the member that should have a shard. Of several that hold a sticky one after a partition, the first by name keeps it.</summary>
+    private ShardMember? DueTo(int shard) => Options.IsSticky ? KeeperOf(shard) ?? _rendezvous[shard] : _rendezvous[shard];
+
+    private ShardMember? KeeperOf(int shard) =>
+        _others.Append(_self).Where(member => member.TakesPart && member.Held[shard]).MinBy(member => member.Name, StringComparer.Ordinal);
+
     private bool IsHeldByAnother(int shard) => _others.Exists(member => member.Held[shard]);
 
     private bool IsDraining(int shard) => _others.Exists(member => member.Draining[shard]);
@@ -235,7 +267,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         long freeAt = time.After(time.GetTimestamp(), pause);
         for (int shard = 0; shard < count; shard++)
         {
-            _freeAt[shard] = condition(shard) ? freeAt : _freeAt[shard];
+            (_freeAt[shard], _lostWith[shard]) = condition(shard) ? (freeAt, null) : (_freeAt[shard], _lostWith[shard]);
         }
     }
 
@@ -245,7 +277,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     {
         int[] handed =
         [
-            .. Enumerable.Range(0, count).Where(shard => _self.Held[shard] && !_begun[shard] && shard != _stopping && _rendezvous[shard] != _self),
+            .. Enumerable.Range(0, count).Where(shard => _self.Held[shard] && !_begun[shard] && shard != _stopping && DueTo(shard) != _self),
         ];
         BitArray draining = _others.Where(member => member.HasLeft).Aggregate(new BitArray(count), (all, member) => all.Or(member.Held));
         hasNews |= _self.Draining.Xor(draining).HasAnySet();
@@ -264,7 +296,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         byte[]? toAll = null;
         foreach (Connection connection in connections)
         {
-            int[] toOne = [.. handed.Where(shard => _rendezvous[shard]?.Connection == connection)];
+            int[] toOne = [.. handed.Where(shard => DueTo(shard)?.Connection == connection)];
             connection.Send(ExchangeKind.Shards, toOne.Length > 0 ? Describe(toOne) : toAll ??= Describe());
         }
     }

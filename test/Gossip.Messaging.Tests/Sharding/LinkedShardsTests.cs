@@ -58,12 +58,33 @@ public sealed class LinkedShardsTests
         Assert.That(messengers[2].LinkCount, Is.EqualTo(2));
     }
 
-    private static HashSet<int> Work(MessengerFixture messengers, int node, int secondsToStop = 0)
+    [Test]
+    public void Sticky_shards_stay_when_a_member_joins_and_move_soon_after_a_crash()
+    {
+        using var messengers = new MessengerFixture(2);
+        HashSet<int>[] held = [Work(messengers, 0, isSticky: true), Work(messengers, 1, isSticky: true)];
+        messengers.Advance(10);
+
+        messengers.Add(seed: 0);
+        HashSet<int> newcomer = Work(messengers, 2, isSticky: true);
+        messengers.Advance(10);
+        Assert.That(newcomer, Is.Empty);
+        Assert.That(held.Select(shards => shards.Count), Has.All.InRange(20, 44));
+
+        int[] kept = [.. held[0]];
+        messengers.Cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        messengers.Advance(1);
+
+        Assert.That(held[0], Is.SupersetOf(kept));
+        Assert.That(held[0].Concat(newcomer).Order(), Is.EqualTo(Enumerable.Range(0, 64)));
+    }
+
+    private static HashSet<int> Work(MessengerFixture messengers, int node, int secondsToStop = 0, bool isSticky = false)
     {
         HashSet<int> held = [];
         _ = messengers.Cluster.Simulator.Start(async () =>
         {
-            await foreach (ShardChange change in messengers[node].Shards("orders", 64).WatchAsync())
+            await foreach (ShardChange change in messengers[node].Shards("orders", 64, new ShardOptions { IsSticky = isSticky }).WatchAsync())
             {
                 await Task.Delay(TimeSpan.FromSeconds(change.IsMine ? 0 : secondsToStop), messengers.Cluster.Simulator.Time);
                 _ = change.IsMine ? held.Add(change.Shard) : held.Remove(change.Shard);

@@ -1,0 +1,14 @@
+namespace Gossip.Messaging;
+
+/// <summary>The settings of a group of <see cref="Shards"/>. Use the same on every member.</summary>
+public sealed record ShardOptions
+{
+    /// <summary>The members that share the work. Default: the whole cluster.</summary>
+    public MessageScope Scope { get; init; }
+
+    /// <summary>
+    /// Whether a shard stays with its holder when other members join. It then moves only when its holder stops or fails, and without a pause if the
+    /// holder's process is known to have ended. Default: <see langword="false"/>, so shards move until each member has about the same number.
+    /// </summary>
+    public bool IsSticky { get; init; }
+}
