@@ -8,6 +8,7 @@
   - href: signalr.md
   - href: data-protection.md
   - href: caching.md
+  - href: jobs.md
   - href: messaging.md
   - href: replicated-maps.md
   - href: simulation.md

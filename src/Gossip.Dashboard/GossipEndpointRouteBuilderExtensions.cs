@@ -1,6 +1,7 @@
 using Gossip.Dashboard;
 using Gossip.Dashboard.Data;
 using Gossip.Hosting;
+using Gossip.Jobs;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -32,7 +33,11 @@ public static class GossipEndpointRouteBuilderExtensions
             clusterName.Length == 0
                 ? "The application has no cluster to show. Add one with services.AddGossip(...)."
                 : $"The application has no cluster named '{clusterName}' to show. Add it with services.AddGossip(\"{clusterName}\", ...).");
-        return endpoints.MapGossip(pattern, new LocalNode(cluster, services.GetRequiredKeyedService<IClusterView>(clusterName), services.GetKeyedService<IMessengerAccessor>(clusterName)));
+        return endpoints.MapGossip(pattern, new LocalNode(
+            cluster,
+            services.GetRequiredKeyedService<IClusterView>(clusterName),
+            services.GetKeyedService<IMessengerAccessor>(clusterName),
+            services.GetKeyedService<IJobMonitor>(clusterName)));
     }
 
     /// <summary>Adds a page that shows what a node knows.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
 using Gossip.Dashboard.Data;
+using Gossip.Jobs;
 using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Tests;
@@ -27,6 +28,8 @@ internal sealed class MadeUpNode : INode
     public Member Self => Members[0];
 
     public MemberSnapshot Members { get; set; }
+
+    public IReadOnlyList<JobStatus> Jobs { get; init; } = [];
 
     public IReadOnlyList<Member> Neighbours => HasMessenger ? [.. Members.Skip(1)] : [];
 

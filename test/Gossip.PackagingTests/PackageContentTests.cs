@@ -12,7 +12,7 @@ public sealed class PackageContentTests
 
     private static readonly string[] Libraries =
     [
-        "Gossip", "Gossip.Caching", "Gossip.Dashboard", "Gossip.DataProtection", "Gossip.Hosting", "Gossip.Messaging", "Gossip.ServiceDiscovery",
+        "Gossip", "Gossip.Caching", "Gossip.Dashboard", "Gossip.DataProtection", "Gossip.Hosting", "Gossip.Jobs", "Gossip.Messaging", "Gossip.ServiceDiscovery",
         "Gossip.SignalR", "Gossip.Simulation", "Gossip.Tls", "Gossip.TransportConformance",
     ];
 
@@ -66,7 +66,8 @@ public sealed class PackageContentTests
     [TestCase("Gossip.SignalR", "Gossip.Messaging")]
     [TestCase("Gossip.Messaging", "Gossip Gossip.Hosting")]
     [TestCase("Gossip.Caching", "Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
-    [TestCase("Gossip.Dashboard", "Gossip.Messaging")]
+    [TestCase("Gossip.Dashboard", "Cronos DistributedLock.Core Gossip.Jobs Gossip.Messaging")]
+    [TestCase("Gossip.Jobs", "Cronos DistributedLock.Core Gossip.Messaging")]
     [TestCase("Gossip.ServiceDiscovery", "Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
     public async Task A_library_package_has_only_the_expected_dependencies(string id, string known)
     {

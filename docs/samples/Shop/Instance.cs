@@ -21,6 +21,9 @@ internal static class Instance
         // A login is valid on every instance.
         builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(builder.Configuration["Folder"]!);
 
+        // One instance announces the offers.
+        builder.Services.AddScheduledJob<Offer>("*/10 * * * * *");
+
         // A chat message reaches the visitors of every instance.
         builder.Services.AddSignalR().AddGossip();
 

@@ -153,6 +153,7 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
             int number = _numbers.GetValueOrDefault(self.Name, -1);
             Board.Publish([(new PartKey("status"), PageJson.Status(self, number, node.IsRunning, time.GetUtcNow(), _counts, node.Messages))]);
             PublishReports([(self, node.Report())]);
+            Board.Publish(node.Jobs is [_, ..] jobs ? [(new PartKey("jobs"), JobsJson.Write(jobs))] : []);
         }
     }
 

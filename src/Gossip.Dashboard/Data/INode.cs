@@ -1,3 +1,4 @@
+using Gossip.Jobs;
 using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Data;
@@ -13,6 +14,9 @@ internal interface INode
 
     /// <summary>The members that it knows now. The same object as long as nothing has changed.</summary>
     MemberSnapshot Members { get; }
+
+    /// <summary>The jobs that its application has registered.</summary>
+    IReadOnlyList<JobStatus> Jobs { get; }
 
     /// <summary>The members that can be asked for their reports.</summary>
     IReadOnlyList<Member> Neighbours { get; }

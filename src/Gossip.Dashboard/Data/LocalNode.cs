@@ -1,16 +1,19 @@
 using Gossip.Hosting;
+using Gossip.Jobs;
 using Gossip.Messaging;
 
 namespace Gossip.Dashboard.Data;
 
 /// <summary>The node of this application, with its messenger if it has one.</summary>
-internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMessengerAccessor? messenger) : INode
+internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMessengerAccessor? messenger, IJobMonitor? jobs) : INode
 {
     public bool IsRunning => view.IsRunning;
 
     public Member? Self => view.LocalMember;
 
     public MemberSnapshot Members => view.Members;
+
+    public IReadOnlyList<JobStatus> Jobs => jobs?.GetJobs() ?? [];
 
     public IReadOnlyList<Member> Neighbours => messenger?.Current?.GetLinkedMembers() ?? [];
 

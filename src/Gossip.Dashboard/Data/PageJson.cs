@@ -102,7 +102,7 @@ internal static class PageJson
         return string.Join(' ', member.Tags.Select(tag => $"{tag.Key}={tag.Value}").Append(text)).TrimEnd();
     }
 
-    private static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
+    public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
     {
         var output = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(output))

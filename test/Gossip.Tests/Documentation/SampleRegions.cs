@@ -12,6 +12,7 @@ internal static partial class SampleRegions
         "test/Gossip.Caching.Tests/Samples", "test/Gossip.Dashboard.Tests/Samples", "test/Gossip.DataProtection.Tests/Samples",
         "test/Gossip.Messaging.Tests/Samples", "test/Gossip.SignalR.Tests/Samples",
         "docs/samples/Console",
+        "test/Gossip.Jobs.Tests/Samples",
     ];
 
     /// <summary>Every sample: its name, and its code moved to the left margin.</summary>

@@ -1,0 +1,84 @@
+using System.Diagnostics.CodeAnalysis;
+using Gossip.Jobs;
+using Gossip.Jobs.Running;
+using Gossip.Jobs.Schedules;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Adds work that one instance of the application does for all. While the network is divided, one instance on each side does it.</summary>
+public static class GossipJobsExtensions
+{
+    /// <summary>
+    /// Runs a hosted service on one of the instances that call this. It stays there until that instance stops or fails. Adds the cluster and its
+    /// messenger to the host, unless they are there. Adding the same job again has no effect.
+    /// </summary>
+    /// <typeparam name="TService">
+    /// The service, such as a <see cref="BackgroundService"/>. It is created in its own scope each time this instance gets the job, unless the type is
+    /// registered with another lifetime. If it throws, <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves.
+    /// </typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="configure">Changes the options. Called immediately.</param>
+    /// <returns>The services.</returns>
+    /// <exception cref="ArgumentException">An option is not valid, or another job has the name.</exception>
+    public static IServiceCollection AddHostedServiceOnOneInstance<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        this IServiceCollection services, Action<JobOptions>? configure = null)
+        where TService : class, IHostedService
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        var options = new JobOptions { Name = typeof(TService).Name };
+        configure?.Invoke(options);
+        options.Validate();
+        services.TryAddScoped<TService>();
+        return Add(services, new JobDefinition(typeof(TService), options, Schedule: null));
+    }
+
+    /// <summary>
+    /// Runs a job once for each due time of a schedule, on one of the instances that call this. Adds the cluster and its messenger to the host, unless
+    /// they are there. Adding the same job again has no effect.
+    /// </summary>
+    /// <typeparam name="TJob">The job. It is created in its own scope for each run, unless the type is registered with another lifetime.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="cron">A cron expression with five fields, with six if the first is the second, or a macro such as <c>@daily</c>.</param>
+    /// <param name="timeZone">The time zone of the expression, such as <c>Europe/Berlin</c>.</param>
+    /// <param name="configure">Changes the options. Called immediately.</param>
+    /// <returns>The services.</returns>
+    /// <exception cref="ArgumentException">The expression, the zone or an option is not valid, or another job has the name.</exception>
+    public static IServiceCollection AddScheduledJob<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
+        this IServiceCollection services, string cron, string timeZone = "UTC", Action<ScheduledJobOptions>? configure = null)
+        where TJob : class, IScheduledJob
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        var options = new ScheduledJobOptions { Name = typeof(TJob).Name };
+        configure?.Invoke(options);
+        options.Validate();
+        services.TryAddScoped<TJob>();
+        return Add(services, new JobDefinition(typeof(TJob), options, Schedule.Parse(options.Name, cron, timeZone)));
+    }
+
+    private static IServiceCollection Add(IServiceCollection services, JobDefinition job)
+    {
+        (string name, string cluster) = (job.Options.Name, job.Options.Cluster);
+        JobDefinition? namesake = services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance)
+            .OfType<JobDefinition>().FirstOrDefault(other => other.Options.Name == name && other.Options.Cluster == cluster);
+        if (namesake is not null)
+        {
+            return namesake.Type == job.Type && namesake.Schedule?.Text == job.Schedule?.Text && (namesake.Options.Lock is null) == (job.Options.Lock is null)
+                ? services
+                : throw new ArgumentException($"Two different jobs are named '{name}': {namesake.Type} and {job.Type}. Set another Name in the options of one.");
+        }
+
+        (cluster.Length == 0 ? services.AddGossip() : services.AddGossip(cluster)).AddMessaging();
+        services.AddSingleton(job);
+        services.AddKeyedSingleton(cluster, (provider, _) => Job.Create(job, provider));
+        services.AddSingleton<IHostedService>(provider => new JobHost(provider.GetKeyedServices<Job>(cluster).Single(each => each.Name == name)));
+        services.TryAddKeyedSingleton<IJobMonitor>(cluster, (provider, _) => new JobMonitor(provider.GetKeyedServices<Job>(cluster)));
+        if (cluster.Length == 0)
+        {
+            services.TryAddSingleton(provider => provider.GetRequiredKeyedService<IJobMonitor>(cluster));
+        }
+
+        return services;
+    }
+}

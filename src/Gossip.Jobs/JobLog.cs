@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Jobs;
+
+/// <summary>The log messages about jobs, with stable event ids.</summary>
+internal static partial class JobLog
+{
+    public const string Category = "Gossip.Jobs";
+
+    [LoggerMessage(300, LogLevel.Information, "This instance has the job {Job}")]
+    public static partial void Taken(this ILogger logger, string job);
+
+    [LoggerMessage(301, LogLevel.Information, "This instance no longer has the job {Job}")]
+    public static partial void GivenUp(this ILogger logger, string job);
+
+    [LoggerMessage(302, LogLevel.Error, "The run of {Job} that was due at {DueTime:O} failed, and is not repeated")]
+    public static partial void RunFailed(this ILogger logger, string job, DateTimeOffset dueTime, Exception exception);
+
+    [LoggerMessage(303, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} was cancelled, and is not repeated")]
+    public static partial void RunCancelled(this ILogger logger, string job, DateTimeOffset dueTime);
+
+    [LoggerMessage(304, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} was lost with {Instance}, and is not repeated")]
+    public static partial void RunInterrupted(this ILogger logger, string job, DateTimeOffset dueTime, string instance);
+
+    [LoggerMessage(305, LogLevel.Warning, "{Count} due times of {Job} are skipped, from {First:O} to {Last:O}")]
+    public static partial void Skipped(this ILogger logger, long count, string job, DateTimeOffset first, DateTimeOffset last);
+
+    [LoggerMessage(306, LogLevel.Warning, "The schedule of {Job} was at {Reached:O}, more than a day ahead. It continues from now. Check the clocks of the instances")]
+    public static partial void ClockWasAhead(this ILogger logger, string job, DateTimeOffset reached);
+
+    [LoggerMessage(307, LogLevel.Warning, "The run of {Job} that is due at {DueTime:O} begins although not all members know of it")]
+    public static partial void RunUnconfirmed(this ILogger logger, string job, DateTimeOffset dueTime);
+
+    [LoggerMessage(310, LogLevel.Information, "The job {Job} waits for the lock {Lock}")]
+    public static partial void WaitsForLock(this ILogger logger, string job, string @lock);
+
+    [LoggerMessage(311, LogLevel.Error, "The job {Job} does not run, because the lock {Lock} could not be acquired; retrying in {Wait}")]
+    public static partial void LockFailed(this ILogger logger, string job, string @lock, TimeSpan wait, Exception exception);
+
+    [LoggerMessage(312, LogLevel.Warning, "The job {Job} has lost the lock {Lock}; its work is cancelled")]
+    public static partial void LockLost(this ILogger logger, string job, string @lock);
+
+    [LoggerMessage(313, LogLevel.Warning, "The job {Job} could not release the lock {Lock}")]
+    public static partial void LockNotReleased(this ILogger logger, string job, string @lock, Exception exception);
+}

@@ -1,0 +1,79 @@
+using Medallion.Threading;
+
+namespace Gossip.Jobs.Running;
+
+/// <summary>Does other work while it holds a lock of the application. When it loses the lock, it aborts the work and acquires the lock again.</summary>
+internal sealed class GuardedWork(JobContext context, IDistributedLock guard, IWork work) : IWork
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    public async Task RunAsync(CancellationToken ending, CancellationToken aborting)
+    {
+        while (true)
+        {
+            if (await TryAcquireAsync(ending) is { } handle)
+            {
+                try
+                {
+                    await WorkAsync(handle.HandleLostToken, ending, aborting);
+                }
+                finally
+                {
+                    await ReleaseAsync(handle);
+                }
+            }
+
+            await Task.Delay(RetryDelay, context.Time, ending);
+        }
+    }
+
+    public JobStatus Describe(JobStatus status) => work.Describe(status);
+
+    private async Task<IDistributedSynchronizationHandle?> TryAcquireAsync(CancellationToken ending)
+    {
+        try
+        {
+            if (await guard.TryAcquireAsync(TimeSpan.Zero, ending) is { } handle)
+            {
+                return handle;
+            }
+
+            context.Log.WaitsForLock(context.Name, guard.Name);
+            return await guard.AcquireAsync(timeout: null, ending);
+        }
+        catch (Exception exception)
+        {
+            ending.ThrowIfCancellationRequested();
+            context.Log.LockFailed(context.Name, guard.Name, RetryDelay, exception);
+            return null;
+        }
+    }
+
+    private async Task WorkAsync(CancellationToken lost, CancellationToken ending, CancellationToken aborting)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(ending, lost);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(aborting, lost);
+        using CancellationTokenRegistration report = lost.Register(() => context.Log.LockLost(context.Name, guard.Name));
+        try
+        {
+            end.Token.ThrowIfCancellationRequested();
+            await work.RunAsync(end.Token, abort.Token);
+        }
+        catch (OperationCanceledException) when (lost.IsCancellationRequested)
+        {
+            return;
+        }
+    }
+
+    private async Task ReleaseAsync(IDistributedSynchronizationHandle handle)
+    {
+        try
+        {
+            await handle.DisposeAsync();
+        }
+        catch (Exception exception)
+        {
+            context.Log.LockNotReleased(context.Name, guard.Name, exception);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.Jobs.Running;
+
+/// <summary>Starts and stops a hosted service, as a host does.</summary>
+internal sealed class ServiceWork(JobContext context) : IWork
+{
+    public async Task RunAsync(CancellationToken ending, CancellationToken aborting)
+    {
+        await using AsyncServiceScope scope = context.Services.CreateAsyncScope();
+        var service = (IHostedService)scope.ServiceProvider.GetRequiredService(context.Definition.Type);
+        var stages = service as IHostedLifecycleService;
+
+        // A background service also ends with the token of its start. So that token must outlast an orderly stop.
+        using var life = CancellationTokenSource.CreateLinkedTokenSource(aborting);
+        using (ending.Register(life.Cancel))
+        {
+            await (stages?.StartingAsync(life.Token) ?? Task.CompletedTask);
+            await service.StartAsync(life.Token);
+        }
+
+        Task execution = (service as BackgroundService)?.ExecuteTask ?? Task.CompletedTask;
+        try
+        {
+            await (stages?.StartedAsync(ending) ?? Task.CompletedTask);
+            await execution.WaitAsync(ending);
+
+            // A service that has done its work keeps the job, or the next instance would do it again.
+            await Task.Delay(Timeout.InfiniteTimeSpan, context.Time, ending);
+        }
+        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        {
+            return;
+        }
+        finally
+        {
+            try
+            {
+                await (stages?.StoppingAsync(aborting) ?? Task.CompletedTask);
+                await service.StopAsync(aborting);
+                await (stages?.StoppedAsync(aborting) ?? Task.CompletedTask);
+            }
+            finally
+            {
+                // StopAsync may have thrown, or given up waiting.
+                life.Cancel();
+                await execution;
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Gossip.Messaging;
+
+namespace Gossip.Jobs.Schedules;
+
+/// <summary>How far the application has come in the schedule of a job.</summary>
+/// <param name="Schedule">The schedule that this is about.</param>
+/// <param name="Reached">Due times up to this moment have begun, or were skipped.</param>
+/// <param name="LastRun">The latest run.</param>
+internal sealed record Progress(string Schedule, DateTimeOffset Reached, JobRun? LastRun);
+
+/// <summary>Shares the progress of a job, as JSON in a replicated map. Texts do not depend on the application's serializer.</summary>
+internal sealed partial class SharedProgress(Messenger messenger, string job)
+{
+    private readonly ReplicatedMap<string> _map = messenger.Map<string>("gossip: jobs", new ReplicatedMapOptions { Scope = MessageScope.Application });
+
+    /// <summary>Returns the progress; <see langword="null"/> if none is known, or if it cannot be read.</summary>
+    public Progress? Read()
+    {
+        try
+        {
+            return _map.TryGetValue(job, out string? json) ? JsonSerializer.Deserialize(json, Json.Default.Progress) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public ValueTask WriteAsync(Progress progress) => _map.SetAsync(job, JsonSerializer.Serialize(progress, Json.Default.Progress));
+
+    public Task WaitUntilLoadedAsync(CancellationToken cancellationToken) => _map.WaitUntilLoadedAsync(cancellationToken);
+
+    /// <summary>Waits until the other members have what was written here, and their earlier writes have arrived.</summary>
+    /// <returns>Whether all members that are still live have answered in time.</returns>
+    public async Task<bool> ExchangeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await messenger.FlushAsync(cancellationToken);
+            return true;
+        }
+        catch (FlushFailedException failure)
+        {
+            return !failure.Members.Any(name => messenger.Cluster.TryGetMember(name, out Member? member) && member.IsLive);
+        }
+    }
+
+    [JsonSerializable(typeof(Progress))]
+    private sealed partial class Json : JsonSerializerContext;
+}

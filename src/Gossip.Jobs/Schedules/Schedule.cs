@@ -1,0 +1,57 @@
+using System.Security;
+using Cronos;
+
+namespace Gossip.Jobs.Schedules;
+
+/// <summary>A cron expression in a time zone.</summary>
+internal sealed class Schedule(CronExpression expression, TimeZoneInfo zone, string text)
+{
+    private const string CronCure =
+        "Use five fields (minute, hour, day, month, weekday) as in '30 2 * * MON-FRI', six with the second first, or a macro such as '@daily'.";
+
+    /// <summary>The expression and the zone, as the application wrote them, without stray spaces.</summary>
+    public string Text => text;
+
+    /// <exception cref="ArgumentException">The expression or the zone is not valid.</exception>
+    public static Schedule Parse(string job, string? cron, string? timeZone)
+    {
+        string[] fields = cron?.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries) ?? [];
+        string tidy = string.Join(' ', fields), zone = timeZone?.Trim() ?? "";
+        try
+        {
+            if (fields is not ([['@', ..]] or { Length: 5 or 6 }))
+            {
+                throw new FormatException($"It has {fields.Length} {(fields.Length == 1 ? "field" : "fields")}.");
+            }
+
+            CronExpression expression = CronExpression.Parse(tidy, fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+            return expression.GetNextOccurrence(DateTime.UnixEpoch) is null
+                ? throw new FormatException("It is never due.")
+                : new Schedule(expression, FindZone(job, zone), $"{tidy} ({zone})");
+        }
+        catch (Exception exception) when (exception is FormatException or MissingSeedException)
+        {
+            string reason = exception is MissingSeedException ? "H is not supported." : exception.Message;
+            throw new ArgumentException($"The job '{job}' has the cron expression '{cron}', which is not valid. {reason} {CronCure}", nameof(cron), exception);
+        }
+    }
+
+    /// <summary>Returns the first due time after a moment, with the offset of the zone.</summary>
+    public DateTimeOffset After(DateTimeOffset moment) => expression.GetNextOccurrence(moment, zone) ?? DateTimeOffset.MaxValue;
+
+    private static TimeZoneInfo FindZone(string job, string timeZone)
+    {
+        try
+        {
+            return TimeZoneInfo.FindSystemTimeZoneById(timeZone);
+        }
+        catch (Exception exception) when (exception is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
+        {
+            throw new ArgumentException(
+                $"The job '{job}' has the time zone '{timeZone}', which this machine does not know. Use a name such as 'Europe/Berlin' or 'UTC'. "
+                + "If the name is right, install the package tzdata.",
+                nameof(timeZone),
+                exception);
+        }
+    }
+}

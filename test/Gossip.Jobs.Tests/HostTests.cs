@@ -1,0 +1,140 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Jobs.Tests;
+
+/// <summary>An unchanged background service in real hosts. Each test waits for the pause of a cluster's first instance.</summary>
+[Category("Long")]
+public sealed class HostTests : IAsyncDisposable
+{
+    private readonly HostFixture _hosts = new();
+    private readonly EventLog<string> _events = new();
+
+    public ValueTask DisposeAsync() => _hosts.DisposeAsync();
+
+    [Test]
+    public async Task A_service_is_stopped_and_disposed_before_the_next_is_created()
+    {
+        IHost first = await StartAsync("a", UntilStoppedAsync);
+        await WaitForAsync("a runs");
+        await StartAsync("b", UntilStoppedAsync, first);
+
+        await first.StopAsync();
+        await WaitForAsync("b runs");
+
+        Assert.That(_events.ToList(), Is.EqualTo(new[] { "a is created", "a runs", "a stops", "a has ended", "a is disposed", "b is created", "b runs" }));
+        Assert.That(_hosts.Log.Entries.Where(entry => entry.Level >= LogLevel.Error), Is.Empty);
+    }
+
+    [Test]
+    public async Task An_exception_is_treated_as_in_a_plain_host_and_the_job_moves([Values] BackgroundServiceExceptionBehavior behavior)
+    {
+        var failure = new TaskCompletionSource();
+        IHost first = await StartAsync("a", _ => failure.Task, behavior: behavior);
+        await WaitForAsync("a runs");
+        await StartAsync("b", UntilStoppedAsync, first);
+
+        failure.SetException(new IOException("No paper"));
+
+        await WaitForAsync("b runs");
+        await Eventually.Async(() => _hosts.Log.Entries.Any(entry => entry is { Level: LogLevel.Error, Text: "BackgroundService failed No paper" }));
+        await Eventually.Async(() => IsStopping(first) == (behavior == BackgroundServiceExceptionBehavior.StopHost));
+    }
+
+    [Test]
+    public async Task A_service_that_has_returned_keeps_the_job_until_its_host_stops()
+    {
+        IHost first = await StartAsync("a", _ => Task.CompletedTask);
+        await WaitForAsync("a has ended");
+        IHost second = await StartAsync("b", UntilStoppedAsync, first);
+
+        await Eventually.Async(() => second.Services.GetRequiredService<IJobMonitor>().GetJobs().Single().Instance == "a");
+        Assert.That(_events.ToList(), Is.EqualTo(new[] { "a is created", "a runs", "a has ended" }));
+        Assert.That(IsStopping(first), Is.False);
+    }
+
+    [Test]
+    public async Task A_service_that_ignores_its_token_does_not_outlast_the_shutdown_timeout()
+    {
+        var never = new TaskCompletionSource();
+        IHost host = await StartAsync("a", _ => never.Task);
+        await WaitForAsync("a runs");
+        using var timeout = new CancellationTokenSource();
+
+        Task stopped = host.StopAsync(timeout.Token);
+        await WaitForAsync("a stops");
+        Assert.That(stopped.IsCompleted, Is.False);
+        await timeout.CancelAsync();
+
+        await stopped.WaitAsync(Patience.Limit);
+    }
+
+    [Test]
+    public async Task A_job_runs_in_a_cluster_with_a_name()
+    {
+        IHost host = await _hosts.StartAsync(services =>
+        {
+            services.AddHostedServiceOnOneInstance<Worker>(job => job.Cluster = "work").AddSingleton(new Script("a", _events, UntilStoppedAsync));
+            services.AddGossip("work", _hosts.Quick("a"));
+        });
+
+        await WaitForAsync("a runs");
+
+        Assert.That(host.Services.GetRequiredKeyedService<IJobMonitor>("work").GetJobs(), Is.EqualTo(new[] { new JobStatus("Worker", "a") }));
+    }
+
+    private static Task UntilStoppedAsync(CancellationToken stopping) => Task.Delay(Timeout.Infinite, stopping);
+
+    private static bool IsStopping(IHost host) => host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
+
+    private Task<string> WaitForAsync(string expected) => _events.WaitForAsync(expected.Equals, Patience.Limit, expected);
+
+    private Task<IHost> StartAsync(string name, Func<CancellationToken, Task> work, IHost? seed = null, BackgroundServiceExceptionBehavior behavior = default) =>
+        _hosts.StartAsync(services =>
+        {
+            services.AddGossip(_hosts.Quick(name)).Configure(options => options.Seeds = seed is null ? [] : [$"{seed.Cluster().LocalMember.EndPoint}"]);
+            services.Configure<HostOptions>(options => options.BackgroundServiceExceptionBehavior = behavior);
+            services.AddSingleton(new Script(name, _events, work)).AddHostedServiceOnOneInstance<Worker>();
+        });
+
+    private sealed record Script(string Name, EventLog<string> Events, Func<CancellationToken, Task> Work);
+
+    private sealed class Worker : BackgroundService
+    {
+        private readonly Script _script;
+
+        public Worker(Script script)
+        {
+            _script = script;
+            Note("is created");
+        }
+
+        public override Task StopAsync(CancellationToken cancellationToken)
+        {
+            Note("stops");
+            return base.StopAsync(cancellationToken);
+        }
+
+        public override void Dispose()
+        {
+            Note("is disposed");
+            base.Dispose();
+        }
+
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            Note("runs");
+            try
+            {
+                await _script.Work(stoppingToken);
+            }
+            finally
+            {
+                Note("has ended");
+            }
+        }
+
+        private void Note(string text) => _script.Events.Add($"{_script.Name} {text}");
+    }
+}

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using Npgsql;
+
+namespace Gossip.Jobs.Tests.Real;
+
+/// <summary>Debian's PostgreSQL on a loopback port, with its data in a temporary folder.</summary>
+internal sealed class PostgresServer(ChildProcess process, DirectoryInfo folder, int port) : IAsyncDisposable
+{
+    public string ConnectionString { get; } = $"Host=127.0.0.1;Port={port};Username=test;Database=postgres;Timeout={Patience.Limit.TotalSeconds}";
+
+    public static async Task<PostgresServer> StartAsync()
+    {
+        string programs = Directory.GetDirectories("/usr/lib/postgresql").Select(version => $"{version}/bin").First(path => File.Exists($"{path}/initdb"));
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("gossip-postgres-");
+        string[] user = [];
+        if (Environment.IsPrivilegedProcess)
+        {
+            // PostgreSQL refuses to run as root.
+            user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"];
+            await RunAsync(["chown", "postgres", folder.FullName]);
+        }
+
+        await RunAsync([.. user, $"{programs}/initdb", "--auth=trust", "--username=test", "--no-sync", "--no-locale", folder.FullName]);
+        int port = FreePort.Next().Port;
+        var process = ChildProcess.Start(Command([.. user, $"{programs}/postgres", "-D", folder.FullName, "-h", "127.0.0.1", "-p", $"{port}", "-k", "", "-F"]));
+        await process.Errors.WaitForAsync(line => line.Contains("ready to accept connections", StringComparison.Ordinal), Patience.Limit, "PostgreSQL starts");
+        return new PostgresServer(process, folder, port);
+
+        ProcessStartInfo Command(string[] words) => new(words[0], words[1..]) { WorkingDirectory = folder.FullName };
+
+        async Task RunAsync(string[] words)
+        {
+            (int exitCode, _, string errors) = await ChildProcess.RunAsync(Command(words), Patience.Limit);
+            Assert.That(exitCode, Is.Zero, errors);
+        }
+    }
+
+    /// <summary>Runs a query whose result is a count.</summary>
+    public async Task<long> CountAsync(string query)
+    {
+        await using var connection = new NpgsqlConnection(ConnectionString);
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand(query, connection);
+        return (long)(await command.ExecuteScalarAsync())!;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await process.SignalAsync("INT");
+        await process.ExitAsync(Patience.Limit);
+        await process.DisposeAsync();
+        folder.Delete(recursive: true);
+    }
+}

@@ -1,0 +1,96 @@
+using Gossip.Jobs.Tests.Samples;
+using Medallion.Threading.Postgres;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.Jobs.Tests.Real;
+
+/// <summary>Jobs with a lock in a real database.</summary>
+[Category("Long")]
+[RequiresPeer("pg_createcluster", Package = "postgresql")]
+public sealed class PostgresTests
+{
+    private readonly Tally _services = new(), _runs = new(), _unguarded = new();
+
+    [Test]
+    public async Task In_a_partition_guarded_work_never_overlaps_and_unguarded_work_does()
+    {
+        await using PostgresServer database = await PostgresServer.StartAsync();
+        await using var hosts = new HostFixture { DetectsSilence = true };
+        IHost first = await StartAsync(hosts, "a", database);
+        await Eventually.Async(() => _services.Active == 1 && _unguarded.Active == 1 && _runs.Begun > 0);
+        await StartAsync(hosts, "b", database, first);
+
+        hosts.CutOff(first.Cluster());
+        await Eventually.Async(async () => _unguarded.Active == 2 && await database.CountAsync("select count(*) from pg_locks where not granted") == 2);
+        int runs = _runs.Begun;
+        await Eventually.Async(() => _runs.Begun >= runs + 2);
+        await first.StopAsync();
+        runs = _runs.Begun;
+        await Eventually.Async(() => _services.Begun == 2 && _runs.Begun >= runs + 2);
+
+        Assert.That((_services.Overlaps, _runs.Overlaps, _unguarded.Overlaps), Is.EqualTo((0, 0, 1)));
+    }
+
+    [Test]
+    public async Task A_lock_that_the_database_ends_stops_the_service_and_is_acquired_again()
+    {
+        await using PostgresServer database = await PostgresServer.StartAsync();
+        await using var hosts = new HostFixture();
+        await hosts.StartAsync(services =>
+        {
+            services.AddGossip(hosts.Quick("a"));
+            services.AddScoped(_ => new JobSamples.OutboxSender(_services.WorkAsync));
+            JobSamples.AddWithLock(services, database.ConnectionString);
+        });
+        await Eventually.Async(() => _services.Active == 1);
+
+        Assert.That(await database.CountAsync("select count(pg_terminate_backend(pid)) from pg_locks where locktype = 'advisory'"), Is.EqualTo(1));
+
+        await Eventually.Async(() => _services.Begun == 2);
+        Assert.That(_services.Overlaps, Is.Zero);
+        Assert.That(hosts.Log.Entries.Count(entry => entry.Id == 312), Is.EqualTo(1));
+    }
+
+    private Task<IHost> StartAsync(HostFixture hosts, string name, PostgresServer database, IHost? seed = null) => hosts.StartAsync(services =>
+    {
+        services.AddGossip(hosts.Quick(name)).Configure(options => options.Seeds = seed is null ? [] : [$"{seed.Cluster().LocalMember.EndPoint}"]);
+        services.AddScoped(_ => new JobSamples.OutboxSender(_services.WorkAsync)).AddScoped(_ => new Unguarded(_unguarded)).AddScoped(_ => new Run(_runs));
+        JobSamples.AddWithLock(services, database.ConnectionString);
+        services.AddHostedServiceOnOneInstance<Unguarded>();
+        services.AddScheduledJob<Run>(
+            "* * * * * *", configure: job => job.Lock = _ => new PostgresDistributedLock(new PostgresAdvisoryLockKey(1), database.ConnectionString));
+    });
+
+    /// <summary>Counts the work of one job on all instances.</summary>
+    private sealed class Tally
+    {
+        private int _active, _begun, _overlaps;
+
+        public int Active => Volatile.Read(ref _active);
+
+        public int Begun => Volatile.Read(ref _begun);
+
+        public int Overlaps => Volatile.Read(ref _overlaps);
+
+        public Task WorkAsync(CancellationToken cancellationToken) => WorkAsync(Timeout.InfiniteTimeSpan, cancellationToken);
+
+        public async Task WorkAsync(TimeSpan duration, CancellationToken cancellationToken)
+        {
+            Interlocked.Add(ref _overlaps, Interlocked.Increment(ref _active) - 1);
+            Interlocked.Increment(ref _begun);
+            await Task.Delay(duration, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Interlocked.Decrement(ref _active);
+        }
+    }
+
+    private sealed class Unguarded(Tally tally) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => tally.WorkAsync(stoppingToken);
+    }
+
+    private sealed class Run(Tally tally) : IScheduledJob
+    {
+        public Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken) => tally.WorkAsync(TimeSpan.FromSeconds(0.9), cancellationToken);
+    }
+}

@@ -1,0 +1,44 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.Jobs.Tests.Real;
+
+/// <summary>An instance with a service and a schedule. It prints what they do, each with a time in ticks.</summary>
+internal static class Program
+{
+    public static async Task Main(string[] args)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Configuration.AddCommandLine(args);
+        builder.Services.AddGossip(builder.Configuration);
+        builder.Services.AddHostedServiceOnOneInstance<Worker>();
+        builder.Services.AddScheduledJob<Tick>("* * * * * *", configure: job => job.CatchUp = CatchUp.All);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        Print("started", TimeProvider.System.GetUtcNow());
+        await host.WaitForShutdownAsync();
+    }
+
+    private static void Print(string what, DateTimeOffset time) => Console.WriteLine($"{what} {time.UtcTicks}");
+
+    private sealed class Worker : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            Print("began", TimeProvider.System.GetUtcNow());
+            await Task.Delay(Timeout.Infinite, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(300, CancellationToken.None); // the last piece of work
+            Print("ended", TimeProvider.System.GetUtcNow());
+        }
+    }
+
+    private sealed class Tick : IScheduledJob
+    {
+        public Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken)
+        {
+            Print("ran", dueTime);
+            return Task.CompletedTask;
+        }
+    }
+}

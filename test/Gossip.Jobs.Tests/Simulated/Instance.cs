@@ -1,0 +1,98 @@
+using System.Diagnostics.CodeAnalysis;
+using Gossip.Jobs.Running;
+using Gossip.Messaging;
+using Gossip.Simulation;
+using Gossip.Simulation.Network;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Jobs.Tests.Simulated;
+
+/// <summary>One instance in virtual time. It starts and stops its parts in the order of a host, which cannot run in a simulation.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The sources hold no resources.")]
+internal sealed class Instance
+{
+    private readonly Application _application;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _aborting = new();
+    private readonly Messenger _messenger;
+    private readonly Job? _job;
+    private readonly Task _running;
+
+    public Instance(Application application, VirtualNode node, TimeProvider time, string name, Action<IServiceCollection> jobs)
+    {
+        (_application, Node) = (application, node);
+        _messenger = application.Cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster, new MessengerOptions { Application = name })));
+        var services = new ServiceCollection();
+        jobs(services);
+        services.AddKeyedSingleton("", _messenger).AddSingleton(application).AddSingleton(this);
+        services.AddLogging(logging => logging.AddProvider(application.Log)).Configure<GossipOptions>(options => options.TimeProvider = time);
+        _job = application.Cluster.Run(() => Task.FromResult(services.BuildServiceProvider().GetKeyedService<Job>("")));
+        _running = application.Cluster.Simulator.Start(() => _job?.RunAsync(_stopping.Token, _aborting.Token) ?? Task.CompletedTask);
+    }
+
+    public VirtualNode Node { get; }
+
+    public JobStatus? Status => _job?.Status;
+
+    public void Stop() => _application.Cluster.Run(StopAsync);
+
+    public async Task StopAsync()
+    {
+        await Node.Cluster.LeaveAsync();
+        _stopping.Cancel();
+        await _running;
+        await _messenger.DisposeAsync();
+        await Node.LeaveAsync();
+    }
+
+    public void Crash(CrashKind kind = CrashKind.ProcessLost)
+    {
+        _application.Working.Remove(this);
+        Node.Crash(kind);
+        _application.Cluster.Run(() =>
+        {
+            _aborting.Cancel();
+            return Task.CompletedTask;
+        });
+    }
+
+    public IDisposable CutOff() => _application.Cluster.Network.Divide([Node.Transport]);
+
+    public override string ToString() => Node.Name;
+}
+
+/// <summary>A service that notes where it is active.</summary>
+internal sealed class Service(Application application, Instance instance) : IHostedService
+{
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        application.Begin(instance);
+        return Task.CompletedTask;
+    }
+
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await application.Work(CancellationToken.None);
+        application.Working.Remove(instance);
+    }
+}
+
+/// <summary>A scheduled job that notes its runs.</summary>
+internal sealed class Report(Application application, Instance instance) : IScheduledJob
+{
+    public async Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken)
+    {
+        application.Begin(instance);
+        application.Runs.Add((dueTime, instance, application.Now));
+        try
+        {
+            await application.Work(cancellationToken);
+        }
+        finally
+        {
+            application.Working.Remove(instance);
+        }
+    }
+}

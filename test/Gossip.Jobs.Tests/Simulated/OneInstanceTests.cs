@@ -1,0 +1,132 @@
+using Gossip.Simulation.Network;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Gossip.Jobs.Tests.Simulated;
+
+/// <summary>Where a hosted service runs.</summary>
+public sealed class OneInstanceTests
+{
+    [Test]
+    public void Instances_that_start_together_settle_on_one([Range(1, 5)] int seed)
+    {
+        using Application application = Create(seed).With(instances: 5);
+
+        Assert.That(application.Beginnings, Is.EqualTo(1));
+        Assert.That(application.Running.Select(instance => instance.Status!.Instance), Has.All.EqualTo(application.Working.Single().Node.Name));
+    }
+
+    [Test]
+    public void The_service_stays_where_it_is_when_others_join_and_leave()
+    {
+        using Application application = Create().With(instances: 1);
+        Instance first = application.Holder;
+
+        application.With(instances: 8);
+        application.Running[3].Stop();
+        application.Running[4].Crash();
+        application.Advance(60);
+
+        Assert.That(application.Working, Is.EqualTo(new[] { first }));
+        Assert.That(application.Beginnings, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void A_service_that_stops_slowly_ends_before_the_next_begins()
+    {
+        using Application application = Create().With(instances: 2);
+        application.Work = cancellation => application.DelayAsync(25, cancellation);
+
+        Task stopped = application.Cluster.Simulator.Start(application.Holder.StopAsync);
+        application.Advance(1);
+        application.With(instances: 4); // these get no link with the holder
+        application.Advance(14.5);
+
+        Assert.That(stopped.IsCompletedSuccessfully);
+        Assert.That((application.Beginnings, application.Overlaps, application.Working.Count), Is.EqualTo((2, 0, 1)));
+    }
+
+    [Test]
+    public void After_a_kill_the_service_moves_within_a_second([Range(1, 3)] int seed, [Values] bool restarts)
+    {
+        using Application application = Create(seed).With(instances: 3);
+        Instance killed = application.Holder;
+
+        killed.Crash();
+        application.Advance(0.3);
+        _ = restarts ? application.Start(replacing: killed) : null;
+        application.Advance(0.7);
+        Assert.That(application.Working, Has.Count.EqualTo(1));
+
+        application.Advance(30);
+        Assert.That(application.Beginnings, Is.EqualTo(2));
+    }
+
+    [Test]
+    public void After_the_loss_of_a_machine_the_service_moves_within_20_s()
+    {
+        using Application application = Create().With(instances: 3);
+
+        application.Holder.Crash(CrashKind.MachineLost);
+        application.Advance(20);
+
+        Assert.That((application.Beginnings, application.Working.Count), Is.EqualTo((2, 1)));
+    }
+
+    [Test]
+    public void A_short_fault_of_the_network_moves_nothing()
+    {
+        using Application application = Create().With(instances: 3);
+
+        using (application.Holder.CutOff())
+        {
+            application.Advance(3);
+        }
+
+        application.Advance(60);
+        Assert.That((application.Beginnings, application.Working.Count), Is.EqualTo((1, 1)));
+    }
+
+    [Test]
+    public void Each_side_of_a_partition_runs_the_service_and_one_stops_afterwards([Range(1, 3)] int seed)
+    {
+        using Application application = Create(seed).With(instances: 3);
+
+        using (application.Holder.CutOff())
+        {
+            application.Advance(40);
+            Assert.That(application.Working, Has.Count.EqualTo(2));
+        }
+
+        application.Advance(60);
+        Assert.That((application.Beginnings, application.Working.Count), Is.EqualTo((2, 1)));
+    }
+
+    [Test]
+    public void Only_instances_that_have_registered_the_service_run_it()
+    {
+        using Application application = Create();
+        application.Start(otherJobs: _ => { });
+        application.Start(otherJobs: _ => { });
+        Instance first = application.Start(), second = application.Start();
+        application.Advance(10);
+
+        Instance holder = application.Holder;
+        holder.Stop();
+        application.Advance(1);
+
+        Assert.That(application.Working, Is.EqualTo(new[] { holder == first ? second : first }));
+    }
+
+    [Test]
+    public void Each_application_of_a_cluster_runs_its_own()
+    {
+        using Application application = Create();
+        Instance[] shop = [application.Start("shop"), application.Start("Shop")], blog = [application.Start("blog"), application.Start("blog")];
+
+        application.Advance(10);
+
+        Assert.That((application.Working.Intersect(shop).Count(), application.Working.Intersect(blog).Count()), Is.EqualTo((1, 1)));
+    }
+
+    private static Application Create(int seed = 1) => new(services => services.AddHostedServiceOnOneInstance<Service>(), seed);
+}
