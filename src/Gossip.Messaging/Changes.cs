@@ -46,6 +46,30 @@ internal sealed class Changes
         }
     }
 
+    /// <summary>Blocks the thread until the condition holds, but not for longer than the timeout.</summary>
+    /// <returns>Whether the condition holds.</returns>
+    public bool Until(Func<bool> condition, TimeSpan timeout, TimeProvider time)
+    {
+        long start = time.GetTimestamp();
+        for (bool hasChanged = true; hasChanged && !condition();)
+        {
+            TaskCompletionSource changed = Completions.New();
+            lock (_gate)
+            {
+                _waiting.Add(changed);
+            }
+
+            // Needs no timer, whose callback would wait for a thread. The pool adds threads quickly for those that wait for a task.
+            hasChanged = condition() || (timeout - time.GetElapsedTime(start) is { Ticks: > 0 } rest && changed.Task.Wait(rest));
+            lock (_gate)
+            {
+                _waiting.Remove(changed);
+            }
+        }
+
+        return condition();
+    }
+
     /// <summary>Waits until the condition holds, but not for longer than the timeout.</summary>
     /// <returns>Whether the condition holds.</returns>
     public async ValueTask<bool> UntilAsync(Func<bool> condition, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)

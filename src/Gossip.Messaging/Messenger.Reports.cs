@@ -24,6 +24,7 @@ public sealed partial class Messenger
         Missed = _parts.Topics.MissedCount,
         Gaps = _parts.Topics.GapCount,
         Maps = [.. _parts.Maps.Replicas.Select(map => KeyValuePair.Create(map.Name, map.Count))],
+        MapDetails = [.. _parts.Maps.Replicas.Select(map => map.Statistics)],
     };
 
     /// <summary>Asks a member what it measures. Every messenger answers this.</summary>

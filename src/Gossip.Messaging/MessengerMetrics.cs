@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
 using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;
@@ -19,5 +20,17 @@ internal static class MessengerMetrics
         meter.CreateObservableCounter("gossip.messaging.received", () => topics.ReceivedCount, "{message}", "Messages that arrived from other members.");
         meter.CreateObservableCounter("gossip.messaging.missed", () => topics.MissedCount, "{message}", "Messages of other members that were lost on the way.");
         meter.CreateObservableCounter("gossip.messaging.gaps", () => topics.GapCount, "{gap}", "Times that an unknown number of messages may have been lost.");
+    }
+
+    public static void AddTo(Meter meter, MapExchange maps)
+    {
+        meter.CreateObservableUpDownCounter("gossip.map.entries", () => Measure(map => map.Entries), "{entry}", "Entries of a replicated map.");
+        meter.CreateObservableUpDownCounter("gossip.map.memory", () => Measure(map => map.Bytes), "By", "Memory that a replicated map takes.");
+        meter.CreateObservableGauge("gossip.map.behind", () => Measure(map => map.IsBehind ? 1 : 0), "{map}", "1 while this copy of a map may lack confirmed writes.");
+        meter.CreateObservableCounter("gossip.map.evicted", () => Measure(map => map.Evicted), "{entry}", "Entries that a map has lost to its memory limit.");
+        meter.CreateObservableCounter("gossip.map.expired", () => Measure(map => map.Expired), "{entry}", "Entries of a map that have expired.");
+
+        IEnumerable<Measurement<long>> Measure(Func<MapStatistics, long> value) =>
+            maps.Replicas.Select(map => new Measurement<long>(value(map.Statistics), new KeyValuePair<string, object?>("gossip.map", map.Name)));
     }
 }

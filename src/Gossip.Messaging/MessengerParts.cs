@@ -48,6 +48,7 @@ internal sealed class MessengerParts
         Keys = new KeyRotator(context, Requests);
         Keys.Listen();
         MessengerMetrics.AddTo(_metrics, Peers, Topics);
+        MessengerMetrics.AddTo(_metrics, Maps);
     }
 
     public MessengerContext Context { get; }
@@ -91,6 +92,7 @@ internal sealed class MessengerParts
         Context.Host.Start("peers", Peers.RunAsync);
         Context.Host.Start("topics", Topics.RunAsync);
         Context.Host.Start("maps", Maps.RunAsync);
+        Context.Host.Start("expiry and leases of maps", Maps.TickAsync);
         Context.Host.StartAside("files of maps", Maps.SaveAsync);
         Mesh.Start();
         Context.Host.Start("the start of the messenger", Life.RunAsync);
@@ -158,8 +160,7 @@ internal sealed class MessengerParts
     {
         try
         {
-            await _confirmations.RoundTripWithAllAsync(timeout);
-            await Peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
+            await (map.Options.ConfirmWrites ? CatchUpAsync(map, timeout) : FetchAsync(map, timeout));
         }
         catch (ObjectDisposedException)
         {
@@ -172,8 +173,35 @@ internal sealed class MessengerParts
         }
     }
 
+    private async Task FetchAsync(MapReplica map, CancellationToken timeout)
+    {
+        await _confirmations.RoundTripWithAllAsync(timeout);
+        await Peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
+    }
+
+    /// <summary>Other instances may stop as soon as this one is ready. So it goes on loading for as long as a member is heard.</summary>
+    private async Task CatchUpAsync(MapReplica map, CancellationToken timeout)
+    {
+        try
+        {
+            await FetchAsync(map, timeout);
+        }
+        catch (OperationCanceledException)
+        {
+            ThrowIfClosing();
+        }
+
+        map.TakePart();
+        await map.CaughtUp.UntilAsync(() => !map.IsBehind || map.HasEnded, CancellationToken.None);
+    }
+
     private void Drain()
     {
+        foreach (MapReplica map in Maps.Replicas)
+        {
+            map.Drain();
+        }
+
         Life.MoveTo(MessengerState.Draining);
         Shards.Retire();
     }
@@ -184,6 +212,11 @@ internal sealed class MessengerParts
         _ending.Cancel();
         Requests.Close();
         Maps.Close();
+        foreach (MapReplica map in Maps.Replicas)
+        {
+            map.End();
+        }
+
         Life.MoveTo(MessengerState.Stopped);
         _metrics.Dispose();
     }

@@ -17,4 +17,7 @@ public sealed record MessengerStatistics
 
     /// <summary>The names of its maps, in the order in which they were opened, each with the number of its entries.</summary>
     public IReadOnlyList<KeyValuePair<string, int>> Maps { get; init; } = [];
+
+    /// <summary>What each of its maps holds, in the same order.</summary>
+    public IReadOnlyList<MapStatistics> MapDetails { get; init; } = [];
 }

@@ -3,6 +3,7 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Gossip.Messaging.Maps;
+using Gossip.Scheduling;
 
 namespace Gossip.Messaging;
 
@@ -34,13 +35,15 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     private readonly MapReplica _replica;
     private readonly IMessageSerializer _serializer;
     private readonly MapDiagnostics _diagnostics;
+    private readonly TimeProvider _time;
 
-    internal ReplicatedMap(MapExchange maps, MapReplica replica, IMessageSerializer serializer, MapDiagnostics diagnostics)
+    internal ReplicatedMap(MapExchange maps, MapReplica replica, IMessageSerializer serializer, MapDiagnostics diagnostics, TimeProvider time)
     {
         _maps = maps;
         _replica = replica;
         _serializer = serializer;
         _diagnostics = diagnostics;
+        _time = time;
     }
 
     /// <summary>The name of the map.</summary>
@@ -49,8 +52,17 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <summary>Whether the entries of the other members have arrived, or the time for that is over. Until then, reads may miss some.</summary>
     public bool IsLoaded => _replica.IsLoaded;
 
-    /// <summary>The number of entries.</summary>
+    /// <summary>
+    /// Whether this copy may lack a confirmed write: it is new, its process was paused, or a member has just fallen silent. Always false without
+    /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>.
+    /// </summary>
+    public bool IsBehind => _replica.IsBehind;
+
+    /// <summary>The number of entries. One that has expired can count for a few seconds more.</summary>
     public int Count => _replica.Count;
+
+    /// <summary>What this copy holds at this moment.</summary>
+    public MapStatistics Statistics => _replica.Statistics;
 
     /// <summary>The keys at one moment.</summary>
     public IEnumerable<string> Keys => this.Select(entry => entry.Key);
@@ -75,7 +87,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <param name="key">The key.</param>
     public bool ContainsKey(string key) => TryGetValue(key, out _);
 
-    /// <summary>Reads a value.</summary>
+    /// <summary>Reads a value as this copy has it, even if it <see cref="IsBehind"/>. Does not renew a sliding expiry.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value, if there is an entry with this key.</param>
     /// <returns>Whether there is an entry with this key.</returns>
@@ -86,22 +98,77 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return _replica.Find(key) is { } entry && TryRead(entry, out value);
     }
 
+    /// <summary>Reads a value, and renews its sliding expiry. It is local, and completes immediately unless this copy <see cref="IsBehind"/>.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="cancellationToken">Checked before the read, and stops waiting.</param>
+    /// <returns>The entry, which is at least as new as every confirmed write.</returns>
+    /// <exception cref="MapBehindException">This copy has not caught up within <see cref="ReplicatedMapOptions.CatchUpTimeout"/>.</exception>
+    /// <exception cref="ObjectDisposedException">This copy is behind, and the messenger has been disposed.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public ValueTask<MapRead<T>> ReadAsync(string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        cancellationToken.ThrowIfCancellationRequested();
+        long age = _replica.Clock.Age;
+        return _replica.IsBehindAt(age) ? ReadLaterAsync(key, cancellationToken) : new(Use(key, age));
+    }
+
+    /// <summary>Like <see cref="ReadAsync"/>, but blocks the thread while this copy <see cref="IsBehind"/>.</summary>
+    /// <param name="key">The key.</param>
+    /// <returns>The entry, which is at least as new as every confirmed write.</returns>
+    /// <exception cref="MapBehindException">This copy has not caught up within <see cref="ReplicatedMapOptions.CatchUpTimeout"/>.</exception>
+    /// <exception cref="ObjectDisposedException">This copy is behind, and the messenger has been disposed.</exception>
+    public MapRead<T> Read(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        long age = _replica.Clock.Age;
+        if (_replica.IsBehindAt(age))
+        {
+            ThrowUnless(_replica.CaughtUp.Until(IsDoneWaiting, _replica.Options.CatchUpTimeout, _time));
+            age = _replica.Clock.Age;
+        }
+
+        return Use(key, age);
+    }
+
+    /// <summary>Renews the sliding expiry of an entry, if this copy has it. Never waits. The other members learn of it within a tenth of a second.</summary>
+    /// <param name="key">The key.</param>
+    public void Touch(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        _replica.Use(key, _replica.Clock.Age);
+    }
+
     /// <summary>Adds a shared entry, or replaces its value. An entry of this member with the same key becomes a shared one.</summary>
     /// <param name="key">The key, at most 512 bytes as UTF-8.</param>
     /// <param name="value">The value, at most 1 MiB serialized.</param>
-    /// <param name="cancellationToken">Checked before the write.</param>
-    /// <returns>Completes when the value is visible on this member and on its way to the others.</returns>
+    /// <param name="cancellationToken">Checked before the write. Stops waiting for the other members, but does not take the write back.</param>
+    /// <returns>
+    /// Completes when the value is visible on this member and on its way to the others. With <see cref="ReplicatedMapOptions.ConfirmWrites"/>, when they have it.
+    /// </returns>
+    /// <exception cref="MapBehindException">This copy has not caught up in time, or a member that is heard has not confirmed the write within 10 seconds.</exception>
     /// <exception cref="ArgumentException">The key or the value is too long, or the key is not valid Unicode.</exception>
     /// <exception cref="InvalidOperationException">The map is full.</exception>
     /// <exception cref="ObjectDisposedException">The messenger has been disposed.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public ValueTask SetAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: false, cancellationToken);
+    public ValueTask SetAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: false, life: null, cancellationToken);
+
+    /// <summary>Like <see cref="SetAsync"/>, for an entry that expires. Its memory is then freed on all members, without being read.</summary>
+    /// <param name="key">The key, at most 512 bytes as UTF-8.</param>
+    /// <param name="value">The value, at most 1 MiB serialized.</param>
+    /// <param name="expiry">When it expires.</param>
+    /// <param name="cancellationToken">Checked before the write. Stops waiting for the other members, but does not take the write back.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The expiry is not in the future.</exception>
+    /// <inheritdoc cref="SetAsync"/>
+    public ValueTask SetExpiringAsync(string key, T value, MapExpiry expiry, CancellationToken cancellationToken = default) =>
+        Set(key, value, isOwned: false, Lifetime.Of(expiry, _replica.Clock), cancellationToken);
 
     /// <summary>Adds an entry that belongs to this member, or replaces its value. It disappears everywhere when this member leaves, fails or restarts.</summary>
     /// <inheritdoc cref="SetAsync"/>
-    public ValueTask SetOwnedAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: true, cancellationToken);
+    public ValueTask SetOwnedAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: true, life: null, cancellationToken);
 
     /// <summary>Removes the shared entry with this key, and this member's own. Entries that other members own stay. Waits until the map is loaded.</summary>
+    /// <remarks>With <see cref="ReplicatedMapOptions.ConfirmWrites"/>, it waits and fails as <see cref="SetAsync"/> does.</remarks>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Checked before the removal, and stops waiting for the load.</param>
     /// <returns>Whether there was an entry to remove.</returns>
@@ -112,7 +179,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     {
         cancellationToken.ThrowIfCancellationRequested();
         CheckKey(key);
-        return IsLoaded ? new(_replica.Remove(key)) : RemoveWhileLoadingAsync(key, _replica.Remove(key), cancellationToken);
+        return _replica.Options.ConfirmWrites ? RemoveConfirmedAsync(key, cancellationToken)
+            : IsLoaded ? new(_replica.Remove(key, out _))
+            : RemoveWhileLoadingAsync(key, _replica.Remove(key, out _), cancellationToken);
     }
 
     /// <summary>Watches the map. First come the current entries, then every change, in order for each key.</summary>
@@ -132,7 +201,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
                 while (subscription.TryTake(out string key, out MapEntry? entry))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    yield return entry is not null && TryRead(entry, out T? value)
+                    yield return entry is not null && !_replica.HasExpired(entry) && TryRead(entry, out T? value)
                         ? new MapChange<T>(key, IsRemoved: false, value)
                         : new MapChange<T>(key, IsRemoved: true, default);
                 }
@@ -151,7 +220,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     {
         foreach (MapEntry entry in _replica.Snapshot())
         {
-            if (TryRead(entry, out T? value))
+            if (!_replica.HasExpired(entry) && TryRead(entry, out T? value))
             {
                 yield return new(entry.Key, value);
             }
@@ -165,9 +234,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     {
         ArgumentNullException.ThrowIfNull(key);
         // Throws an ArgumentException for half of a surrogate pair, which other members could not read.
-        if (MapReader.StrictUtf8.GetByteCount(key) > MapEntry.MaximumKeyLength)
+        if (MapReader.StrictUtf8.GetByteCount(key) is > MapEntry.MaximumKeyLength and var length)
         {
-            throw new ArgumentException($"A key of a map has at most {MapEntry.MaximumKeyLength} bytes as UTF-8.", nameof(key));
+            throw new ArgumentException($"A key of a map has at most {MapEntry.MaximumKeyLength} bytes as UTF-8; this one has {length:N0}.", nameof(key));
         }
     }
 
@@ -175,27 +244,88 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     private async ValueTask<bool> RemoveWhileLoadingAsync(string key, bool wasHere, CancellationToken cancellationToken)
     {
         await WaitUntilLoadedAsync(cancellationToken);
-        return _replica.Remove(key, onlyOfOthers: true) || wasHere;
+        return _replica.Remove(key, out _, onlyOfOthers: true) || wasHere;
     }
 
-    private ValueTask Set(string key, T value, bool isOwned, CancellationToken cancellationToken)
+    private async ValueTask<bool> RemoveConfirmedAsync(string key, CancellationToken cancellationToken)
+    {
+        await (IsBehind ? CatchUpAsync(cancellationToken) : default);
+        bool wasHere = _replica.Remove(key, out TaskCompletionSource? confirmed);
+        await WaitFor(confirmed, cancellationToken);
+        return wasHere;
+    }
+
+    private ValueTask Set(string key, T value, bool isOwned, Lifetime? life, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         CheckKey(key);
-        var output = new ArrayBufferWriter<byte>();
-        _serializer.Serialize(output, value);
-        if (output.WrittenCount > MapEntry.MaximumValueLength)
+        ReadOnlySpan<byte> bytes = Serialize(value);
+        if (bytes.Length > MapEntry.MaximumValueLength)
         {
-            throw new ArgumentException($"A value of a map has at most {MapEntry.MaximumValueLength:N0} bytes; this one has {output.WrittenCount:N0}.", nameof(value));
+            throw new ArgumentException($"A value of a map has at most {MapEntry.MaximumValueLength:N0} bytes; this one has {bytes.Length:N0}.", nameof(value));
         }
 
-        _replica.Set(key, output.WrittenSpan.ToArray(), isOwned);
-        return ValueTask.CompletedTask;
+        // A copy that is behind would not know which version it replaces.
+        return IsBehind
+            ? SetLaterAsync(key, bytes.ToArray(), isOwned, life, cancellationToken)
+            : WaitFor(_replica.Set(key, bytes.ToArray(), isOwned, life), cancellationToken);
+    }
+
+    private ReadOnlySpan<byte> Serialize(T value)
+    {
+        if (typeof(T) == typeof(ReadOnlyMemory<byte>))
+        {
+            return ((ReadOnlyMemory<byte>)(object)value!).Span;
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        _serializer.Serialize(output, value);
+        return output.WrittenSpan;
+    }
+
+    private async ValueTask SetLaterAsync(string key, byte[] value, bool isOwned, Lifetime? life, CancellationToken cancellationToken)
+    {
+        long start = _replica.Clock.Age;
+        await CatchUpAsync(cancellationToken);
+        await WaitFor(_replica.Set(key, value, isOwned, life?.LeftAt(_replica.Clock.Age - start)), cancellationToken);
+    }
+
+    private static ValueTask WaitFor(TaskCompletionSource? confirmed, CancellationToken cancellationToken) =>
+        confirmed is null ? default : new(cancellationToken.CanBeCanceled ? confirmed.AwaitAsync(cancellationToken) : confirmed.Task);
+
+    private async ValueTask<MapRead<T>> ReadLaterAsync(string key, CancellationToken cancellationToken)
+    {
+        await CatchUpAsync(cancellationToken);
+        return Use(key, _replica.Clock.Age);
+    }
+
+    private MapRead<T> Use(string key, long age) => _replica.Use(key, age) is { } entry && TryRead(entry, out T? value) ? new(IsFound: true, value) : default;
+
+    private async ValueTask CatchUpAsync(CancellationToken cancellationToken) =>
+        ThrowUnless(await _replica.CaughtUp.UntilAsync(IsDoneWaiting, _replica.Options.CatchUpTimeout, _time, cancellationToken));
+
+    private bool IsDoneWaiting() => !IsBehind || _replica.HasEnded;
+
+    private void ThrowUnless(bool isDone)
+    {
+        ObjectDisposedException.ThrowIf(_replica.HasEnded, typeof(Messenger));
+        if (!isDone)
+        {
+            throw new MapBehindException(
+                $"This copy of the map '{Name}' may lack writes of other members, and has not caught up within {_replica.Options.CatchUpTimeout.TotalSeconds} s "
+                + $"({nameof(ReplicatedMapOptions.CatchUpTimeout)}). Its process is starting, was paused or is overloaded. Try again.");
+        }
     }
 
     /// <summary>Deserializes a value when it is first read. The serializer is application code, so this happens on the reader's thread.</summary>
     private bool TryRead(MapEntry entry, [MaybeNullWhen(false)] out T value)
     {
+        if (typeof(T) == typeof(ReadOnlyMemory<byte>))
+        {
+            value = (T)(object)new ReadOnlyMemory<byte>(entry.Value);
+            return true;
+        }
+
         if (entry.Read is not ReadValue<T> read)
         {
             try

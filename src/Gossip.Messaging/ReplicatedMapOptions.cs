@@ -3,6 +3,12 @@ namespace Gossip.Messaging;
 /// <summary>The settings of a <see cref="ReplicatedMap{T}"/>. Use the same limits on every member.</summary>
 public sealed class ReplicatedMapOptions
 {
+    /// <summary>The maximum length of a key, in bytes as UTF-8.</summary>
+    public const int MaximumKeyLength = 512;
+
+    /// <summary>The maximum length of a value, in bytes when it is serialized.</summary>
+    public const int MaximumValueLength = 1 << 20;
+
     /// <summary>
     /// Maximum number of entries, 1 to 10,000,000. Default: 1,000,000. A write beyond it throws; an entry from another member is dropped, counted and
     /// logged.
@@ -11,6 +17,22 @@ public sealed class ReplicatedMapOptions
 
     /// <summary>Maximum size of all keys and serialized values, 1 byte to 1 GiB. Default: 256 MiB. It applies as <see cref="MaximumEntries"/> does.</summary>
     public long MaximumBytes { get; set; } = 256 << 20;
+
+    /// <summary>
+    /// Maximum memory of the map in this process, 1 MiB to 1 TiB. Default: none. If it is set, <see cref="MaximumEntries"/> and <see cref="MaximumBytes"/> do
+    /// not apply, and a full map evicts entries on all members: first those without a sliding expiry, the oldest first, and then those with one, the
+    /// least recently used first.
+    /// </summary>
+    public long? MaximumMemory { get; set; }
+
+    /// <summary>
+    /// Whether a write or removal completes only when <see cref="ReplicatedMap{T}.ReadAsync"/> finds it on every member. Default: no. A member that
+    /// falls silent delays writes once, by less than a second. Set it on every member.
+    /// </summary>
+    public bool ConfirmWrites { get; set; }
+
+    /// <summary>How long a read or write waits while <see cref="ReplicatedMap{T}.IsBehind"/>, above zero and at most an hour. Default: 2 seconds.</summary>
+    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// How long removals are remembered, 10 minutes to 365 days. Default: 30 days. About the latest 100,000 are kept, and those that a linked member
@@ -29,6 +51,12 @@ public sealed class ReplicatedMapOptions
     /// </remarks>
     public string? File { get; set; }
 
+    /// <summary>
+    /// Whether the <see cref="File"/> is written only when the messenger is disposed, for a map that is large or changes all the time. Default: no. The
+    /// file is deleted within 10 seconds of the first change, so a crash brings no old entries back. On Unix, only its owner can read it.
+    /// </summary>
+    public bool SaveOnlyAtStop { get; set; }
+
     /// <summary>The members that share the map. Default: the whole cluster.</summary>
     public MessageScope Scope { get; set; }
 
@@ -38,9 +66,13 @@ public sealed class ReplicatedMapOptions
         Require(MaximumEntries is >= 1 and <= 10_000_000, nameof(MaximumEntries), "from 1 to 10,000,000");
         Require(MaximumBytes is >= 1 and <= 1 << 30, nameof(MaximumBytes), "from 1 byte to 1 GiB");
         Require(RemovalMemory >= TimeSpan.FromMinutes(10) && RemovalMemory <= TimeSpan.FromDays(365), nameof(RemovalMemory), "from 10 minutes to 365 days");
+        Require(MaximumMemory is null or (>= 1 << 20 and <= 1L << 40), nameof(MaximumMemory), "from 1 MiB to 1 TiB, or null");
+        Require(CatchUpTimeout > TimeSpan.Zero && CatchUpTimeout <= TimeSpan.FromHours(1), nameof(CatchUpTimeout), "above zero and at most an hour");
         Require(Enum.IsDefined(Scope), nameof(Scope), "Cluster or Application");
         Require(File is null || !string.IsNullOrWhiteSpace(File), nameof(File), "a path, or null");
     }
+
+    internal ReplicatedMapOptions Copy() => (ReplicatedMapOptions)MemberwiseClone();
 
     private static void Require(bool isValid, string setting, string range)
     {

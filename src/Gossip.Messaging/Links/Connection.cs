@@ -10,6 +10,9 @@ internal abstract class Connection
 
     public ulong Instance => Peer.Instance;
 
+    /// <summary>What the other side understands. Set when it has greeted.</summary>
+    public Abilities Abilities { get; set; }
+
     /// <summary>Whether the two sides have run without a connection for longer than messages are kept.</summary>
     public bool FollowsGap { get; set; }
 

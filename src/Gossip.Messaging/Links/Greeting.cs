@@ -15,7 +15,7 @@ namespace Gossip.Messaging.Links;
 /// <param name="Application">Its <see cref="MessengerOptions.Application"/>.</param>
 internal sealed record Greeting(ulong Instance, Abilities Abilities, TimeSpan Age, string Application)
 {
-    public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications;
+    public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications | Abilities.Expiry;
 
     /// <summary>Peers refuse any other number, so it never changes.</summary>
     private const byte Version = 3;
@@ -83,4 +83,7 @@ internal enum Abilities : ulong
 
     /// <summary>It names its application, and keeps <see cref="MessageScope.Application"/> within it.</summary>
     Applications = 2,
+
+    /// <summary>It reads entries of maps that expire, and the messages for confirmed writes.</summary>
+    Expiry = 4,
 }

@@ -25,7 +25,6 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     /// <summary>What has arrived of a long message, its whole length and its exchange.</summary>
     private (byte[] Bytes, int Count, int Length, ExchangeKind Kind)? _arriving;
-    private Abilities _abilities;
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
@@ -221,7 +220,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public void Changed() => peers.Changes.Announce();
 
-    private byte[]? IfUnderstood(byte[]? trace) => _abilities.HasFlag(Abilities.Traces) ? trace : null;
+    private byte[]? IfUnderstood(byte[]? trace) => Abilities.HasFlag(Abilities.Traces) ? trace : null;
 
     private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace = null)
     {
@@ -273,7 +272,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         if (!IsGreeted)
         {
             Greeting greeting = Greeting.Read(kind == ExchangeKind.Hello ? message : []);
-            _abilities = greeting.Abilities;
+            Abilities = greeting.Abilities;
             peers.Linked(this, member, greeting);
             Send(ExchangeKind.Hello, default);
             return;

@@ -13,14 +13,14 @@ internal sealed class MapClockRepair(MapState map, MapEntries entries)
     /// <summary>The <see cref="MapClock.Age"/> until which a file that is ahead of the clock is believed, and not the clock.</summary>
     private long _trustsFileUntil;
 
-    private bool IsAhead => map.Contents.LatestTime > map.Clock.Now + MapClock.MaximumLead;
+    private bool IsAhead => map.Contents.LatestTime > map.LatestAccepted;
 
     public void FileWasRead() => _trustsFileUntil = IsAhead ? map.Clock.Age + TimeToSetClock : 0;
 
     /// <param name="hasWitness">Whether a linked member has the map, and so has told its clock.</param>
     public void Repair(bool hasWitness)
     {
-        long now = map.Clock.Now;
+        long now = map.Now;
         if (hasWitness && IsAhead && map.Clock.Age >= _trustsFileUntil)
         {
             TakeBack(map.Contents.Shared.All, isOwned: false, now);
@@ -36,8 +36,8 @@ internal sealed class MapClockRepair(MapState map, MapEntries entries)
         long start = now - map.Clock.Age;
         foreach (MapEntry entry in all.Where(entry => entry.Stamp.Time > now + MapClock.MaximumLead).ToArray())
         {
-            long written = entry.Arrival is { } arrival ? Math.Max(0, start + arrival) : 0;
-            entries.Write(new MapEntry(entry.Key, new Stamp(written, map.Self), entry.Value), isOwned);
+            long written = entry.Arrival == MapEntry.Unknown ? 0 : Math.Max(0, start + entry.Arrival);
+            entries.Write(entry.With(new Stamp(written, map.Self)), isOwned);
         }
     }
 }

@@ -51,7 +51,7 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
 
         if (isSame || message == MapMessage.Complete)
         {
-            map.History.RecordHeard(link, map.Clock.Now);
+            map.History.RecordHeard(link, map.Now);
         }
 
         // It asks when it has sent everything, so something was dropped here.

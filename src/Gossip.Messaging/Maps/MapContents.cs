@@ -4,19 +4,48 @@ namespace Gossip.Messaging.Maps;
 
 /// <summary>
 /// The content of a map on one member: the shared entries, and the owned ones of each linked member. A reader sees the latest version of a key,
-/// whichever member owns it. Without I/O and clock. Everything but <see cref="Visible"/> is for one thread at a time.
+/// whichever member owns it. Without I/O and clock. Everything but <see cref="Find(string)"/> is for one thread at a time.
 /// </summary>
-internal sealed class MapContents(ReplicatedMapOptions options)
+internal sealed class MapContents
 {
+    /// <summary>The bytes that an owned entry takes more than a shared one, in two dictionaries.</summary>
+    private const int OwnedOverhead = 80;
+
+    private readonly ReplicatedMapOptions _options;
+
+    /// <summary>For each key, the latest of its owned versions.</summary>
+    private readonly ConcurrentDictionary<string, MapEntry> _latestOwned = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, Dictionary<string, MapEntry>> _owned = [];
     private readonly List<MapSubscription> _subscriptions = [];
     private long _bytes;
-    private int _ownedCount;
+    private long _ownedMemory;
+    private volatile int _ownedCount;
 
-    public SharedEntries Shared { get; } = new();
+    public MapContents(ReplicatedMapOptions options, ulong self)
+    {
+        _options = options;
+        Shared = new SharedEntries(self);
+        Lapses = new MapLapses(Shared, options);
+    }
 
-    /// <summary>What readers see. Can be read from any thread.</summary>
-    public ConcurrentDictionary<string, MapEntry> Visible { get; } = new(StringComparer.Ordinal);
+    public SharedEntries Shared { get; }
+
+    public MapLapses Lapses { get; }
+
+    /// <summary>What readers see, with entries that have expired since the last sweep.</summary>
+    public IEnumerable<MapEntry> Visible => Shared.All.Concat(_latestOwned.Values).Where(entry => Find(entry.Key, entry.KeyHash) == entry);
+
+    /// <summary>The number of keys that readers see.</summary>
+    public int VisibleCount { get; private set; }
+
+    /// <summary>The bytes that everything takes.</summary>
+    public long Memory => Shared.Memory + _ownedMemory + Lapses.Memory;
+
+    /// <summary>Whether entries have to be evicted. Each leaves a lapse, so the room for those stays free.</summary>
+    public bool IsOverLimit => Shared.Memory + _ownedMemory + Lapses.Room > _options.MaximumMemory;
+
+    /// <summary>Counts the changes that this member has offered to others.</summary>
+    public long Offers { get; set; }
 
     /// <summary>The number of entries that exist, shared and owned.</summary>
     public int Count => Shared.Count + _ownedCount;
@@ -31,57 +60,74 @@ internal sealed class MapContents(ReplicatedMapOptions options)
 
     public MapEntry? FindOwned(ulong owner, string key) => _owned.GetValueOrDefault(owner)?.GetValueOrDefault(key);
 
-    /// <summary>Returns whether a version fits into the limits, in place of the one that it replaces.</summary>
-    public bool HasRoomFor(MapEntry entry, MapEntry? replaced) =>
-        entry.IsRemoval
-        || (Count + (replaced is { IsRemoval: false } ? 0 : 1) <= options.MaximumEntries
-            && _bytes + entry.Size - (replaced?.Size ?? 0) <= options.MaximumBytes);
+    /// <summary>Returns what readers see of a key, even if it has expired since the last sweep. Can be called from any thread.</summary>
+    public MapEntry? Find(string key) => MapEntry.TryHashKey(key, out ulong keyHash) ? Find(key, keyHash) : null;
 
-    /// <summary>Adds a shared entry, or a removal.</summary>
-    public void PutShared(MapEntry entry)
+    /// <summary>Returns whether a version fits into the limits, in place of the one that it replaces. A map that evicts makes room for shared ones.</summary>
+    /// <param name="entry">The version.</param>
+    /// <param name="replaced">The one that it replaces.</param>
+    /// <param name="isOwned">Whether it belongs to its writer.</param>
+    /// <param name="factor">How many times the limits may be used.</param>
+    public bool HasRoomFor(MapEntry entry, MapEntry? replaced, bool isOwned, int factor = 1) =>
+        entry.IsRemoval
+        || (_options.MaximumMemory is { } memory
+            ? !isOwned || _ownedMemory + entry.Memory - (replaced?.Memory ?? 0) <= memory / 2 * factor
+            : Count + (replaced is { IsRemoval: false } ? 0 : 1) <= _options.MaximumEntries * factor
+                && _bytes + entry.Size - (replaced?.Size ?? 0) <= _options.MaximumBytes * factor);
+
+    /// <summary>Adds a shared entry, a removal or a lapse.</summary>
+    /// <param name="entry">The version.</param>
+    /// <param name="now">The <see cref="MapClock.Age"/>.</param>
+    public void PutShared(MapEntry entry, long now)
     {
-        _bytes += entry.Size - (Shared.Find(entry.Key, entry.KeyHash)?.Size ?? 0);
-        Shared.Put(entry);
+        MapEntry? shown = Find(entry.Key, entry.KeyHash);
+        MapEntry? replaced = Shared.Put(entry);
+        _bytes += entry.Size - (replaced?.Size ?? 0);
+        if (entry is ExpiringEntry expiring && replaced is not null)
+        {
+            expiring.Hides = Math.Max(replaced.Deadline, (replaced as ExpiringEntry)?.Hides ?? 0);
+        }
+
+        if (entry is ExpiringEntry { IsLapse: true } lapse)
+        {
+            Lapses.Add(lapse, replaced, now);
+        }
+
         LatestTime = Math.Max(LatestTime, entry.Stamp.Time);
-        Show(entry.Key, entry.KeyHash);
+        Show(entry.Key, entry.KeyHash, shown);
     }
 
     /// <summary>Adds an entry that belongs to its writer.</summary>
     public void PutOwned(MapEntry entry)
     {
-        RemoveOwned(entry.Stamp.Writer, entry.Key, show: false);
+        MapEntry? shown = Find(entry.Key, entry.KeyHash);
         if (!_owned.TryGetValue(entry.Stamp.Writer, out Dictionary<string, MapEntry>? entries))
         {
             _owned.Add(entry.Stamp.Writer, entries = new(StringComparer.Ordinal));
         }
 
-        entries.Add(entry.Key, entry);
-        _bytes += entry.Size;
-        _ownedCount++;
+        AccountOwned(entry, +1);
+        AccountOwned(entries.GetValueOrDefault(entry.Key), -1);
+        entries[entry.Key] = entry;
         LatestTime = Math.Max(LatestTime, entry.Stamp.Time);
-        Show(entry.Key, entry.KeyHash);
+        ShowOwned(entry, shown);
     }
 
     /// <returns>Whether the member owned an entry with this key.</returns>
-    public bool RemoveOwned(ulong owner, string key, bool show = true)
+    public bool RemoveOwned(ulong owner, string key)
     {
         if (_owned.GetValueOrDefault(owner) is not { } entries || !entries.Remove(key, out MapEntry? entry))
         {
             return false;
         }
 
-        _bytes -= entry.Size;
-        _ownedCount--;
         if (entries.Count == 0)
         {
             _owned.Remove(owner);
         }
 
-        if (show)
-        {
-            Show(key, entry.KeyHash);
-        }
-
+        ShowOwned(entry, Find(key, entry.KeyHash));
+        AccountOwned(entry, -1);
         return true;
     }
 
@@ -100,7 +146,7 @@ internal sealed class MapContents(ReplicatedMapOptions options)
 
     public void Subscribe(MapSubscription subscription)
     {
-        foreach (MapEntry entry in Visible.Values)
+        foreach (MapEntry entry in Visible)
         {
             subscription.Offer(entry.Key, entry);
         }
@@ -121,26 +167,41 @@ internal sealed class MapContents(ReplicatedMapOptions options)
         _subscriptions.Clear();
     }
 
-    private void Show(string key, ulong keyHash)
+    private MapEntry? Find(string key, ulong keyHash)
     {
-        MapEntry? latest = Shared.Find(key, keyHash) is { IsRemoval: false } shared ? shared : null;
-        foreach (Dictionary<string, MapEntry> entries in _owned.Values)
-        {
-            if (entries.TryGetValue(key, out MapEntry? owned) && (latest is null || owned.Stamp.CompareTo(latest.Stamp) > 0))
-            {
-                latest = owned;
-            }
-        }
+        // In this order, because an owned entry that becomes a shared one is removed last.
+        MapEntry? owned = _ownedCount > 0 ? _latestOwned.GetValueOrDefault(key) : null;
+        return Shared.Find(key, keyHash) is { IsRemoval: false } shared && !(owned?.Stamp.CompareTo(shared.Stamp) > 0) ? shared : owned;
+    }
 
-        if (latest is null)
+    private void AccountOwned(MapEntry? entry, int sign)
+    {
+        if (entry is not null)
         {
-            Visible.TryRemove(key, out _);
+            _bytes += sign * entry.Size;
+            _ownedMemory += sign * (entry.Memory + OwnedOverhead);
+            _ownedCount += sign;
+        }
+    }
+
+    private void ShowOwned(MapEntry changed, MapEntry? shown)
+    {
+        if (_owned.Values.Select(entries => entries.GetValueOrDefault(changed.Key)).OfType<MapEntry>().MaxBy(entry => entry.Stamp) is { } latest)
+        {
+            _latestOwned[changed.Key] = latest;
         }
         else
         {
-            Visible[key] = latest;
+            _latestOwned.TryRemove(changed.Key, out _);
         }
 
+        Show(changed.Key, changed.KeyHash, shown);
+    }
+
+    private void Show(string key, ulong keyHash, MapEntry? shown)
+    {
+        MapEntry? latest = Find(key, keyHash);
+        VisibleCount += (latest is null ? 0 : 1) - (shown is null ? 0 : 1);
         foreach (MapSubscription subscription in _subscriptions)
         {
             subscription.Offer(key, latest);

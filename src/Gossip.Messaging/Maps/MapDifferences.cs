@@ -20,7 +20,12 @@ internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagn
         for (int i = 0; i < SharedEntries.BucketCount; i++)
         {
             ulong theirs = reader.ReadUInt64();
-            if (theirs == 0)
+            if (theirs == 0 && link.Told == 0)
+            {
+                // It has confirmed nothing, so it has removed nothing either.
+                link.OfferBucket(i);
+            }
+            else if (theirs == 0)
             {
                 OfferMissing(link, entries.Bucket(i));
             }
@@ -63,10 +68,10 @@ internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagn
                 }
 
                 // Of two writers at the same time only whole stamps tell which is later, so both versions are sent.
-                bool isOther = stamp != (entry.Stamp.Time, (int)entry.Stamp.Writer);
+                bool isOther = stamp != (entry.Stamp.Time, entry.Variant());
                 if (isOther && stamp.Time <= entry.Stamp.Time)
                 {
-                    link.Offer(entry.Key, isOwned: false);
+                    link.Offer(entry.Key, MapOffer.Shared);
                 }
 
                 if (isOther && stamp.Time >= entry.Stamp.Time)
@@ -115,7 +120,7 @@ internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagn
                 }
                 else
                 {
-                    link.Offer(entry.Key, isOwned: false);
+                    link.Offer(entry.Key, MapOffer.Shared);
                 }
             }
         }
@@ -136,7 +141,7 @@ internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagn
             }
             else
             {
-                link.Offer(entry.Key, isOwned: false);
+                link.Offer(entry.Key, MapOffer.Shared);
             }
         }
 

@@ -13,20 +13,29 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
     private readonly MapContents _contents = map.Contents;
     private long _fullUntil;
+    private bool _hasExpiry;
 
     /// <summary>Whether an entry was recently dropped for lack of room.</summary>
     public bool IsFull => map.Clock.Now < _fullUntil;
 
+    /// <exception cref="ArgumentException">The entry is too large for the map.</exception>
     /// <exception cref="InvalidOperationException">The map is full.</exception>
-    public void Set(string key, byte[] value, bool isOwned)
+    public void Set(string key, byte[] value, bool isOwned, Lifetime? life)
     {
         MapEntry? shared = _contents.Shared.Find(key, MapEntry.HashKey(key));
-        long latest = Math.Max(shared?.Stamp.Time ?? 0, _contents.Visible.GetValueOrDefault(key)?.Stamp.Time ?? 0);
-        var entry = new MapEntry(key, Stamp.After(latest, map.Clock.Now, map.Self), value);
-        if (!_contents.HasRoomFor(entry, isOwned ? _contents.FindOwned(map.Self, key) : shared))
+        var stamp = Stamp.After(Math.Max(shared?.Stamp.Time ?? 0, _contents.Find(key)?.Stamp.Time ?? 0), map.Now, map.Self);
+        MapEntry entry = life is { } durations ? new ExpiringEntry(key, stamp, value, durations.From(map.Clock.Age)) : new MapEntry(key, stamp, value);
+        if (entry.Memory > map.Options.MaximumMemory / 2)
         {
-            throw new InvalidOperationException(
-                $"The map '{map.Name}' is full: it holds at most {map.Options.MaximumEntries:N0} entries and {map.Options.MaximumBytes:N0} bytes (ReplicatedMapOptions).");
+            throw new ArgumentException(
+                $"An entry of the map '{map.Name}' takes at most half of its MaximumMemory of {map.Options.MaximumMemory:N0} bytes; this one takes {entry.Memory:N0}.", nameof(value));
+        }
+
+        if (!_contents.HasRoomFor(entry, isOwned ? _contents.FindOwned(map.Self, key) : shared, isOwned))
+        {
+            throw new InvalidOperationException(map.Options.MaximumMemory is { } memory
+                ? $"The map '{map.Name}' is full: owned entries take at most half of its {memory:N0} bytes (ReplicatedMapOptions)."
+                : $"The map '{map.Name}' is full: it holds at most {map.Options.MaximumEntries:N0} entries and {map.Options.MaximumBytes:N0} bytes (ReplicatedMapOptions).");
         }
 
         Write(entry, isOwned);
@@ -42,7 +51,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         bool wasOwned = _contents.RemoveOwned(map.Self, key);
         if (wasOwned)
         {
-            links.Offer(key, isOwned: true);
+            links.Offer(key, MapOffer.Owned);
         }
 
         return wasOwned;
@@ -53,83 +62,159 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <returns>Whether there was a shared entry to remove.</returns>
     public bool RemoveShared(string key, bool keepsOwnWrite)
     {
-        if (_contents.Shared.Find(key, MapEntry.HashKey(key)) is not { IsRemoval: false } shared || (keepsOwnWrite && shared.Stamp.Writer == map.Self))
+        // A confirmed removal also holds against a version that is on its way, or beyond a partition.
+        MapEntry? shared = _contents.Shared.Find(key, MapEntry.HashKey(key));
+        if (!map.Options.ConfirmWrites && (shared is not { IsRemoval: false } || (keepsOwnWrite && shared.Stamp.Writer == map.Self)))
         {
             return false;
         }
 
-        Write(new MapEntry(key, Stamp.After(shared.Stamp.Time, map.Clock.Now, map.Self), value: null), isOwned: false);
-        return true;
+        Write(new MapEntry(key, Stamp.After(shared?.Stamp.Time ?? 0, map.Now, map.Self), value: null), isOwned: false);
+        return shared is { IsRemoval: false } && shared.Deadline > map.Clock.Age;
+    }
+
+    /// <summary>Takes over an entry from the file, if it fits.</summary>
+    public void Load(MapEntry entry)
+    {
+        if (_contents.HasRoomFor(entry, replaced: null, isOwned: false))
+        {
+            Put(entry, isOwned: false);
+            entry.Arrival = MapEntry.Unknown;
+        }
     }
 
     /// <summary>Stores a version that this member has made, and tells all others.</summary>
     public void Write(MapEntry entry, bool isOwned)
     {
         Put(entry, isOwned);
-        links.Offer(entry.Key, isOwned);
+        links.Offer(entry.Key, isOwned ? MapOffer.Owned : MapOffer.Shared);
     }
 
     /// <summary>Takes the entries of a batch.</summary>
+    /// <param name="link">The sender.</param>
+    /// <param name="batch">The entries.</param>
+    /// <param name="detours">The partners to which shared entries are passed on, if they are new here.</param>
     /// <returns><see langword="false"/> if an entry was dropped.</returns>
-    public bool Accept(MapLink link, ref MapReader batch)
+    public bool Accept(MapLink link, ref MapReader batch, MapPartner[] detours)
     {
         bool hasAccepted = true;
+        long latest = map.LatestAccepted;
         while (!batch.IsAtEnd)
         {
-            if (Accept(link.Connection.Instance, batch.ReadEntry(out bool isOwned), isOwned) is { } refusal)
+            MapEntry entry = batch.ReadEntry(out MapOffer kind, link.ToOwnAge);
+            MapEntry? present = kind == MapOffer.Owned ? _contents.FindOwned(link.Connection.Instance, entry.Key) : _contents.Shared.Find(entry.Key, entry.KeyHash);
+            if (kind == MapOffer.Owned ? RemovesOwned(link.Connection.Instance, entry) : !IsNew(link, entry, present, kind))
+            {
+                continue;
+            }
+
+            if (FindRefusal(entry, present, kind, latest) is { } refusal)
             {
                 hasAccepted = false;
                 map.Diagnostics.EntryRefused(map.Name, link.Connection.Member.Name, refusal);
+                continue;
+            }
+
+            if (present is ExpiringEntry { IsRemoval: false } renewed && !entry.IsRemoval && entry.Stamp == present.Stamp)
+            {
+                renewed.Extend(entry.Deadline);
+                _contents.Shared.Renew(renewed, entry.Renewed);
+            }
+            else
+            {
+                Put(entry, kind == MapOffer.Owned);
+            }
+
+            foreach (MapPartner partner in kind == MapOffer.Owned ? [] : detours)
+            {
+                _contents.Offers++;
+                partner.Dialogue!.Link!.Offer(entry.Key, kind);
             }
         }
 
         return hasAccepted;
     }
 
-    private MapRefusal? Accept(ulong sender, MapEntry entry, bool isOwned)
+    private bool RemovesOwned(ulong sender, MapEntry entry)
     {
-        if (isOwned && entry.Stamp.Writer != sender)
+        if (entry.Stamp.Writer != sender)
         {
             throw new WireException("A member sent an entry of a map that belongs to another member.");
         }
 
-        if (isOwned && entry.IsRemoval)
+        if (entry.IsRemoval)
         {
             _contents.RemoveOwned(sender, entry.Key);
-            return null;
         }
 
-        MapEntry? present = isOwned ? _contents.FindOwned(sender, entry.Key) : _contents.Shared.Find(entry.Key, entry.KeyHash);
-        if (!isOwned && (present is null ? map.History.HasForgotten(entry) : entry.Stamp.CompareTo(present.Stamp) <= 0))
+        return entry.IsRemoval;
+    }
+
+    /// <summary>Returns whether a shared version replaces what is here. Comparisons do not see lapses, so a conflict with one is answered.</summary>
+    private bool IsNew(MapLink link, MapEntry entry, MapEntry? present, MapOffer kind)
+    {
+        if (present is null)
         {
-            return null;
+            return kind != MapOffer.Renewal && !entry.IsLapse && !map.History.HasForgotten(entry);
         }
 
-        if (entry.Stamp.Time > map.Clock.Now + MapClock.MaximumLead)
+        bool isSameWrite = entry.Stamp == present.Stamp && present is ExpiringEntry { IsRemoval: false };
+        if (entry.Replaces(present) && (kind != MapOffer.Renewal || isSameWrite))
+        {
+            return true;
+        }
+
+        if (isSameWrite && !entry.IsRemoval)
+        {
+            // Of two renewals at the same time, the one with the earlier stamp can have the later deadline.
+            ((ExpiringEntry)present).Extend(entry.Renewed < present.Renewed ? entry.Deadline : 0);
+        }
+        else if (present.IsLapse ? !entry.IsRemoval : entry.IsLapse && entry.Stamp == present.Stamp)
+        {
+            link.Offer(entry.Key, MapOffer.Shared);
+        }
+
+        return false;
+    }
+
+    private MapRefusal? FindRefusal(MapEntry entry, MapEntry? present, MapOffer kind, long latest)
+    {
+        if (entry.Stamp.Time > latest || entry.Renewed > latest)
         {
             return MapRefusal.TooFarAhead;
         }
 
-        if (!_contents.HasRoomFor(entry, present))
+        // Its writer had room for it. Members that fill a map at the same time must not drop each other's confirmed writes.
+        if (kind != MapOffer.Renewal && !_contents.HasRoomFor(entry, present, kind == MapOffer.Owned, factor: map.Options.ConfirmWrites ? 2 : 1))
         {
             _fullUntil = map.Clock.Now + FullPause;
             return MapRefusal.Full;
         }
 
-        Put(entry, isOwned);
         return null;
     }
 
     private void Put(MapEntry entry, bool isOwned)
     {
         entry.Arrival = map.Clock.Age;
+        if (entry.Stamp.Time > _contents.LatestTime)
+        {
+            map.Follow(entry.Stamp.Time);
+        }
+
+        if (entry is ExpiringEntry && !_hasExpiry)
+        {
+            _hasExpiry = true;
+            map.StartTicks();
+        }
+
         if (isOwned)
         {
             _contents.PutOwned(entry);
         }
         else
         {
-            _contents.PutShared(entry);
+            _contents.PutShared(entry, entry.Arrival);
         }
     }
 }

@@ -8,13 +8,16 @@ namespace Gossip.Messaging.Maps;
 /// <param name="key">The key.</param>
 /// <param name="stamp">When it was written.</param>
 /// <param name="value">The serialized value, or <see langword="null"/> if the entry was removed.</param>
-internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
+internal class MapEntry(string key, Stamp stamp, byte[]? value)
 {
     /// <summary>In bytes, as UTF-8.</summary>
-    public const int MaximumKeyLength = 512;
+    public const int MaximumKeyLength = ReplicatedMapOptions.MaximumKeyLength;
 
     /// <summary>In bytes, serialized.</summary>
-    public const int MaximumValueLength = 1 << 20;
+    public const int MaximumValueLength = ReplicatedMapOptions.MaximumValueLength;
+
+    /// <summary>The <see cref="Arrival"/> of a version from a file.</summary>
+    public const long Unknown = -1;
 
     public string Key { get; } = key;
 
@@ -24,20 +27,44 @@ internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
 
     public bool IsRemoval => Value is null;
 
+    /// <summary>Whether this is the news that a version has expired or was evicted. It counts as a removal too.</summary>
+    public bool IsLapse => Value is null && this is ExpiringEntry;
+
+    public bool IsSliding => this is ExpiringEntry { Sliding: > 0 };
+
+    /// <summary>The <see cref="MapClock.Age"/> at which it expires.</summary>
+    public virtual long Deadline => Lifetime.Never;
+
+    /// <summary>The time for stamps of its latest renewal; 0 if it had none. The same on every member, unlike the deadline.</summary>
+    public virtual long Renewed => 0;
+
     /// <summary>The same on every member.</summary>
     public ulong KeyHash { get; } = HashKey(key);
 
     /// <summary>The bytes that count towards <see cref="ReplicatedMapOptions.MaximumBytes"/>.</summary>
     public long Size => Value is null ? 0 : Encoding.UTF8.GetByteCount(Key) + Value.Length;
 
+    /// <summary>The bytes that it takes in a 64-bit process: the object, its share of a table, the key and the value.</summary>
+    public long Memory => (this is ExpiringEntry ? 128 : 80) + 20 + Aligned(22 + (2 * Key.Length)) + (Value is null ? 0 : Aligned(24 + Value.Length));
+
     /// <summary>The number of the change that has brought this version to this member. Only for shared entries.</summary>
     public long Change { get; set; }
 
-    /// <summary>The <see cref="MapClock.Age"/> at which this version was written here, or has arrived. Not known if it is from a file.</summary>
-    public long? Arrival { get; set; }
+    /// <summary>The <see cref="MapClock.Age"/> at which this version was written here, or has arrived.</summary>
+    public long Arrival { get; set; } = Unknown;
 
     /// <summary>The value as an object, once it has been read.</summary>
     public object? Read { get; set; }
+
+    /// <summary>Returns the same entry with another stamp.</summary>
+    public virtual MapEntry With(Stamp other) => new(Key, other, Value);
+
+    /// <summary>The later write wins, then the later renewal, and then the lapse.</summary>
+    public bool Replaces(MapEntry other) =>
+        Stamp != other.Stamp ? Stamp.CompareTo(other.Stamp) > 0 : Renewed != other.Renewed ? Renewed > other.Renewed : IsLapse && !other.IsRemoval;
+
+    /// <summary>Tells apart versions with the same time, in a comparison.</summary>
+    public int Variant() => (int)Stamp.Writer ^ Renewed.GetHashCode();
 
     /// <summary>Identifies this version.</summary>
     public ulong Hash()
@@ -45,7 +72,7 @@ internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
         Span<byte> bytes = stackalloc byte[24];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, KeyHash);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[8..], Stamp.Time);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], Stamp.Writer);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], Stamp.Writer ^ (ulong)Renewed);
         return XxHash3.HashToUInt64(bytes);
     }
 
@@ -54,4 +81,15 @@ internal sealed class MapEntry(string key, Stamp stamp, byte[]? value)
         Span<byte> bytes = stackalloc byte[MaximumKeyLength];
         return XxHash3.HashToUInt64(bytes[..Encoding.UTF8.GetBytes(key, bytes)]);
     }
+
+    /// <summary>Like <see cref="HashKey"/>, for a key that may be too long. No entry has such a key.</summary>
+    public static bool TryHashKey(string key, out ulong hash)
+    {
+        Span<byte> bytes = stackalloc byte[MaximumKeyLength];
+        bool fits = Encoding.UTF8.TryGetBytes(key, bytes, out int length);
+        hash = XxHash3.HashToUInt64(bytes[..length]);
+        return fits;
+    }
+
+    private static int Aligned(int bytes) => (bytes + 7) & ~7;
 }

@@ -5,7 +5,7 @@ using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>The replicated maps of a messenger. A message about a map that this member does not have is ignored.</summary>
+/// <summary>The replicated maps of a messenger. A message about a map that this member does not have changes nothing.</summary>
 /// <param name="self">The instance of the messenger.</param>
 /// <param name="timeProvider">The clock.</param>
 /// <param name="serializer">Serializes the values.</param>
@@ -18,7 +18,11 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <summary>The shortest time between two saves of a changed map.</summary>
     public static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>How often maps with expiry or confirmed writes do what depends on time.</summary>
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly MapClock _clock = new(timeProvider);
+    private readonly Signal _needsTicks = new();
 
     /// <summary>Held while a map is created, which may read a file.</summary>
     private readonly Lock _creation = new();
@@ -67,12 +71,10 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         }
 
         // One of the two sides asks. If it has no map of the name, the other one has nothing to compare with.
-        if (connection.Instance < self)
+        // A map with confirmed writes has to hear that too.
+        foreach (MapReplica replica in Replicas.Where(replica => connection.Peer.IsIn(replica.Scope) && (connection.Instance < self || replica.Options.ConfirmWrites)))
         {
-            foreach (MapReplica replica in Replicas.Where(replica => connection.Peer.IsIn(replica.Scope)))
-            {
-                replica.Ask(connection);
-            }
+            replica.Ask(connection);
         }
     }
 
@@ -92,14 +94,28 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     }
 
     /// <inheritdoc />
+    public void Ended(Peer peer)
+    {
+        foreach (MapReplica replica in Replicas.Where(replica => replica.Options.ConfirmWrites && peer.End != PeerEnd.OutOfReach))
+        {
+            replica.Ended(peer);
+        }
+    }
+
+    /// <inheritdoc />
     public void Receive(Connection connection, ReadOnlySpan<byte> message)
     {
         var reader = new MapReader(message);
         var type = (MapMessage)reader.ReadByte();
-        if (_mapsByName.TryGetValue(reader.ReadKey(), out Entry? entry) && connection.Peer.IsIn(entry.Replica.Scope))
+        string name = reader.ReadKey();
+        if (_mapsByName.TryGetValue(name, out Entry? entry) && connection.Peer.IsIn(entry.Replica.Scope))
         {
             entry.Replica.Receive(connection, type, ref reader);
             Changes.Announce();
+        }
+        else if (type == MapMessage.Ask && connection.Abilities.HasFlag(Abilities.Expiry))
+        {
+            connection.Send(ExchangeKind.Maps, MapWriter.Start(MapMessage.Absent, name).Written);
         }
     }
 
@@ -121,6 +137,25 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         {
             await timeProvider.DelayAsync(CompareInterval, cancellationToken);
             Maintain();
+        }
+    }
+
+    /// <summary>Ticks, from the first map on that needs it.</summary>
+    public async Task TickAsync(CancellationToken cancellationToken)
+    {
+        await _needsTicks.WaitAsync(cancellationToken);
+        while (true)
+        {
+            Tick();
+            await timeProvider.DelayAsync(TickInterval, cancellationToken);
+        }
+    }
+
+    internal void Tick()
+    {
+        foreach (Entry entry in Volatile.Read(ref _maps))
+        {
+            entry.Replica.Tick();
         }
     }
 
@@ -148,7 +183,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         }
         finally
         {
-            Save();
+            Save(isLast: true);
         }
     }
 
@@ -170,8 +205,8 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
-        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options));
-        var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics), replica, Load(replica, options.File));
+        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options.Copy()) { StartTicks = _needsTicks.Set });
+        var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, Load(replica, options.File));
         _mapsByName[name] = entry;
         Connection[] connections;
         lock (_gate)
@@ -186,6 +221,11 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
             replica.Ask(connection);
         }
 
+        if (options.ConfirmWrites)
+        {
+            _needsTicks.Set();
+        }
+
         Opened(replica);
         return entry;
     }
@@ -198,7 +238,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
             return null;
         }
 
-        var file = new MapFile(path, replica.Name);
+        var file = new MapFile(path, replica.Name, _clock);
         try
         {
             if (file.Read() is { } image)
@@ -221,13 +261,20 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "One file that cannot be written costs only itself.")]
-    internal void Save()
+    internal void Save(bool isLast = false)
     {
         foreach (Entry entry in Volatile.Read(ref _maps))
         {
             try
             {
-                entry.File?.Write(entry.Replica);
+                if (isLast || !entry.Replica.Options.SaveOnlyAtStop)
+                {
+                    entry.File?.Write(entry.Replica);
+                }
+                else
+                {
+                    entry.File?.DeleteIfOutdated(entry.Replica);
+                }
             }
             catch (Exception exception)
             {

@@ -13,9 +13,12 @@ internal sealed record MapImage(long Forgotten, ulong Hash, IReadOnlyList<MapEnt
 /// The file of a map. A save writes a second file, flushes it to the disk and renames it, so the file is complete even if the machine stops during a
 /// save. It ends with a hash of its content. Reads and writes block for as long as the disk takes.
 /// </summary>
-internal sealed class MapFile(string path, string map)
+internal sealed class MapFile(string path, string map, MapClock clock)
 {
     private const string Format = "Gossip map 2";
+
+    /// <summary>The same, with entries that expire. Written only if there are some, because the first release cannot read it.</summary>
+    private const string FormatWithExpiry = "Gossip map 3";
 
     /// <summary>Has one more time in its header and after each entry.</summary>
     private const string FormerFormat = "Gossip map 1";
@@ -61,7 +64,13 @@ internal sealed class MapFile(string path, string map)
 
         MapImage image = replica.Save();
         string written = _path + ".new";
-        using (var file = new FileStream(written, FileMode.Create, FileAccess.Write, FileShare.None))
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None };
+        if (replica.Options.SaveOnlyAtStop && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        using (var file = new FileStream(written, options))
         {
             Write(file, image);
             file.Flush(flushToDisk: true);
@@ -71,17 +80,28 @@ internal sealed class MapFile(string path, string map)
         _saved = image.Hash;
     }
 
+    /// <summary>Deletes the file if the map has changed since it was read, so that a crash does not bring old entries back.</summary>
+    public void DeleteIfOutdated(MapReplica replica)
+    {
+        if (_saved != 0 && replica.Hash != _saved)
+        {
+            File.Delete(_path);
+            _saved = 0;
+        }
+    }
+
     private void Write(FileStream file, MapImage image)
     {
         var hash = new XxHash3();
         var part = new MapWriter(PartLength);
-        part.Write(Format);
+        (long age, long now) = (clock.Age, clock.Own);
+        part.Write(image.Entries.Any(entry => entry is ExpiringEntry) ? FormatWithExpiry : Format);
         part.Write(map);
         part.Write(image.Forgotten);
         part.Write(image.Hash);
         foreach (MapEntry entry in image.Entries)
         {
-            part.Write(entry, isOwned: false);
+            part.Write(entry, MapOffer.Shared, age, now);
             if (part.Length >= PartLength)
             {
                 WritePart();
@@ -110,7 +130,7 @@ internal sealed class MapFile(string path, string map)
 
         var reader = new MapReader(bytes[..length]);
         string format = reader.ReadKey();
-        if (format is not (Format or FormerFormat) || reader.ReadKey() != map)
+        if (format is not (Format or FormatWithExpiry or FormerFormat) || reader.ReadKey() != map)
         {
             throw new InvalidDataException($"it is not a file of the map '{map}'.");
         }
@@ -119,9 +139,13 @@ internal sealed class MapFile(string path, string map)
         long forgotten = reader.ReadTime();
         ulong hash = reader.ReadUInt64();
         List<MapEntry> entries = [];
+
+        // Only the time of day tells how long the map was down.
+        (long age, long now) = (clock.Age, clock.Own);
+        Func<long, long> toOwnAge = saved => age - Math.Max(0, now - saved);
         while (!reader.IsAtEnd)
         {
-            entries.Add(reader.ReadEntry(out _));
+            entries.Add(reader.ReadEntry(out _, toOwnAge));
             _ = format == FormerFormat ? reader.ReadTime() : 0;
         }
 

@@ -9,12 +9,13 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     /// <summary>How many removals are remembered that all linked members have. The oldest are forgotten first.</summary>
     public const int MaximumRemovals = 100_000;
 
-    /// <summary>Looking for old removals takes a moment, so there may be this many more in between.</summary>
-    private const int Slack = MaximumRemovals / 4;
+    /// <summary>A map that evicts remembers one removal for this many bytes of its limit.</summary>
+    private const int MemoryForRemoval = 4096;
 
     /// <summary>Removals are forgotten in steps of this length, so that all members forget the same ones.</summary>
     private const long Step = TimeSpan.TicksPerMinute;
 
+    private readonly int _maximum = (int)Math.Min(MaximumRemovals, options.MaximumMemory / MemoryForRemoval ?? MaximumRemovals);
     private long _swept = now;
     private int _keptInSweep;
 
@@ -43,7 +44,7 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     /// removal. Nothing less counts, because a wrong answer removes the entry on all members.
     /// </summary>
     public static bool WasRemovedThere(MapLink link, MapEntry entry) =>
-        !entry.IsRemoval && entry.Change <= link.Told && entry.Stamp.Time < link.Summary.Forgotten;
+        !entry.IsRemoval && link.Understands(entry) && entry.Change <= link.Told && entry.Stamp.Time < link.Summary.Forgotten;
 
     /// <summary>Returns whether a removal is older than what this member remembers.</summary>
     public bool HasForgotten(MapEntry entry) => entry.IsRemoval && entry.Stamp.Time <= Forgotten;
@@ -51,20 +52,22 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     /// <summary>Forgets the removals that are too old or too many, once all linked members have them.</summary>
     public void Forget(SharedEntries entries, IEnumerable<MapLink> links, long now)
     {
-        if (entries.RemovalCount == 0 || (now - _swept < Step && entries.RemovalCount <= Math.Max(_keptInSweep, MaximumRemovals) * 5L / 4))
+        if (entries.RemovalCount == 0 || (now - _swept < Step && entries.RemovalCount <= Math.Max(_keptInSweep, _maximum) * 5L / 4))
         {
             return;
         }
 
         long old = now < _keepsAllUntil ? Forgotten : Math.Max(Forgotten, (now - options.RemovalMemory.Ticks) / Step * Step);
         MapEntry[] removals = [.. entries.All.Where(entry => entry.IsRemoval)];
-        if (removals.Length > MaximumRemovals + Slack)
+
+        // Looking for old removals takes a moment, so there may be a quarter more in between.
+        if (removals.Length > _maximum * 5L / 4)
         {
-            old = Math.Max(old, removals.Select(removal => removal.Stamp.Time).OrderDescending().ElementAt(MaximumRemovals));
+            old = Math.Max(old, removals.Select(removal => removal.Stamp.Time).OrderDescending().ElementAt(_maximum));
         }
 
-        // A member that confirms nothing can hold up as many removals as the map may have entries.
-        long told = removals.Length > MaximumRemovals + options.MaximumEntries ? long.MaxValue : links.Min(link => (long?)link.Told) ?? long.MaxValue;
+        // A member that confirms nothing can hold up as many removals as the map may have entries, but none in a map that evicts.
+        long told = removals.Length > _maximum + (options.MaximumMemory is null ? options.MaximumEntries : 0) ? long.MaxValue : links.Min(link => (long?)link.Told) ?? long.MaxValue;
         foreach (MapEntry removal in removals.Where(removal => removal.Stamp.Time <= old && removal.Change <= told))
         {
             entries.Forget(removal);

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Maps;
 /// At most <see cref="Window"/> bytes are on their way, so a large map does not hold up others and a slow member costs little memory. For one thread at a
 /// time.
 /// </summary>
-internal sealed class MapLink(Connection connection, string map, MapContents contents, ulong self)
+internal sealed class MapLink(Connection connection, MapState map)
 {
     /// <summary>In bytes. Longer batches are sent in pieces of this length.</summary>
     public const int PieceLength = 256 << 10;
@@ -25,13 +25,28 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
     /// <summary>More waiting keys than this, besides entries and removals, are only possible if the member takes nothing for a long time.</summary>
     private const int MaximumForgottenKeys = 200_000;
 
-    private readonly Queue<(string Key, bool IsOwned)> _keys = new();
-    private readonly HashSet<(string Key, bool IsOwned)> _isWaiting = [];
+    /// <summary>Queues that have grown beyond this many items give their memory back when they are empty.</summary>
+    private const int KeptCapacity = 4096;
+
+    private readonly MapContents _contents = map.Contents;
+    private readonly Queue<(string Key, MapOffer Kind, long Offer)> _keys = new();
+    private readonly HashSet<(string Key, MapOffer Kind)> _isWaiting = [];
+
+    /// <summary>The buckets of which the member has nothing. Their keys are queued when no others wait.</summary>
+    private readonly Queue<int> _missing = new();
+
+    /// <summary>For each batch on its way: the bytes up to its end, and <see cref="Sent"/> after it.</summary>
+    private readonly Queue<(long End, long Offer)> _unconfirmed = new();
+    private readonly MapWriter _batch = new();
+    private readonly LinkDelay _delay = new();
     private readonly Queue<int> _buckets = new();
     private readonly MapWriter _received = new();
     private ReadOnlyMemory<byte> _rest;
     private long _sent;
     private long _handled;
+    private long _batchOffers;
+    private long _offersSent;
+    private long _offersDelivered;
 
     /// <summary>
     /// A comparison has two rounds: stamps and entries go out, then the entries that the member asks for in return. A round is over when everything that
@@ -55,25 +70,37 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
     /// <summary>The <see cref="MapEntry.Change"/> up to which the member has confirmed everything that this one had.</summary>
     public long Told { get; set; }
 
+    /// <summary>Turns an age of the member into one of this member.</summary>
+    public Func<long, long> ToOwnAge => field ??= sent => _delay.ToOwnAge(sent, map.Clock.Age);
+
+    /// <summary>The <see cref="MapContents.Offers"/> up to which all that was offered here has been sent.</summary>
+    public long Sent => _keys.Count == 0 && _rest.IsEmpty && !_isOverrun ? _contents.Offers : _offersSent;
+
+    /// <summary>The same for what the member has handled.</summary>
+    public long Delivered => _handled == _sent ? Sent : _offersDelivered;
+
     /// <summary>Whether everything has been sent.</summary>
-    public bool IsIdle => _keys.Count == 0 && _buckets.Count == 0 && _rest.IsEmpty;
+    public bool IsIdle => _keys.Count == 0 && _missing.Count == 0 && _buckets.Count == 0 && _rest.IsEmpty;
 
     /// <summary>Whether everything has been sent, and no comparison can bring up more.</summary>
     public bool HasSentAll => IsIdle && _rounds == 0;
 
     /// <summary>The number of keys and buckets that wait to be sent.</summary>
-    public int WaitingCount => _keys.Count + _buckets.Count;
+    public int WaitingCount => _keys.Count + _missing.Count + _buckets.Count;
+
+    /// <summary>Returns whether the member can be sent a version. The first release knows no expiry.</summary>
+    public bool Understands(MapEntry entry) => entry is not ExpiringEntry || Connection.Abilities.HasFlag(Abilities.Expiry);
 
     /// <summary>Sends the current version of an entry when its turn comes.</summary>
-    public void Offer(string key, bool isOwned)
+    public void Offer(string key, MapOffer kind)
     {
-        if (_isOverrun || !_isWaiting.Add((key, isOwned)))
+        if (_isOverrun || !_isWaiting.Add((key, kind)))
         {
             return;
         }
 
-        _keys.Enqueue((key, isOwned));
-        if (_keys.Count > (2 * contents.Count) + contents.Shared.RemovalCount + MaximumForgottenKeys)
+        _keys.Enqueue((key, kind, _contents.Offers));
+        if (_keys.Count > (2 * _contents.Count) + _contents.Shared.RemovalCount + MaximumForgottenKeys)
         {
             _isOverrun = true;
             _keys.Clear();
@@ -82,7 +109,20 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
     }
 
     /// <summary>Drops the buckets that an earlier comparison has not sent yet.</summary>
-    public void ForgetBuckets() => _buckets.Clear();
+    public void ForgetBuckets()
+    {
+        _buckets.Clear();
+        _missing.Clear();
+    }
+
+    /// <summary>Sends all entries of a bucket.</summary>
+    public void OfferBucket(int bucket)
+    {
+        if (_contents.Shared.Hashes[bucket] != 0)
+        {
+            _missing.Enqueue(bucket);
+        }
+    }
 
     /// <summary>Sends the stamps of a bucket. The member answers with the entries that it has in later versions, and asks for those that it lacks.</summary>
     public void Describe(int bucket) => _buckets.Enqueue(bucket);
@@ -90,7 +130,7 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
     /// <summary>Begins a comparison, after what differs has been offered or described.</summary>
     public void StartRounds()
     {
-        _compared = contents.Shared.LastChange;
+        _compared = _contents.Shared.LastChange;
         _rounds = 2;
         _mark = -1;
     }
@@ -102,12 +142,17 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
         while (_sent - _handled < Window && (!_rest.IsEmpty || Fill()))
         {
             int length = Math.Min(_rest.Length, PieceLength);
-            MapWriter piece = MapWriter.Start(MapMessage.Piece, map, length + 600);
+            MapWriter piece = MapWriter.Start(MapMessage.Piece, map.Name, length + (3 * map.Name.Length) + 6);
             piece.Write((byte)(length < _rest.Length ? 1 : 0));
             piece.Write(_rest.Span[..length]);
             _rest = _rest[length..];
             _sent += length;
             Connection.Send(ExchangeKind.Maps, piece.Written);
+            if (_rest.IsEmpty)
+            {
+                _offersSent = Math.Max(_offersSent, _batchOffers);
+                _unconfirmed.Enqueue((_sent, _offersSent));
+            }
         }
 
         return EndRounds();
@@ -127,6 +172,11 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
         }
 
         _handled += length;
+        while (_unconfirmed.TryPeek(out (long End, long Offer) batch) && batch.End <= _handled)
+        {
+            _offersDelivered = _unconfirmed.Dequeue().Offer;
+        }
+
         _rounds = hasAccepted ? _rounds : 0;
     }
 
@@ -160,7 +210,7 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
     /// <summary>Tells the member that a piece has been handled.</summary>
     public void Confirm(int length, bool hasAccepted)
     {
-        MapWriter handled = MapWriter.Start(MapMessage.Handled, map);
+        MapWriter handled = MapWriter.Start(MapMessage.Handled, map.Name, (3 * map.Name.Length) + 10);
         handled.Write(length);
         handled.Write((byte)(hasAccepted ? 1 : 0));
         Connection.Send(ExchangeKind.Maps, handled.Written);
@@ -195,10 +245,14 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
     /// <returns><see langword="false"/> if there is nothing to send.</returns>
     private bool Fill()
     {
-        var batch = new MapWriter();
-        if (_keys.Count > 0)
+        MapWriter batch = _batch;
+        batch.Clear();
+        FillEntries(batch);
+        _batchOffers = _isOverrun ? 0 : _keys.TryPeek(out (string Key, MapOffer Kind, long Offer) next) ? next.Offer - 1 : _contents.Offers;
+        if (IsIdle && _keys.Capacity > KeptCapacity)
         {
-            FillEntries(batch);
+            _keys.TrimExcess();
+            _isWaiting.TrimExcess();
         }
 
         if (batch.Length == 0 && _buckets.Count > 0)
@@ -212,28 +266,45 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
 
     private void FillEntries(MapWriter batch)
     {
-        while (_keys.TryPeek(out (string Key, bool IsOwned) next))
+        long age = -1;
+        while (TryPeek(out string key, out MapOffer kind))
         {
-            MapEntry? entry = next.IsOwned
-                ? contents.FindOwned(self, next.Key) ?? new MapEntry(next.Key, new Stamp(0, self), value: null)
-                : contents.Shared.Find(next.Key, MapEntry.HashKey(next.Key));
+            MapEntry? entry = kind == MapOffer.Owned
+                ? _contents.FindOwned(map.Self, key) ?? new MapEntry(key, new Stamp(0, map.Self), value: null)
+                : _contents.Shared.Find(key, MapEntry.HashKey(key));
             if (batch.Length > 0 && batch.Length + (entry?.Value?.Length ?? 0) + MapEntry.MaximumKeyLength > PieceLength)
             {
                 return;
             }
 
             _keys.Dequeue();
-            _isWaiting.Remove(next);
-            if (entry is not null)
+            _isWaiting.Remove((key, kind));
+            if (entry is not null && Understands(entry) && (kind != MapOffer.Renewal || entry.IsSliding))
             {
                 if (batch.Length == 0)
                 {
                     batch.Write((byte)MapBatch.Entries);
+                    age = map.Clock.Age;
                 }
 
-                batch.Write(entry, next.IsOwned);
+                batch.Write(entry, kind, age, now: age);
             }
         }
+    }
+
+    private bool TryPeek(out string key, out MapOffer kind)
+    {
+        while (_keys.Count == 0 && _missing.TryDequeue(out int bucket))
+        {
+            foreach (MapEntry entry in _contents.Shared.Bucket(bucket))
+            {
+                Offer(entry.Key, MapOffer.Shared);
+            }
+        }
+
+        bool hasNext = _keys.TryPeek(out (string Key, MapOffer Kind, long Offer) next);
+        (key, kind) = (next.Key, next.Kind);
+        return hasNext;
     }
 
     private void FillStamps(MapWriter batch)
@@ -241,7 +312,7 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
         batch.Write((byte)MapBatch.Stamps);
         while (_buckets.TryPeek(out int bucket))
         {
-            IReadOnlyCollection<MapEntry> entries = contents.Shared.Bucket(bucket);
+            List<MapEntry> entries = [.. _contents.Shared.Bucket(bucket).Where(Understands)];
             if (batch.Length > 1 && batch.Length + (entries.Count * StampLength) > PieceLength)
             {
                 return;
@@ -254,7 +325,7 @@ internal sealed class MapLink(Connection connection, string map, MapContents con
             {
                 batch.Write(entry.KeyHash);
                 batch.Write(entry.Stamp.Time);
-                batch.Write((int)entry.Stamp.Writer);
+                batch.Write(entry.Variant());
             }
         }
     }

@@ -9,12 +9,23 @@ internal sealed class MapLinks(MapState map)
     /// <summary>Replaced, never changed: a link can end while something is sent to all.</summary>
     public MapLink[] All { get; private set; } = [];
 
-    public MapLink? Find(Connection connection) => Array.Find(All, link => link.Connection == connection);
+    public MapLink? Find(Connection connection)
+    {
+        foreach (MapLink link in All)
+        {
+            if (link.Connection == connection)
+            {
+                return link;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>From now on the member is told every change.</summary>
     public MapLink Add(Connection connection)
     {
-        var link = new MapLink(connection, map.Name, map.Contents, map.Self) { Told = connection.Peer.Notes<Confirmed>().GetValueOrDefault(map.Name) };
+        var link = new MapLink(connection, map) { Told = connection.Peer.Notes<Confirmed>().GetValueOrDefault(map.Name) };
         OfferOwned(link);
         All = [.. All, link];
         return link;
@@ -27,11 +38,12 @@ internal sealed class MapLinks(MapState map)
     }
 
     /// <summary>Sends an entry to all members when its turn comes.</summary>
-    public void Offer(string key, bool isOwned)
+    public void Offer(string key, MapOffer kind)
     {
+        map.Contents.Offers++;
         foreach (MapLink link in All)
         {
-            link.Offer(key, isOwned);
+            link.Offer(key, kind);
         }
     }
 
@@ -39,20 +51,29 @@ internal sealed class MapLinks(MapState map)
     {
         foreach (MapEntry entry in map.Contents.OwnedBy(map.Self))
         {
-            link.Offer(entry.Key, isOwned: true);
+            link.Offer(entry.Key, MapOffer.Owned);
         }
     }
 
     /// <summary>Sends what may be sent now. Ends every operation.</summary>
     public void Pump()
     {
-        map.History.Forget(map.Contents.Shared, All, map.Clock.Now);
         foreach (MapLink link in All)
         {
             if (link.Pump())
             {
                 Send(link.Connection, MapMessage.Complete);
             }
+        }
+
+        if (map.Contents.Shared.RemovalCount > 0)
+        {
+            map.History.Forget(map.Contents.Shared, All, map.Now);
+        }
+
+        if (map.Contents.Lapses.Count > 0)
+        {
+            map.Contents.Lapses.Forget(map.Clock.Age);
         }
     }
 
@@ -61,13 +82,17 @@ internal sealed class MapLinks(MapState map)
     {
         bool hasBuckets = message is MapMessage.Buckets or MapMessage.Fetch;
         MapWriter writer = MapWriter.Start(message, map.Name, hasBuckets ? 9000 : 256);
+        Summarize(writer, hasBuckets);
+        connection.Send(ExchangeKind.Maps, writer.Written);
+    }
+
+    public void Summarize(MapWriter writer, bool hasBuckets)
+    {
         new MapSummary(map.Clock.Own, map.History.Forgotten, map.Contents.Shared.Hash, map.Contents.HashOwnedBy(map.Self)).Write(writer);
         foreach (ulong hash in hasBuckets ? map.Contents.Shared.Hashes : [])
         {
             writer.Write(hash);
         }
-
-        connection.Send(ExchangeKind.Maps, writer.Written);
     }
 
     /// <summary>For each map: the <see cref="MapLink.Told"/> of a peer when its last connection ended.</summary>

@@ -49,13 +49,24 @@ internal ref struct MapReader(ReadOnlySpan<byte> input)
         }
     }
 
-    public MapEntry ReadEntry(out bool isOwned)
+    /// <summary>Reads a version. A renewal comes with an empty value.</summary>
+    /// <param name="kind">What it is.</param>
+    /// <param name="toOwnAge">Turns the time at which the writer wrote it into this member's <see cref="MapClock.Age"/>.</param>
+    public MapEntry ReadEntry(out MapOffer kind, Func<long, long> toOwnAge)
     {
         var flags = (MapEntryFlags)ReadByte();
-        isOwned = flags.HasFlag(MapEntryFlags.Owned);
+        kind = flags.HasFlag(MapEntryFlags.Owned) ? MapOffer.Owned : flags.HasFlag(MapEntryFlags.Renewal) ? MapOffer.Renewal : MapOffer.Shared;
+        if (flags.HasFlag(MapEntryFlags.Expires) ? kind == MapOffer.Owned : kind == MapOffer.Renewal)
+        {
+            throw new WireException("An entry of a map has flags that do not go together.");
+        }
+
         string key = ReadKey();
         var stamp = new Stamp(ReadTime(), ReadUInt64());
-        return new MapEntry(key, stamp, flags.HasFlag(MapEntryFlags.Removed) ? null : Take(ReadLength(MapEntry.MaximumValueLength)).ToArray());
+        byte[]? value = kind == MapOffer.Renewal ? [] : flags.HasFlag(MapEntryFlags.Removed) ? null : Take(ReadLength(MapEntry.MaximumValueLength)).ToArray();
+        return flags.HasFlag(MapEntryFlags.Expires)
+            ? new ExpiringEntry(key, stamp, value, new Lifetime(ReadTime(), ReadTime(), ReadTime(), ReadTime()).From(toOwnAge(ReadTime())))
+            : new MapEntry(key, stamp, value);
     }
 
     private int ReadLength(int maximum) => ReadInt32() is >= 0 and var length && length <= maximum

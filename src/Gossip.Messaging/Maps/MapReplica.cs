@@ -5,10 +5,14 @@ namespace Gossip.Messaging.Maps;
 
 /// <summary>
 /// This member's copy of one map. Holds the lock, and passes each call to the part whose job it is: <see cref="MapEntries"/>,
-/// <see cref="MapComparison"/>, <see cref="MapLoading"/> or <see cref="MapClockRepair"/>.
+/// <see cref="MapComparison"/>, <see cref="MapLoading"/>, <see cref="MapClockRepair"/> or <see cref="MapLifetimes"/>, and for confirmed writes
+/// <see cref="MapPartners"/>, <see cref="MapLeases"/> or <see cref="MapConfirmations"/>.
 /// </summary>
 internal sealed class MapReplica
 {
+    /// <summary>In ticks. The renewal of an entry that is this close to its end does not wait for the next tick.</summary>
+    private const long Urgent = TimeSpan.TicksPerSecond;
+
     private readonly Lock _gate = new();
     private readonly MapState _map;
     private readonly MapLinks _links;
@@ -16,7 +20,12 @@ internal sealed class MapReplica
     private readonly MapLoading _loading;
     private readonly MapComparison _comparison;
     private readonly MapClockRepair _clocks;
+    private readonly MapLifetimes _lifetimes;
+    private readonly MapPartners _partners;
+    private readonly MapLeases _leases;
+    private readonly MapConfirmations _confirmations;
     private bool _isClosed;
+    private volatile bool _hasEnded;
 
     public MapReplica(MapState map)
     {
@@ -26,13 +35,40 @@ internal sealed class MapReplica
         _loading = new MapLoading(map, _links);
         _comparison = new MapComparison(map, _links, _entries, _loading);
         _clocks = new MapClockRepair(map, _entries);
+        _lifetimes = new MapLifetimes(map, _links, _entries);
+        _partners = new MapPartners(map);
+        _leases = new MapLeases(map, _partners, _links, _loading, _comparison.Differences);
+        _confirmations = new MapConfirmations(map, _partners);
     }
 
     public string Name => _map.Name;
 
     public MessageScope Scope { get; }
 
-    public int Count => _map.Contents.Visible.Count;
+    public ReplicatedMapOptions Options => _map.Options;
+
+    public MapClock Clock => _map.Clock;
+
+    public int Count => _map.Contents.VisibleCount;
+
+    /// <summary>Whether this copy may lack a confirmed write. Can be called from any thread, and does not wait.</summary>
+    public bool IsBehind => IsBehindAt(Clock.Age);
+
+    /// <summary>Whether the messenger has stopped.</summary>
+    public bool HasEnded => _hasEnded;
+
+    /// <summary>Announces that <see cref="IsBehind"/> or <see cref="HasEnded"/> has changed.</summary>
+    public Changes CaughtUp => _partners.CaughtUp;
+
+    public MapStatistics Statistics => Locked(() => new MapStatistics
+    {
+        Name = Name,
+        Entries = Count,
+        Bytes = _map.Contents.Memory,
+        IsBehind = IsBehind,
+        Evicted = _map.Contents.Lapses.Evicted,
+        Expired = _map.Contents.Lapses.Expired,
+    });
 
     /// <summary>Whether the application has changed a shared entry.</summary>
     public bool HasWritten { get; private set; }
@@ -50,10 +86,30 @@ internal sealed class MapReplica
     internal (int Waiting, int Removals) Backlog => Locked(() => (_links.All.Sum(link => link.WaitingCount), _map.Contents.Shared.RemovalCount));
 
     /// <summary>What readers see of a key. Can be called from any thread, and does not wait.</summary>
-    public MapEntry? Find(string key) => _map.Contents.Visible.GetValueOrDefault(key);
+    public MapEntry? Find(string key) => _map.Contents.Find(key) is { } entry && !HasExpired(entry) ? entry : null;
+
+    public bool IsBehindAt(long age) => age >= _partners.SureUntil;
+
+    public bool HasExpired(MapEntry entry) => entry is ExpiringEntry && entry.Deadline <= Clock.Age;
+
+    /// <summary>Like <see cref="Find"/>, and renews a sliding expiry.</summary>
+    public MapEntry? Use(string key, long age)
+    {
+        if (_map.Contents.Find(key) is not { } entry || (entry.Deadline is var deadline && deadline <= age))
+        {
+            return null;
+        }
+
+        if (entry is ExpiringEntry { Sliding: > 0 } sliding && _lifetimes.Touch(sliding, age) && deadline - age < Urgent)
+        {
+            Change(_lifetimes.SendRenewals);
+        }
+
+        return entry;
+    }
 
     /// <summary>Returns what readers see at one moment.</summary>
-    public MapEntry[] Snapshot() => Locked(() => _map.Contents.Visible.Values.ToArray());
+    public MapEntry[] Snapshot() => Locked(() => _map.Contents.Visible.ToArray());
 
     /// <summary>Returns what a file keeps.</summary>
     public MapImage Save() => Locked(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
@@ -62,21 +118,23 @@ internal sealed class MapReplica
     public bool HasSentAll(Connection connection) => Locked(() => _links.Find(connection) is not { } link || (link.HasSentAll && !_loading.Holds(link)));
 
     /// <inheritdoc cref="MapEntries.Set"/>
-    public void Set(string key, byte[] value, bool isOwned)
+    /// <returns>What completes when the other members have the write, if it has to wait for them.</returns>
+    public TaskCompletionSource? Set(string key, byte[] value, bool isOwned, Lifetime? life)
     {
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
-            _entries.Set(key, value, isOwned);
+            _entries.Set(key, value, isOwned, life);
             HasWritten |= !isOwned;
-            _links.Pump();
+            return Written();
         }
     }
 
     /// <param name="key">The key.</param>
+    /// <param name="confirmed">What completes when the other members have the removal, if it has to wait for them.</param>
     /// <param name="onlyOfOthers">Whether what this member has written stays.</param>
     /// <returns>Whether there was an entry to remove.</returns>
-    public bool Remove(string key, bool onlyOfOthers = false)
+    public bool Remove(string key, out TaskCompletionSource? confirmed, bool onlyOfOthers = false)
     {
         lock (_gate)
         {
@@ -84,7 +142,7 @@ internal sealed class MapReplica
             bool wasOwned = !onlyOfOthers && _entries.RemoveOwn(key);
             bool wasShared = _entries.RemoveShared(key, keepsOwnWrite: onlyOfOthers);
             HasWritten |= wasShared;
-            _links.Pump();
+            confirmed = Written();
             return wasOwned || wasShared;
         }
     }
@@ -119,30 +177,71 @@ internal sealed class MapReplica
         {
             _isClosed = true;
             _map.Contents.Complete();
+            _lifetimes.SendRenewals();
+            Pump();
         }
     }
+
+    /// <summary>The messenger has stopped. Ends all waits.</summary>
+    public void End()
+    {
+        lock (_gate)
+        {
+            _hasEnded = true;
+            _confirmations.End();
+        }
+
+        CaughtUp.Announce();
+    }
+
+    /// <inheritdoc cref="MapPartners.TakesPart"/>
+    public void TakePart() => Change(() => _partners.TakesPart = true);
+
+    /// <inheritdoc cref="MapPartners.IsDraining"/>
+    public void Drain() => Change(() => _partners.IsDraining = true);
+
+    /// <inheritdoc cref="MapPartners.Ended"/>
+    public void Ended(Peer peer) => Change(() => _partners.Ended(peer));
+
+    /// <summary>Does what depends on time. Called ten times a second, if the map has asked for that.</summary>
+    public void Tick() => Change(() =>
+    {
+        _partners.Tick();
+        _lifetimes.SendRenewals();
+
+        // A copy that is behind may lack renewals.
+        if (!IsBehind)
+        {
+            _lifetimes.Sweep();
+        }
+    });
 
     /// <summary>Takes over what a file has kept. Only before the first link.</summary>
     public void Load(MapImage image)
     {
         lock (_gate)
         {
-            _map.History.Load(image, _map.Clock.Now);
-            foreach (MapEntry entry in image.Entries.Where(entry => _map.Contents.HasRoomFor(entry, replaced: null)))
+            _map.History.Load(image, _map.Now);
+            foreach (MapEntry entry in image.Entries.Where(entry => !HasExpired(entry)))
             {
-                _map.Contents.PutShared(entry);
+                _entries.Load(entry);
             }
 
+            _lifetimes.Evict();
             _clocks.FileWasRead();
         }
     }
 
-    /// <summary>Asks a member for its copy. It does not answer if it has no map of this name.</summary>
+    /// <summary>Asks a member for its copy.</summary>
     public void Ask(Connection connection)
     {
         lock (_gate)
         {
             _links.Send(connection, MapMessage.Ask);
+            if (Options.ConfirmWrites && connection.Abilities.HasFlag(Abilities.Expiry))
+            {
+                _partners.Meet(connection);
+            }
         }
     }
 
@@ -150,6 +249,7 @@ internal sealed class MapReplica
     {
         lock (_gate)
         {
+            _partners.Lost(connection);
             if (_links.Find(connection) is { } link)
             {
                 _links.Remove(link);
@@ -183,11 +283,20 @@ internal sealed class MapReplica
                 case MapMessage.WantOwned:
                     _links.OfferOwned(Require(connection));
                     break;
+                case MapMessage.Question or MapMessage.Answer:
+                    _leases.Receive(Require(connection), message, ref reader);
+                    break;
+                case MapMessage.Partners:
+                    _leases.ReceivePartners(connection, ref reader);
+                    break;
+                case MapMessage.Absent:
+                    _partners.Dismiss(connection.Peer);
+                    break;
                 default:
                     throw new WireException($"A message about a map has the unknown type {(byte)message}.");
             }
 
-            _links.Pump();
+            Pump();
         }
     }
 
@@ -199,7 +308,7 @@ internal sealed class MapReplica
             _clocks.Repair(hasWitness: _links.All.Length > 0);
             _loading.Maintain();
             _comparison.AskNext();
-            _links.Pump();
+            Pump();
         }
     }
 
@@ -207,10 +316,12 @@ internal sealed class MapReplica
     {
         var batch = new MapReader(link.Assemble(ref piece, out int length));
         bool hasAccepted = true;
+        long offers = _map.Contents.Offers;
+        MapPartner[] detours = _confirmations.FindDetours(link);
         switch (batch.IsAtEnd ? (MapBatch?)null : (MapBatch)batch.ReadByte())
         {
             case MapBatch.Entries:
-                hasAccepted = _entries.Accept(link, ref batch);
+                hasAccepted = _entries.Accept(link, ref batch, detours);
                 break;
             case MapBatch.Stamps:
                 _comparison.Differences.AnswerStamps(link, ref batch);
@@ -219,11 +330,41 @@ internal sealed class MapReplica
                 throw new WireException("A batch of a map has an unknown type.");
         }
 
-        link.Confirm(length, hasAccepted);
+        _confirmations.Confirm(link, length, hasAccepted, offers == _map.Contents.Offers ? [] : detours);
         _loading.Heard(link);
         if (!hasAccepted)
         {
             _loading.End(link);
+        }
+    }
+
+    /// <summary>Ends every operation.</summary>
+    private void Pump()
+    {
+        _lifetimes.Evict();
+        _links.Pump();
+        if (Options.ConfirmWrites)
+        {
+            long now = Clock.Age;
+            _partners.NoticePause(now);
+            _leases.Pump(now);
+            _partners.Update(now);
+            _confirmations.Pump(now);
+        }
+    }
+
+    private TaskCompletionSource? Written()
+    {
+        Pump();
+        return Options.ConfirmWrites ? _confirmations.Await(IsBehind) : null;
+    }
+
+    private void Change(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+            Pump();
         }
     }
 

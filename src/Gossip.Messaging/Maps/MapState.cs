@@ -8,7 +8,28 @@ namespace Gossip.Messaging.Maps;
 /// <param name="Options">The limits.</param>
 internal sealed record MapState(string Name, ulong Self, MapClock Clock, MapDiagnostics Diagnostics, ReplicatedMapOptions Options)
 {
-    public MapContents Contents { get; } = new(Options);
+    /// <summary>No clock is followed beyond this, which leaves room for later stamps.</summary>
+    private static readonly long LatestFollowed = DateTime.MaxValue.AddYears(-100).Ticks;
+
+    /// <summary>By how much the latest clock that was seen is ahead of <see cref="MapClock.Age"/>.</summary>
+    private long _lead = Math.Min(Clock.Now, LatestFollowed) - Clock.Age;
+
+    public MapContents Contents { get; } = new(Options, Self);
 
     public MapHistory History { get; } = new(Options, Clock.Now);
+
+    /// <summary>Asks for calls of <see cref="MapReplica.Tick"/> from now on.</summary>
+    public Action StartTicks { get; init; } = () => { };
+
+    /// <summary>
+    /// The time for stamps. With confirmed writes, it is the latest clock that any member had at its start, and runs on from there. So all members share
+    /// it, and a write is later than all that its member has seen, even if that has expired since.
+    /// </summary>
+    public long Now => Options.ConfirmWrites ? Clock.Age + _lead : Clock.Now;
+
+    /// <summary>Versions with a later stamp are refused.</summary>
+    public long LatestAccepted => Options.ConfirmWrites ? Lifetime.Never - TimeSpan.TicksPerDay : Clock.Now + MapClock.MaximumLead;
+
+    /// <summary>Takes note of a clock or a stamp.</summary>
+    public void Follow(long time) => _lead = Math.Max(_lead, Math.Min(time, LatestFollowed) - Clock.Age);
 }

@@ -24,6 +24,8 @@ internal sealed class MapWriter(int capacity = 256)
 
     public void Write(byte value) => _output.Write([value]);
 
+    public void Write(bool value) => Write((byte)(value ? 1 : 0));
+
     public void Write(int value)
     {
         BinaryPrimitives.WriteInt32LittleEndian(_output.GetSpan(sizeof(int)), value);
@@ -48,16 +50,30 @@ internal sealed class MapWriter(int capacity = 256)
     public void Write(ReadOnlySpan<byte> bytes) => _output.Write(bytes);
 
     /// <summary>Writes a version of an entry.</summary>
-    public void Write(MapEntry entry, bool isOwned)
+    /// <param name="entry">The version.</param>
+    /// <param name="kind">What to say about it.</param>
+    /// <param name="age">This member's <see cref="MapClock.Age"/>.</param>
+    /// <param name="now">The same moment, by a clock that the reader can relate to its own.</param>
+    public void Write(MapEntry entry, MapOffer kind, long age = 0, long now = 0)
     {
-        Write((byte)((isOwned ? MapEntryFlags.Owned : 0) | (entry.IsRemoval ? MapEntryFlags.Removed : 0)));
+        Write((byte)((kind == MapOffer.Owned ? MapEntryFlags.Owned : kind == MapOffer.Renewal ? MapEntryFlags.Renewal : 0)
+            | (entry.IsRemoval ? MapEntryFlags.Removed : 0) | (entry is ExpiringEntry ? MapEntryFlags.Expires : 0)));
         Write(entry.Key);
         Write(entry.Stamp.Time);
         Write(entry.Stamp.Writer);
-        if (entry.Value is { } value)
+        if (kind != MapOffer.Renewal && entry.Value is { } value)
         {
             Write(value.Length);
             Write(value);
+        }
+
+        if ((entry as ExpiringEntry)?.Life.LeftAt(age) is { } left)
+        {
+            Write(left.Deadline);
+            Write(left.Limit);
+            Write(left.Sliding);
+            Write(left.Renewed);
+            Write(now);
         }
     }
 
@@ -93,6 +109,20 @@ internal enum MapMessage : byte
 
     /// <summary>Like <see cref="Buckets"/>, from a new copy that compares with no other member until it gets <see cref="Complete"/>.</summary>
     Fetch = 9,
+
+    // The rest go only to members with Abilities.Expiry.
+
+    /// <summary>Asks for a lease: the sender's age and time for stamps, and whether what <see cref="Fetch"/> has follows.</summary>
+    Question = 10,
+
+    /// <summary>Grants the lease: the sender's time for stamps, and whether it has caught up itself.</summary>
+    Answer = 11,
+
+    /// <summary>The instances that the sender is in step with.</summary>
+    Partners = 12,
+
+    /// <summary>The sender has no such map, or does not confirm its writes, or not yet.</summary>
+    Absent = 13,
 }
 
 /// <summary>The first byte of a batch.</summary>
@@ -110,4 +140,19 @@ internal enum MapEntryFlags : byte
 {
     Owned = 1,
     Removed = 2,
+    Expires = 4,
+    Renewal = 8,
+}
+
+/// <summary>What a member is told about a key.</summary>
+internal enum MapOffer : byte
+{
+    /// <summary>The shared version.</summary>
+    Shared,
+
+    /// <summary>The version that the sender owns.</summary>
+    Owned,
+
+    /// <summary>The deadline of the shared version.</summary>
+    Renewal,
 }

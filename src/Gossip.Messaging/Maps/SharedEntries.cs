@@ -2,17 +2,29 @@ namespace Gossip.Messaging.Maps;
 
 /// <summary>
 /// The entries that belong to all members, and the removals that are remembered. They are in buckets by the hash of their key. Each bucket has a hash of
-/// its content, so that two members find their differences without comparing all entries.
+/// its content, so that two members find their differences without comparing all entries. Lapses are found by their key, and are part of nothing else.
 /// </summary>
-internal sealed class SharedEntries
+/// <param name="seed">See <see cref="EntryTable"/>.</param>
+internal sealed class SharedEntries(ulong seed)
 {
     public const int BucketCount = 1024;
 
-    private readonly Dictionary<string, MapEntry>?[] _buckets = new Dictionary<string, MapEntry>?[BucketCount];
+    private readonly EntryTable?[] _buckets = new EntryTable?[BucketCount];
     private readonly ulong[] _hashes = new ulong[BucketCount];
+    private readonly long[] _due = [.. Enumerable.Repeat(long.MaxValue, BucketCount)];
+    private readonly int[] _fixedCounts = new int[BucketCount];
 
     /// <summary>The hash of each bucket's content; 0 if it is empty.</summary>
     public ReadOnlySpan<ulong> Hashes => _hashes;
+
+    /// <summary>For each bucket, a time before which none of its entries expires.</summary>
+    public Span<long> Due => _due;
+
+    /// <summary>For each bucket, the number of its entries without a sliding expiry.</summary>
+    public ReadOnlySpan<int> FixedCounts => _fixedCounts;
+
+    /// <summary>The number of entries without a sliding expiry.</summary>
+    public int FixedCount { get; private set; }
 
     /// <summary>The hash of all entries.</summary>
     public ulong Hash { get; private set; }
@@ -23,45 +35,66 @@ internal sealed class SharedEntries
     /// <summary>The number of remembered removals.</summary>
     public int RemovalCount { get; private set; }
 
+    /// <summary>The bytes that entries and removals take.</summary>
+    public long Memory { get; private set; }
+
     /// <summary>The number of the latest change.</summary>
     public long LastChange { get; private set; }
 
-    public IEnumerable<MapEntry> All => _buckets.SelectMany(bucket => bucket?.Values.AsEnumerable() ?? []);
+    public IEnumerable<MapEntry> All => Enumerable.Range(0, BucketCount).SelectMany(Bucket);
 
     public static int BucketOf(ulong keyHash) => (int)(keyHash % BucketCount);
 
-    public IReadOnlyCollection<MapEntry> Bucket(int index) => _buckets[index]?.Values ?? (IReadOnlyCollection<MapEntry>)[];
+    public IEnumerable<MapEntry> Bucket(int index) => _buckets[index]?.All.Where(entry => !entry.IsLapse) ?? [];
 
-    /// <summary>Returns the entry or its removal.</summary>
-    public MapEntry? Find(string key, ulong keyHash) => _buckets[BucketOf(keyHash)]?.GetValueOrDefault(key);
+    /// <summary>Returns the entry, its removal or its lapse. Can be called from any thread.</summary>
+    public MapEntry? Find(string key, ulong keyHash) => _buckets[BucketOf(keyHash)]?.Find(key, keyHash);
 
-    /// <summary>Adds an entry or a removal in place of the one with the same key.</summary>
-    public void Put(MapEntry entry)
+    /// <summary>Returns whether this very version is here.</summary>
+    public bool Has(MapEntry entry) => Find(entry.Key, entry.KeyHash) == entry;
+
+    /// <summary>Adds a version in place of the one with the same key, and returns that.</summary>
+    public MapEntry? Put(MapEntry entry)
     {
-        Dictionary<string, MapEntry> bucket = _buckets[BucketOf(entry.KeyHash)] ??= new(StringComparer.Ordinal);
-        if (bucket.TryGetValue(entry.Key, out MapEntry? replaced))
-        {
-            Account(replaced, -1);
-        }
-
+        int bucket = BucketOf(entry.KeyHash);
         entry.Change = ++LastChange;
-        bucket[entry.Key] = entry;
+        MapEntry? replaced = (_buckets[bucket] ??= new EntryTable(seed)).Put(entry);
+        Account(replaced, -1);
+        Account(entry, +1);
+        _due[bucket] = entry.IsRemoval ? _due[bucket] : Math.Min(_due[bucket], entry.Deadline);
+        return replaced;
+    }
+
+    /// <summary>Notes a later renewal of an entry that is here.</summary>
+    public void Renew(ExpiringEntry entry, long renewed)
+    {
+        Account(entry, -1);
+        (entry.RenewedAt, entry.Change) = (renewed, ++LastChange);
         Account(entry, +1);
     }
 
-    /// <summary>Forgets a removal.</summary>
+    /// <summary>Forgets a removal or a lapse.</summary>
     public void Forget(MapEntry removal)
     {
-        _buckets[BucketOf(removal.KeyHash)]!.Remove(removal.Key);
+        _buckets[BucketOf(removal.KeyHash)]!.Remove(removal);
         Account(removal, -1);
     }
 
-    private void Account(MapEntry entry, int sign)
+    private void Account(MapEntry? entry, int sign)
     {
-        ulong hash = entry.Hash();
+        if (entry is null or { IsLapse: true })
+        {
+            return;
+        }
+
+        (int bucket, ulong hash) = (BucketOf(entry.KeyHash), entry.Hash());
+        int isFixed = entry.IsRemoval || entry.IsSliding ? 0 : sign;
         Hash ^= hash;
-        _hashes[BucketOf(entry.KeyHash)] ^= hash;
+        _hashes[bucket] ^= hash;
+        _fixedCounts[bucket] += isFixed;
+        FixedCount += isFixed;
         Count += entry.IsRemoval ? 0 : sign;
         RemovalCount += entry.IsRemoval ? sign : 0;
+        Memory += sign * entry.Memory;
     }
 }

@@ -36,6 +36,9 @@ internal sealed class FakeNetwork(int seed = 1)
     /// <summary>If set, receives all messages.</summary>
     public List<ReadOnlyMemory<byte>>? Records { get; init; }
 
+    /// <summary>What the members say of themselves on new links. By default, they are of the first release.</summary>
+    public Abilities Abilities { get; set; }
+
     public List<Exception> Faults { get; } = [];
 
     /// <summary>Which members reach each other: those with the same number.</summary>
@@ -193,8 +196,8 @@ internal sealed class FakeLink
         _network = network;
         One = one;
         Other = other;
-        _toOne = new FakePeer(network, this, sender: other) { Peer = other.PeerOf(one) };
-        _toOther = new FakePeer(network, this, sender: one) { Peer = one.PeerOf(other) };
+        _toOne = new FakePeer(network, this, sender: other) { Peer = other.PeerOf(one), Abilities = network.Abilities };
+        _toOther = new FakePeer(network, this, sender: one) { Peer = one.PeerOf(other), Abilities = network.Abilities };
         _toOne.Back = _toOther;
         _toOther.Back = _toOne;
         _toOne.Open();

@@ -108,7 +108,7 @@ public sealed class MapFileTests
         file.Write("Gossip map 1");
         file.Write("map");
         Array.ForEach([_network.Now, 0, 1], file.Write);
-        file.Write(new MapEntry("a", new Stamp(_network.Now, 1), [.. "value"u8]), isOwned: false);
+        file.Write(new MapEntry("a", new Stamp(_network.Now, 1), [.. "value"u8]), MapOffer.Shared);
         file.Write(_network.Now);
         file.Write(XxHash3.HashToUInt64(file.Written.Span));
         File.WriteAllBytes(Path.Combine(_directory, "one"), file.Written.Span);

@@ -439,9 +439,9 @@ public sealed class ReplicatedMapTests
     [Test]
     public void A_member_that_repeats_a_comparison_without_reading_takes_no_more_memory()
     {
-        var contents = new MapContents(new ReplicatedMapOptions());
-        var link = new MapLink(connection: null!, "map", contents, self: 1);
-        var comparison = new MapDifferences("map", contents.Shared, diagnostics: null!, remove: null!);
+        var map = new MapState("map", Self: 1, new MapClock(TimeProvider.System), Diagnostics: null!, new ReplicatedMapOptions());
+        var link = new MapLink(connection: null!, map);
+        var comparison = new MapDifferences("map", map.Contents.Shared, diagnostics: null!, remove: null!);
         byte[] hashes = [.. Enumerable.Repeat((byte)1, SharedEntries.BucketCount * sizeof(ulong))];
 
         for (int i = 0; i < 3; i++)

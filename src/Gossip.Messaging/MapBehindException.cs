@@ -1,0 +1,26 @@
+namespace Gossip.Messaging;
+
+/// <summary>A map with <see cref="ReplicatedMapOptions.ConfirmWrites"/> did not get in step with the other members in time. A later call can succeed.</summary>
+public sealed class MapBehindException : TimeoutException
+{
+    /// <summary>Creates an exception with a general message.</summary>
+    public MapBehindException()
+        : base("A replicated map is not in step with the other members.")
+    {
+    }
+
+    /// <summary>Creates an exception.</summary>
+    /// <param name="message">What has happened.</param>
+    public MapBehindException(string? message)
+        : base(message)
+    {
+    }
+
+    /// <summary>Creates an exception with a cause.</summary>
+    /// <param name="message">What has happened.</param>
+    /// <param name="innerException">The cause.</param>
+    public MapBehindException(string? message, Exception? innerException)
+        : base(message, innerException)
+    {
+    }
+}

@@ -1,0 +1,23 @@
+namespace Gossip.Messaging;
+
+/// <summary>What this member's copy of a <see cref="ReplicatedMap{T}"/> holds.</summary>
+public sealed record MapStatistics
+{
+    /// <summary>The name of the map.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>The number of entries.</summary>
+    public int Entries { get; init; }
+
+    /// <summary>The memory that the entries and the remembered removals take in this process, without deserialized values.</summary>
+    public long Bytes { get; init; }
+
+    /// <inheritdoc cref="ReplicatedMap{T}.IsBehind"/>
+    public bool IsBehind { get; init; }
+
+    /// <summary>The number of entries that this copy has lost to <see cref="ReplicatedMapOptions.MaximumMemory"/>, whichever member chose them.</summary>
+    public long Evicted { get; init; }
+
+    /// <summary>The number of entries of this copy that have expired.</summary>
+    public long Expired { get; init; }
+}

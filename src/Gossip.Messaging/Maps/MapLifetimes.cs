@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+
+namespace Gossip.Messaging.Maps;
+
+/// <summary>
+/// Renews entries, and ends those that have expired or do not fit. The member that ends an entry sends its lapse to the others, so that all copies
+/// stay equal. Guarded by <see cref="MapReplica"/>.
+/// </summary>
+internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entries)
+{
+    /// <summary>About this many entries are looked at in one sweep, which keeps the lock for a few milliseconds.</summary>
+    private const int SweepLength = 16_000;
+
+    private readonly SharedEntries _shared = map.Contents.Shared;
+    private readonly ConcurrentQueue<ExpiringEntry> _touched = new();
+    private readonly EvictionOrder _order = new(map.Contents.Shared);
+    private int _nextBucket;
+
+    /// <summary>Renews an entry here. The others are told by <see cref="SendRenewals"/>. Can be called from any thread, without the lock.</summary>
+    /// <returns>Whether its deadline has moved.</returns>
+    public bool Touch(ExpiringEntry entry, long now)
+    {
+        bool hasMoved = entry.Extend(now + entry.Sliding);
+        if (hasMoved && !entry.SetTouched(true))
+        {
+            _touched.Enqueue(entry);
+        }
+
+        return hasMoved;
+    }
+
+    public void SendRenewals()
+    {
+        long now = map.Now;
+        for (int count = _touched.Count; count > 0 && _touched.TryDequeue(out ExpiringEntry? entry); count--)
+        {
+            entry.SetTouched(false);
+            if (_shared.Has(entry))
+            {
+                _shared.Renew(entry, Math.Max(now, entry.Renewed + 1));
+                links.Offer(entry.Key, MapOffer.Renewal);
+            }
+        }
+    }
+
+    /// <summary>Ends the entries of the next buckets that have expired.</summary>
+    public void Sweep()
+    {
+        long now = map.Clock.Age;
+        List<MapEntry> expired = [];
+        for (int buckets = 0, seen = 0; buckets < SharedEntries.BucketCount && seen < SweepLength; buckets++)
+        {
+            _nextBucket = (_nextBucket + 1) % SharedEntries.BucketCount;
+            ref long due = ref _shared.Due[_nextBucket];
+            if (due > now)
+            {
+                continue;
+            }
+
+            due = long.MaxValue;
+            foreach (MapEntry entry in _shared.Bucket(_nextBucket))
+            {
+                seen++;
+                if (entry.Deadline <= now)
+                {
+                    expired.Add(entry);
+                }
+                else
+                {
+                    due = Math.Min(due, entry.Deadline);
+                }
+            }
+        }
+
+        expired.ForEach(End);
+    }
+
+    /// <summary>Evicts entries until the rest fit.</summary>
+    public void Evict()
+    {
+        while (map.Contents.IsOverLimit && _order.Next() is { } entry)
+        {
+            End(entry);
+        }
+    }
+
+    private void End(MapEntry entry) =>
+        entries.Write(new ExpiringEntry(entry.Key, entry.Stamp, value: null, new Lifetime(entry.Deadline, entry.Deadline, 0, entry.Renewed)), isOwned: false);
+}

@@ -1,0 +1,458 @@
+using Gossip.Simulation;
+using Gossip.Simulation.Network;
+
+namespace Gossip.Messaging.Tests.Maps;
+
+/// <summary>
+/// One random run of <see cref="SessionExplorerTests"/>. Faults overlap, but one instance that is up to date always stays. Each request goes to a random
+/// instance that has become ready, also if it is paused or has left the cluster.
+/// </summary>
+internal sealed class SessionRun : IDisposable
+{
+    private static readonly MapExpiry Expiry = new() { Sliding = TimeSpan.FromSeconds(60) };
+
+    private readonly Random _random;
+    private readonly VirtualCluster _cluster;
+    private readonly List<Instance> _instances = [];
+    private readonly List<Visitor> _visitors = [];
+    private readonly List<string> _story = [];
+    private readonly List<(TimeSpan At, Action Act)> _planned = [];
+    private readonly double _latency;
+    private readonly int _size;
+    private readonly bool _hasWrongClocks;
+    private string? _fault;
+    private bool _isHalted;
+
+    public SessionRun(int seed)
+    {
+        _random = new Random(seed);
+        _cluster = new VirtualCluster(seed);
+        (_latency, _size, _hasWrongClocks) = (0.0002 * Math.Pow(100, _random.NextDouble()), _random.Next(2, 5), _random.Next(2) == 0);
+        _cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromSeconds(_latency)) };
+    }
+
+    private enum Step
+    {
+        Roll,
+        ReplaceAll,
+        Kill,
+        Pause,
+        BreakLink,
+        JumpClock,
+        Divide,
+        CutPair,
+    }
+
+    public int Served { get; private set; }
+
+    public int Refused { get; private set; }
+
+    public string Story => $"Latency: {_latency:F4} s.\n{string.Join('\n', _story.TakeLast(40))}";
+
+    private Instance[] Serving => [.. _instances.Where(instance => instance is { Map: not null, IsReady: true, HasEnded: false })];
+
+    private Instance[] Staying => [.. Serving.Where(instance => !instance.HasLeft)];
+
+    public void Live()
+    {
+        // The first deployment of the map replaces instances that have none. Some stay, as another service does.
+        Instance[] former = [.. Enumerable.Range(0, _random.Next(3)).Select(_ => AwaitReady(Add(hasMap: false)))];
+        AwaitReady(Add());
+        for (int i = 0; i < 6; i++)
+        {
+            var visitor = new Visitor($"visitor-{i}", writes: i < 4);
+            _visitors.Add(visitor);
+            _ = _cluster.Simulator.Start(() => VisitAsync(visitor));
+        }
+
+        Array.ForEach(former[_random.Next(former.Length + 1)..], instance => Plan(3 * _random.NextDouble(), () => Stop(instance)));
+        Step[] steps = [Step.Roll, .. _random.GetItems(Enum.GetValues<Step>(), _random.Next(1, 8))];
+        for (int count = _random.Next(5, 20); count > 0; count--)
+        {
+            Refill();
+            Act(Pick(steps));
+            Advance(RandomTime(3));
+        }
+
+        Settle();
+        int served = Served;
+        int refused = Refused;
+        Advance(3);
+        Require(Served > served && Refused == refused, "requests are refused although all is well");
+        Halt();
+        Array.ForEach(Serving, instance => Require(instance.Map!.Count == Serving[0].Map!.Count, "the copies differ"));
+        Advance(Expiry.Sliding!.Value.TotalSeconds + 2);
+        Array.ForEach(Serving, instance => Require(instance.Map!.Count == 0, "entries have not expired"));
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    private void Act(Step step)
+    {
+        Instance one = Pick(Staying);
+        Instance other = Pick(Staying);
+        switch (step)
+        {
+            case Step.Roll:
+                Instance added = Add();
+                if (_random.Next(3) == 0)
+                {
+                    Plan(RandomTime(0.5), () => Kill(Pick([added, .. Serving])));
+                }
+
+                AwaitReady(added);
+                Stop(one);
+                break;
+            case Step.ReplaceAll:
+                Instance[] old = Staying;
+                Array.ForEach([.. old.Take(_size).Select(_ => Add())], instance => AwaitReady(instance));
+                Array.ForEach(old, _random.Next(3) == 0 ? Kill : Stop);
+                break;
+            case Step.Kill:
+                Kill(Pick(Serving));
+                break;
+            case Step.Pause when MayGo(one) && !one.IsPaused:
+                Tell(one, "pauses");
+                one.IsPaused = true;
+                one.Node.Pause();
+                Plan(0.1 * Math.Pow(300, _random.NextDouble()), () =>
+                {
+                    Tell(one, "goes on");
+                    one.IsPaused = false;
+                    one.Node.Resume();
+                });
+                break;
+            case Step.BreakLink when Serving.Length == Staying.Length:
+                Settle();
+                (one, other) = (Pick(Staying), Pick(Staying));
+                Tell(one, $"loses its link with {other}");
+                _cluster.Run(() =>
+                {
+                    one.Node.Cluster.Links.Find(other.Node.Cluster.LocalMember.Address)?.Abort();
+                    return Task.CompletedTask;
+                });
+                Advance(2);
+                break;
+            case Step.JumpClock:
+                SetClock(one.Node);
+                break;
+            case Step.Divide:
+                Divide();
+                break;
+            case Step.CutPair:
+                CutPair();
+                break;
+        }
+    }
+
+    /// <summary>Both sides go on, each with its own visitors. Afterwards the last write of each key holds everywhere.</summary>
+    private void Divide()
+    {
+        Settle();
+        Instance[] side = [.. Staying.Where((_, i) => i == 0 || (i > 1 && _random.Next(2) == 0))];
+        Instance[] rest = [.. Staying.Except(side)];
+        if (rest.Length == 0)
+        {
+            return;
+        }
+
+        Halt();
+        _visitors.ForEach(visitor => visitor.Side = Pick([side, rest]));
+        _isHalted = false;
+        Advance(0.1);
+        Tell(side[0], $"is cut off, with {side.Length - 1} more");
+        long last = 0;
+        using (_cluster.Network.Divide(side.Select(instance => instance.Node.Transport)))
+        {
+            for (int i = _random.Next(1, 5); i > 0; i--)
+            {
+                Advance(0.1 + RandomTime(8));
+                _cluster.Run(async () => await Pick(Staying).Map!.SetExpiringAsync("contested", ++last, Expiry));
+            }
+        }
+
+        Tell(side[0], "is no longer cut off");
+        Settle();
+        Array.ForEach(Staying, instance => Require(instance.Map!.GetValueOrDefault("contested", last) == last, $"the last writer has not won at {instance}"));
+        _visitors.ForEach(visitor => visitor.Side = null);
+    }
+
+    /// <summary>A third instance reaches both, so nothing changes for the visitors.</summary>
+    private void CutPair()
+    {
+        Settle();
+        if (Staying is [var one, var other, _, ..])
+        {
+            Tell(one, $"is cut off from {other}");
+            using (_cluster.Network.Divide([one.Node.Transport], [other.Node.Transport]))
+            {
+                Advance(RandomTime(10));
+            }
+
+            Tell(one, "is no longer cut off");
+            Settle();
+        }
+    }
+
+    private Instance Add(bool hasMap = true)
+    {
+        string[] seeds = [.. _instances.Where(instance => !instance.HasEnded && !instance.HasLeft).Select(instance => $"{instance.Node.EndPoint}")];
+        VirtualNode node = _cluster.AddNode(configure: options => options with { Seeds = seeds });
+        SetClock(node);
+        Messenger messenger = _cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster)));
+        var instance = new Instance(node, messenger, hasMap ? messenger.Map<long>("sessions", new ReplicatedMapOptions { ConfirmWrites = true }) : null);
+        _instances.Add(instance);
+        Tell(instance, hasMap ? "starts" : "starts without the map");
+        Start(async () =>
+        {
+            await messenger.WaitUntilReadyAsync();
+            instance.IsReady = true;
+            Tell(instance, "is ready");
+        });
+        return instance;
+    }
+
+    private void SetClock(VirtualNode node) => node.JumpClock(_hasWrongClocks ? TimeSpan.FromSeconds(Pick([-1, 1]) * Pick([0, 1, 25, 3600, 4e7])) : default);
+
+    private void Refill()
+    {
+        while (Staying.Length < _size)
+        {
+            AwaitReady(Add());
+        }
+    }
+
+    private bool MayGo(Instance instance) =>
+        !instance.HasEnded && (instance.Map is null || Staying.Any(other => other != instance && !other.IsPaused && !other.Map!.IsBehind));
+
+    /// <summary>As a host does: it leaves, serves its last requests, and then stops.</summary>
+    private void Stop(Instance instance)
+    {
+        if (MayGo(instance) && !instance.IsPaused && !instance.HasLeft)
+        {
+            Tell(instance, "leaves");
+            instance.HasLeft = true;
+            Start(() => instance.Node.Cluster.LeaveAsync());
+            Plan(RandomTime(5), () => Start(async () =>
+            {
+                if (!instance.HasEnded)
+                {
+                    Tell(instance, "stops");
+                    instance.HasEnded = true;
+                    await instance.Messenger.DisposeAsync();
+                    await instance.Node.LeaveAsync();
+                }
+            }));
+        }
+    }
+
+    private void Kill(Instance instance)
+    {
+        if (MayGo(instance))
+        {
+            CrashKind kind = _random.Next(2) == 0 ? CrashKind.MachineLost : CrashKind.ProcessLost;
+            Tell(instance, $"is killed: {kind}");
+            instance.HasEnded = true;
+            instance.Node.Crash(kind);
+        }
+    }
+
+    private async Task VisitAsync(Visitor visitor)
+    {
+        while (true)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(visitor.Writes ? Pick([1, 1, 20, 300]) : 500), _cluster.Simulator.Time);
+            Instance instance = Pick(visitor.Side ?? Serving);
+            if (_isHalted || (instance.IsPaused && _random.Next(20) > 0))
+            {
+                continue;
+            }
+
+            visitor.IsBusy = true;
+            try
+            {
+                await RequestAsync(visitor, instance);
+                Served++;
+            }
+            catch (Exception exception) when (exception is MapBehindException or ObjectDisposedException)
+            {
+                Refused += exception is MapBehindException ? 1 : 0;
+                Tell(instance, $"refuses {visitor.Key}: {exception.GetType().Name}");
+                await Task.Delay(TimeSpan.FromSeconds(0.001 + (2 * _latency)), _cluster.Simulator.Time);
+            }
+
+            visitor.IsBusy = false;
+        }
+    }
+
+    /// <summary>A count of 0 stands for no entry. One visitor in three only reads, which has to keep its entry alive.</summary>
+    private async Task RequestAsync(Visitor visitor, Instance instance)
+    {
+        long count = (await instance.Map!.ReadAsync(visitor.Key)).Value;
+        ObjectDisposedException.ThrowIf(instance.HasEnded, instance);
+        if (!visitor.Possible.Contains(count))
+        {
+            Tell(instance, $"tells {visitor.Key} {count} instead of {string.Join(" or ", visitor.Possible)}, written at {visitor.Writer}");
+            _fault ??= _story[^1];
+        }
+
+        if (visitor.Writes || count == 0)
+        {
+            long next = visitor.Writes && _random.Next(20) == 0 ? 0 : ++visitor.Highest;
+            visitor.Possible.Add(next);
+            if (next == 0)
+            {
+                await instance.Map.RemoveAsync(visitor.Key);
+            }
+            else
+            {
+                await instance.Map.SetExpiringAsync(visitor.Key, next, Expiry);
+            }
+
+            ObjectDisposedException.ThrowIf(instance.HasEnded, instance);
+            (visitor.Possible, visitor.Writer) = ([next], $"{instance} at {_cluster.Elapsed.TotalSeconds:F3}");
+        }
+    }
+
+    /// <summary>Lets the requests end, and begins no more.</summary>
+    private void Halt()
+    {
+        _isHalted = true;
+        Until(() => !_visitors.Exists(visitor => visitor.IsBusy), "a request does not end");
+    }
+
+    /// <summary>Lets all faults end.</summary>
+    private void Settle()
+    {
+        Until(() => _planned.Count == 0, "a fault does not end");
+        Until(
+            () => Serving.All(one => !one.Map!.IsBehind && Serving.All(other => one == other || one.Messenger.GetLinkedMembers().Any(member => member.Name == other.Node.Name))),
+            "the instances do not get in step");
+
+        // A connection that has stalled may send again only after seconds.
+        Advance(3);
+        Until(() => Serving.All(one => _cluster.Run(async () => await IsFlushedAsync(one))), "an instance is not confirmed");
+        Advance(1);
+    }
+
+    private static async Task<bool> IsFlushedAsync(Instance instance)
+    {
+        try
+        {
+            await instance.Messenger.FlushAsync();
+            return true;
+        }
+        catch (FlushFailedException)
+        {
+            return false;
+        }
+    }
+
+    private Instance AwaitReady(Instance instance)
+    {
+        Until(() => instance.IsReady || instance.HasEnded, $"{instance} does not get ready");
+        return instance;
+    }
+
+    private void Until(Func<bool> condition, string fault)
+    {
+        for (TimeSpan start = _cluster.Elapsed; !condition(); Advance(Math.Max(_latency, (_cluster.Elapsed - start).TotalSeconds / 10)))
+        {
+            Require(_cluster.Elapsed - start < TimeSpan.FromMinutes(2), fault);
+        }
+    }
+
+    private void Advance(double seconds)
+    {
+        TimeSpan end = _cluster.Elapsed + TimeSpan.FromSeconds(seconds);
+        while (_planned.Count > 0 && _planned.MinBy(planned => planned.At) is var next && next.At <= end)
+        {
+            _planned.Remove(next);
+            AdvanceTo(next.At);
+            next.Act();
+        }
+
+        AdvanceTo(end);
+    }
+
+    private void AdvanceTo(TimeSpan time)
+    {
+        _cluster.Advance(time > _cluster.Elapsed ? time - _cluster.Elapsed : TimeSpan.Zero);
+        Require(_fault is null, _fault!);
+    }
+
+    private void Plan(double seconds, Action act) => _planned.Add((_cluster.Elapsed + TimeSpan.FromSeconds(seconds), act));
+
+    /// <summary>Starts what an instance does. It may be killed meanwhile.</summary>
+    private void Start(Func<Task> action) => _ = _cluster.Simulator.Start(async () =>
+    {
+        try
+        {
+            await action();
+        }
+        catch (ObjectDisposedException)
+        {
+            return;
+        }
+    });
+
+    /// <summary>Often within a few round trips, where the races are.</summary>
+    private double RandomTime(double longest) => _random.NextDouble() * (_random.Next(3) == 0 ? 20 * _latency : longest);
+
+    private T Pick<T>(T[] items) => items[_random.Next(items.Length)];
+
+    private void Tell(Instance instance, string action)
+    {
+        if (_fault is null)
+        {
+            _story.Add($"{_cluster.Elapsed.TotalSeconds:F3} {instance} {action}");
+        }
+    }
+
+    private static void Require(bool condition, string fault)
+    {
+        if (!condition)
+        {
+            throw new InvalidOperationException(fault);
+        }
+    }
+
+    /// <summary>One run of a process.</summary>
+    private sealed class Instance(VirtualNode node, Messenger messenger, ReplicatedMap<long>? map)
+    {
+        public VirtualNode Node => node;
+
+        public Messenger Messenger => messenger;
+
+        public ReplicatedMap<long>? Map => map;
+
+        public bool IsReady { get; set; }
+
+        public bool IsPaused { get; set; }
+
+        public bool HasLeft { get; set; }
+
+        public bool HasEnded { get; set; }
+
+        public override string ToString() => node.Name;
+    }
+
+    private sealed class Visitor(string key, bool writes)
+    {
+        public string Key => key;
+
+        public bool Writes => writes;
+
+        /// <summary>Its last confirmed count, and those that it has tried to write since.</summary>
+        public List<long> Possible { get; set; } = [0];
+
+        public long Highest { get; set; }
+
+        public string Writer { get; set; } = "none";
+
+        /// <summary>The instances that it reaches in a partition.</summary>
+        public Instance[]? Side { get; set; }
+
+        public bool IsBusy { get; set; }
+    }
+}
