@@ -55,13 +55,16 @@ public sealed partial class Messenger
         return new Subscription<T>(this, new TopicQueue(options.SubscriberDepth, options.MaximumSubscriberBytes) { Scope = scope }, _parts.Ended);
     }
 
-    /// <summary>Returns whether another linked member subscribes to a topic. A publisher can use this to leave out costly work.</summary>
+    /// <summary>Returns whether another member subscribes to a topic. A publisher can use this to leave out costly work.</summary>
     /// <param name="topic">The name of the topic.</param>
-    /// <returns>Whether one does, as far as this member knows. A member whose connection is broken at the moment does not count.</returns>
+    /// <returns>
+    /// Whether one does, as far as this member knows. A member whose connection is broken counts for 30 seconds, because it still gets the messages
+    /// if it returns. None counts after this messenger has stopped.
+    /// </returns>
     public bool HasOtherSubscribers(string topic)
     {
         ArgumentNullException.ThrowIfNull(topic);
-        return _parts.Topics.HasOtherSubscribers(topic);
+        return State != MessengerState.Stopped && _parts.Topics.HasOtherSubscribers(topic);
     }
 
     internal void Subscribe(string topic, TopicQueue queue)

@@ -177,6 +177,50 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public void A_subscriber_whose_link_is_broken_counts_for_30_seconds()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(1, "numbers");
+        using IDisposable partition = messengers.CutOff(1);
+        messengers.LinkBetween(0, 1)!.Abort();
+
+        messengers.Advance(29);
+        Assert.That((messengers[0].LinkCount, messengers[0].HasOtherSubscribers("numbers")), Is.EqualTo((0, true)));
+        messengers.Advance(2);
+        Assert.That(messengers[0].HasOtherSubscribers("numbers"), Is.False);
+    }
+
+    [Test]
+    public void A_subscriber_that_returns_without_a_topic_no_longer_counts_for_it()
+    {
+        using var messengers = new MessengerFixture(2);
+        Subscription<int> subscription = messengers[1].Subscribe<int>();
+        messengers.Cluster.Run(async () => await subscription.AddAsync("numbers"));
+        using (messengers.CutOff(1))
+        {
+            messengers.LinkBetween(0, 1)!.Abort();
+            messengers.Advance(1);
+            messengers.Cluster.Run(async () => await subscription.DisposeAsync());
+        }
+
+        messengers.Link();
+
+        Assert.That(messengers[0].HasOtherSubscribers("numbers"), Is.False);
+    }
+
+    [Test]
+    public void No_subscriber_counts_after_either_side_has_stopped([Values(0, 1)] int stops)
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(1, "numbers");
+
+        messengers.Stop(stops);
+        messengers.Advance(1);
+
+        Assert.That(messengers[0].HasOtherSubscribers("numbers"), Is.False);
+    }
+
+    [Test]
     public void The_answer_to_an_ended_subscription_does_not_complete_the_next()
     {
         using var messengers = new MessengerFixture(2);

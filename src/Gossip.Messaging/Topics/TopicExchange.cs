@@ -47,12 +47,12 @@ internal sealed class TopicExchange : IExchange
 
     public long GapCount => _receiver.GapCount;
 
-    /// <summary>Whether other members subscribe to a topic.</summary>
+    /// <summary>Whether other members subscribe to a topic, or did when their link broke and are expected back.</summary>
     public bool HasOtherSubscribers(string name)
     {
         lock (_gate)
         {
-            return _topics.Find(name) is { Subscribers.Length: > 0 };
+            return _topics.Find(name) is { Subscribers.Length: > 0 } or { Expected: > 0 };
         }
     }
 

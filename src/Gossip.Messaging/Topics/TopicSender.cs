@@ -53,9 +53,11 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
     {
         if (_subscribers.Remove(connection, out Subscriber? subscriber))
         {
+            // Nothing would release them if the peer has ended, or is back already.
+            bool isExpected = connection.Peer.End is null && !_subscribers.Values.Any(other => other.IsSettled && other.Connection.Peer == connection.Peer);
             foreach (LocalTopic topic in subscriber.Topics)
             {
-                topic.Expected += connection.Peer.Notes<KeptTopics>().Add(topic) ? 1 : 0;
+                topic.Expected += isExpected && connection.Peer.Notes<KeptTopics>().Add(topic) ? 1 : 0;
                 Remove(topic, subscriber);
             }
         }
