@@ -23,8 +23,8 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     /// <summary>How long the other clients wait for one that takes nothing although its backlog is full. Then it is disconnected.</summary>
     private static readonly TimeSpan s_patienceWithClients = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a group change waits for the server of the connection. It takes milliseconds, but the answer could be missed.</summary>
-    private static readonly TimeSpan s_patienceWithServers = TimeSpan.FromSeconds(30);
+    /// <summary>How long a group change waits for an answer, which could be missed. The messenger gives up a silent server before that.</summary>
+    private static readonly TimeSpan s_patienceWithServers = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a connection lasts that begins while the host stops. The host waits for its end, and the client finds another server.</summary>
     private static readonly TimeSpan s_patienceWithLatecomers = TimeSpan.FromSeconds(1);
@@ -35,6 +35,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     private readonly HubBus _bus;
     private readonly HubAudiences _audiences;
     private readonly HubRequests _requests;
+    private readonly HubPieces _pieces;
     private readonly HubPresence _presence;
     private readonly HubFormats<THub> _formats;
     private readonly TimeProvider _time;
@@ -60,6 +61,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         _requests = new HubRequests(IsConnected, _time);
         _bus = new HubBus(messenger, _topics.Server(_requests.ServerId));
         _audiences = new HubAudiences(_bus);
+        _pieces = new HubPieces(_time);
         _receiving = ReceiveAsync(_stopping.Token);
         _answering = AnswerAsync(_stopping.Token);
     }
@@ -67,17 +69,24 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     /// <inheritdoc />
     public override Task OnConnectedAsync(HubConnectionContext connection)
     {
+        var client = new HubClient(connection, _log);
         if (_hostStopping.IsCancellationRequested)
         {
             // Until it fires, the system's timers keep it.
-            _time.CreateTimer(static late => ((HubConnectionContext)late!).Abort(), connection, s_patienceWithLatecomers, Timeout.InfiniteTimeSpan);
+            _time.CreateTimer(static late => ((HubClient)late!).Close(), client, s_patienceWithLatecomers, Timeout.InfiniteTimeSpan);
         }
 
-        var client = new HubClient(connection);
+        string? user = client.User;
         string[] topics = [_topics.All, _topics.Connection(client.Id)];
-        return client.User is { } user
-            ? Task.WhenAll(_audiences.AddAsync(client, [.. topics, _topics.User(user)]), _presence.ConnectedAsync(user))
-            : _audiences.AddAsync(client, topics);
+        Task added = user is null
+            ? _audiences.AddAsync(client, topics)
+            : Task.WhenAll(_audiences.AddAsync(client, [.. topics, _topics.User(user)]), _presence.ConnectedAsync(user));
+        client.WhenClosed(() =>
+        {
+            _requests.ConnectionClosed(client.Id);
+            return user is null ? Task.CompletedTask : _presence.DisconnectedAsync(user);
+        });
+        return added;
     }
 
     /// <inheritdoc />
@@ -86,38 +95,49 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         if (_audiences.Find(connection.ConnectionId) is { } client)
         {
             _audiences.Remove(client);
-            _requests.ConnectionClosed(client.Id);
-            Task offline = client.User is { } user ? _presence.DisconnectedAsync(user) : Task.CompletedTask;
-            await Task.WhenAll(client.FinishAsync(), offline);
+            await client.FinishAsync();
         }
     }
 
     /// <inheritdoc />
     public override Task SendAllAsync(string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync([_topics.All], new InvocationMessage(methodName, args), null, cancellationToken);
+        SendAsync(new([_topics.All]), new InvocationMessage(methodName, args), cancellationToken);
 
     /// <inheritdoc />
     public override Task SendAllExceptAsync(
         string methodName, object?[] args, IReadOnlyList<string> excludedConnectionIds, CancellationToken cancellationToken = default) =>
-        SendAsync([_topics.All], new InvocationMessage(methodName, args), excludedConnectionIds, cancellationToken);
+        SendAsync(new([_topics.All], excludedConnectionIds), new InvocationMessage(methodName, args), cancellationToken);
 
     /// <inheritdoc />
-    public override Task SendConnectionAsync(string connectionId, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync([_topics.Connection(connectionId)], new InvocationMessage(methodName, args), null, cancellationToken);
+    public override Task SendConnectionAsync(string connectionId, string methodName, object?[] args, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        return SendAsync(new([_topics.Connection(connectionId)], AreConnections: true), new InvocationMessage(methodName, args), cancellationToken);
+    }
 
     /// <inheritdoc />
     public override Task SendConnectionsAsync(
-        IReadOnlyList<string> connectionIds, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync(connectionIds.Select(_topics.Connection), new InvocationMessage(methodName, args), null, cancellationToken);
+        IReadOnlyList<string> connectionIds, string methodName, object?[] args, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(connectionIds);
+        return SendAsync(new(Each(connectionIds).Select(_topics.Connection), AreConnections: true), new InvocationMessage(methodName, args), cancellationToken);
+    }
 
     /// <inheritdoc />
     public override Task SendGroupAsync(string groupName, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync([_topics.Group(groupName)], new InvocationMessage(methodName, args), null, cancellationToken);
+        SendGroupExceptAsync(groupName, methodName, args, [], cancellationToken);
 
     /// <inheritdoc />
     public override Task SendGroupsAsync(
-        IReadOnlyList<string> groupNames, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync(groupNames.Select(_topics.Group), new InvocationMessage(methodName, args), null, cancellationToken);
+        IReadOnlyList<string> groupNames, string methodName, object?[] args, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(groupNames);
+
+        // As on one server, the groups before an empty name get the message, and a group that is named twice gets it twice.
+        IEnumerable<string> topics = groupNames.Select(name =>
+            string.IsNullOrEmpty(name) ? throw new InvalidOperationException("Cannot send to an empty group name.") : _topics.Group(name));
+        return SendAsync(new(topics), new InvocationMessage(methodName, args), cancellationToken);
+    }
 
     /// <inheritdoc />
     public override Task SendGroupExceptAsync(
@@ -125,45 +145,66 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         string methodName,
         object?[] args,
         IReadOnlyList<string> excludedConnectionIds,
-        CancellationToken cancellationToken = default) =>
-        SendAsync([_topics.Group(groupName)], new InvocationMessage(methodName, args), excludedConnectionIds, cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(groupName);
+        return SendAsync(new([_topics.Group(groupName)], excludedConnectionIds), new InvocationMessage(methodName, args), cancellationToken);
+    }
 
     /// <inheritdoc />
     public override Task SendUserAsync(string userId, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync([_topics.User(userId)], new InvocationMessage(methodName, args), null, cancellationToken);
+        SendAsync(new(userId is null ? [] : [_topics.User(userId)]), new InvocationMessage(methodName, args), cancellationToken);
 
     /// <inheritdoc />
     public override Task SendUsersAsync(
-        IReadOnlyList<string> userIds, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync(userIds.Select(_topics.User), new InvocationMessage(methodName, args), null, cancellationToken);
+        IReadOnlyList<string> userIds, string methodName, object?[] args, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(userIds);
+        return SendAsync(new(Each(userIds).Select(_topics.User)), new InvocationMessage(methodName, args), cancellationToken);
+    }
 
     /// <inheritdoc />
     public override Task AddToGroupAsync(string connectionId, string groupName, CancellationToken cancellationToken = default) =>
-        ChangeGroupAsync(connectionId, groupName, isAdded: true, cancellationToken);
+        ChangeGroupAsync(connectionId, groupName, isAdded: true);
 
     /// <inheritdoc />
     public override Task RemoveFromGroupAsync(string connectionId, string groupName, CancellationToken cancellationToken = default) =>
-        ChangeGroupAsync(connectionId, groupName, isAdded: false, cancellationToken);
+        ChangeGroupAsync(connectionId, groupName, isAdded: false);
 
-    /// <inheritdoc />
+    /// <summary>Calls a client. The exceptions and their texts are those that ASP.NET Core specifies for every lifetime manager.</summary>
     public override async Task<T> InvokeConnectionAsync<T>(
         string connectionId, string methodName, object?[] args, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        HubClient? client = _audiences.Find(connectionId);
+        if (client is null && !await IsOnOtherServerAsync(connectionId))
+        {
+            throw new IOException($"Connection '{connectionId}' does not exist.");
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            await _bus.WaitForOthersAsync().WaitAsync(cancellationToken);
-            object? result = await _requests.SendAsync(
-                connectionId,
-                typeof(T),
-                Timeout.InfiniteTimeSpan,
-                id => SendAsync([_topics.Connection(connectionId)], new InvocationMessage(id, methodName, args), null, cancellationToken),
-                cancellationToken);
-            return (T)result!;
+            object? result = await _requests.SendAsync(connectionId, typeof(T), Timeout.InfiniteTimeSpan, SendCallAsync, cancellationToken);
+            return result != HubRequests.Closed ? (T)result!
+                : client is null ? throw new HubException("Connection disconnected.")
+                : throw new IOException($"Connection '{connectionId}' disconnected.");
         }
         catch (OperationCanceledException)
         {
-            // This is what SignalR throws without a backplane.
-            throw new HubException("Invocation canceled by the server.");
+            // The token may be the one of the connection.
+            throw client is { IsClosed: true } ? new IOException($"Connection '{connectionId}' disconnected.") : new HubException("Invocation canceled by the server.");
+        }
+
+        Task SendCallAsync(string id)
+        {
+            if (client is { IsClosed: true })
+            {
+                _requests.ConnectionClosed(connectionId);
+                return Task.CompletedTask;
+            }
+
+            return SendAsync(new([_topics.Connection(connectionId)], AreConnections: true), new InvocationMessage(id, methodName, args), cancellationToken);
         }
     }
 
@@ -181,6 +222,11 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     /// <inheritdoc />
     public override Task SetConnectionResultAsync(string connectionId, CompletionMessage result)
     {
+        if (HubRequests.ConnectionOf(result.InvocationId!) is { } called && called != connectionId)
+        {
+            throw new InvalidOperationException($"Connection ID '{connectionId}' is not valid for invocation ID '{result.InvocationId}'.");
+        }
+
         if (!IsOfOtherServer(result.InvocationId!, out string? server))
         {
             Complete(connectionId, result);
@@ -205,61 +251,113 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         _stopping.Dispose();
     }
 
-    /// <summary>Sends a message to the clients of each topic. A client with several of the topics gets it several times.</summary>
-    private async Task SendAsync(
-        IEnumerable<string> topics, InvocationMessage invocation, IReadOnlyList<string>? excluded, CancellationToken cancellationToken)
+    /// <summary>The identifiers of a list, each once and without <see langword="null"/>.</summary>
+    private static IEnumerable<string> Each(IReadOnlyList<string> ids) => ids.Where(id => id is not null).Distinct(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Sends a message to all of its clients, or to none if the token is cancelled already. After that, the token only ends the wait for slow clients.
+    /// </summary>
+    private async Task SendAsync(Target target, InvocationMessage invocation, CancellationToken cancellationToken)
     {
-        if (_bus.IsStarting)
+        bool isCancelled = cancellationToken.IsCancellationRequested;
+        if (!_bus.IsRunning)
+        {
+            LogNotRunning();
+        }
+        else if (_bus.IsStarting)
         {
             await _bus.WaitForOthersAsync();
         }
-        else if (!_bus.IsRunning && !Interlocked.Exchange(ref _hasSentOutsideHost, true))
-        {
-            _log.NotRunning(s_hub);
-        }
 
-        IReadOnlySet<string> except = excluded is { Count: > 0 } ? excluded.ToHashSet(StringComparer.Ordinal) : ReadOnlySet<string>.Empty;
+        IReadOnlySet<string> except = target.Excluded is { Count: > 0 } excluded ? Each(excluded).ToHashSet(StringComparer.Ordinal) : ReadOnlySet<string>.Empty;
         var message = new SerializedHubMessage(invocation);
-        byte[]? forOthers = null;
-        foreach (string topic in topics)
+        ReadOnlyMemory<byte>? forOthers = null;
+        List<Task>? full = null;
+        foreach (string topic in target.Topics)
         {
-            if (_bus.HasOtherSubscribers(topic))
+            HubClient[] clients = _audiences.Of(topic);
+            bool isForOthers = !(target.AreConnections && clients.Length > 0) && _bus.HasOtherSubscribers(topic);
+            if (isCancelled && (isForOthers || clients.Any(client => !except.Contains(client.Id))))
             {
-                forOthers ??= new HubNotice.Invocation(except, _formats.Serialize(message)).ToBytes();
-                await _bus.PublishAsync(topic, forOthers);
+                // As on one server, a message without clients ignores the token.
+                throw new TaskCanceledException(null, null, cancellationToken);
             }
 
-            await Task.WhenAll(_audiences.Of(topic).Where(client => !except.Contains(client.Id)).Select(client => client.WriteAsync(message)))
-                .WaitAsync(cancellationToken);
+            Task published = isForOthers ? PublishAsync(topic, forOthers ??= _formats.Serialize(message, except).ToBytes()) : Task.CompletedTask;
+            foreach (HubClient client in clients)
+            {
+                if (!except.Contains(client.Id) && client.WriteAsync(message) is { IsCompleted: false } hasRoom)
+                {
+                    (full ??= []).Add(hasRoom);
+                }
+            }
+
+            await published;
+        }
+
+        if (full is not null)
+        {
+            await Task.WhenAll(full).WaitAsync(cancellationToken);
         }
     }
 
-    private async Task ChangeGroupAsync(string connectionId, string group, bool isAdded, CancellationToken cancellationToken)
+    /// <summary>As on one server, the token of the caller has no effect on this.</summary>
+    private async Task ChangeGroupAsync(string connectionId, string groupName, bool isAdded)
     {
-        if (_audiences.ChangeAsync(connectionId, _topics.Group(group), isAdded) is { } change)
+        ArgumentNullException.ThrowIfNull(connectionId);
+        ArgumentNullException.ThrowIfNull(groupName);
+        if (_audiences.ChangeAsync(connectionId, _topics.Group(groupName), isAdded) is { } change)
         {
-            await change.WaitAsync(cancellationToken);
-            return;
+            await change;
         }
-
-        try
+        else if (await IsOnOtherServerAsync(connectionId))
         {
-            await _bus.WaitForOthersAsync().WaitAsync(cancellationToken);
+            // A connection that closes meanwhile is in no group, so any answer will do.
             await _requests.SendAsync(
                 connectionId,
                 typeof(void),
                 s_patienceWithServers,
-                id => PublishAsync(_topics.Connection(connectionId), new HubNotice.GroupChange(id, isAdded, connectionId, group)),
-                cancellationToken);
-        }
-        catch (ConnectionClosedException)
-        {
-            // A connection that has closed is in no group.
+                id => PublishAsync(_topics.Connection(connectionId), new HubNotice.GroupChange(id, isAdded, connectionId, groupName)),
+                CancellationToken.None);
         }
     }
 
-    private Task PublishAsync(string topic, HubNotice notice) => _bus.PublishAsync(topic, notice.ToBytes()).AsTask();
+    private async ValueTask<bool> IsOnOtherServerAsync(string connectionId)
+    {
+        if (!_bus.IsRunning)
+        {
+            LogNotRunning();
+            return false;
+        }
 
+        await _bus.WaitForOthersAsync();
+        return _bus.HasOtherSubscribers(_topics.Connection(connectionId));
+    }
+
+    private Task PublishAsync(string topic, HubNotice notice) => PublishAsync(topic, notice.ToBytes());
+
+    private async Task PublishAsync(string topic, ReadOnlyMemory<byte> notice)
+    {
+        try
+        {
+            await _bus.PublishAsync(topic, notice);
+        }
+        catch (ObjectDisposedException)
+        {
+            LogNotRunning();
+        }
+    }
+
+    /// <summary>A call outside the life of the host is no error on one server, so it is only logged.</summary>
+    private void LogNotRunning()
+    {
+        if (!Interlocked.Exchange(ref _hasSentOutsideHost, true))
+        {
+            _log.NotRunning(s_hub);
+        }
+    }
+
+    /// <summary>A client counts while its server is expected back, so a call or a group change survives a broken link.</summary>
     private bool IsConnected(string connectionId) => _audiences.Find(connectionId) is not null || _bus.HasOtherSubscribers(_topics.Connection(connectionId));
 
     private async Task ReceiveAsync(CancellationToken stopping)
@@ -300,7 +398,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
 
     private async Task HandleAsync(Received<ReadOnlyMemory<byte>> message, CancellationToken stopping)
     {
-        switch (HubNotice.Read(message.Message))
+        switch (_pieces.Read(message.Publisher.Name, message.Message))
         {
             case HubNotice.Invocation invocation:
                 await DeliverAsync(message, invocation);
@@ -334,7 +432,8 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
                 continue;
             }
 
-            if (!invocation.Formats.ContainsKey(client.Protocol.Name))
+            string? failure = invocation.Failures?.GetValueOrDefault(client.Protocol.Name);
+            if (failure is null && !invocation.Formats.ContainsKey(client.Protocol.Name))
             {
                 if (!_isProtocolMissing)
                 {
@@ -345,7 +444,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
                 continue;
             }
 
-            Task hasRoom = client.WriteAsync(message);
+            Task hasRoom = failure is null ? client.WriteAsync(message) : client.FailAsync($"{source.Publisher.Name} says: {failure}");
             if (!hasRoom.IsCompleted)
             {
                 full.Add((client, hasRoom));
@@ -366,7 +465,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
             foreach ((HubClient client, _) in full.Where(slow => !slow.HasRoom.IsCompleted))
             {
                 _log.ClientTooSlow(client.Id, s_hub);
-                client.Abort();
+                client.Close();
             }
         }
     }
@@ -443,4 +542,10 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         server = HubRequests.ServerOf(invocationId);
         return server is not null && server != _requests.ServerId;
     }
+
+    /// <summary>The clients of a message. A client with several of the topics gets it several times.</summary>
+    /// <param name="Topics">Their topics.</param>
+    /// <param name="Excluded">The connections that do not get it.</param>
+    /// <param name="AreConnections">Whether each topic is one connection, which is on one server only.</param>
+    private readonly record struct Target(IEnumerable<string> Topics, IReadOnlyList<string>? Excluded = null, bool AreConnections = false);
 }

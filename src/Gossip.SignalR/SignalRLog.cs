@@ -35,4 +35,7 @@ internal sealed partial class SignalRLog(ILogger logger)
 
     [LoggerMessage(148, LogLevel.Warning, "Other servers are not told that a user is online here")]
     public partial void UserNotShared(Exception exception);
+
+    [LoggerMessage(149, LogLevel.Error, "Disconnected client {ConnectionId}: a message could not be written in its hub protocol '{Protocol}'. {Reason}")]
+    public partial void NotWritten(string connectionId, string protocol, string reason);
 }

@@ -74,17 +74,17 @@ internal sealed class GossipHubTests : ClusterHubTests
     public async Task A_client_that_connects_while_its_server_stops_is_sent_to_another_one()
     {
         First.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
-        await using HubConnection late = new HubConnectionBuilder().WithUrl(First.Address(), HttpTransportType.WebSockets).Build();
-        var closed = new TaskCompletionSource();
-        late.Closed += _ =>
+        await using HubConnection late = new HubConnectionBuilder().WithUrl(First.Address(), HttpTransportType.WebSockets).WithAutomaticReconnect().Build();
+        var reconnecting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        late.Reconnecting += _ =>
         {
-            closed.TrySetResult();
+            reconnecting.TrySetResult();
             return Task.CompletedTask;
         };
 
         await late.StartAsync().WaitAsync(TestClient.Enough);
 
-        await closed.Task.WaitAsync(TestClient.Enough);
+        await reconnecting.Task.WaitAsync(TestClient.Enough);
     }
 
     [Test]

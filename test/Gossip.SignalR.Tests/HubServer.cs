@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -8,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.SignalR.Tests;
 
-/// <summary>A web application with two hubs, on a port of this machine.</summary>
+/// <summary>A web application with some hubs, on a port of this machine.</summary>
 internal sealed class HubServer : IAsyncDisposable
 {
     private readonly WebApplication _application;
@@ -26,6 +27,7 @@ internal sealed class HubServer : IAsyncDisposable
 
     public IPresence Presence => Services.GetRequiredService<IPresence>();
 
+    /// <summary>Starts a server. A test maps further endpoints by adding an <c>Action&lt;WebApplication&gt;</c> to the services.</summary>
     public static async Task<HubServer> StartAsync(Action<ISignalRServerBuilder> connect, params ILoggerProvider[] logs)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -44,8 +46,10 @@ internal sealed class HubServer : IAsyncDisposable
         }));
         WebApplication application = builder.Build();
         application.UseRouting();
-        application.MapHub<ChatHub>("/chat");
+        application.MapHub<ChatHub>("/chat", options => options.AllowStatefulReconnects = true);
         application.MapHub<OtherHub>("/other");
+        application.MapHub<WatchfulHub>("/watchful");
+        application.Services.GetService<Action<WebApplication>>()?.Invoke(application);
         await application.StartAsync();
         return new HubServer(application);
     }
@@ -94,6 +98,20 @@ internal sealed class ChatHub : ReadyHub
 
 /// <summary>A hub beside the other.</summary>
 internal sealed class OtherHub : ReadyHub;
+
+/// <summary>Writes down whether presence knows its user when a client comes and goes.</summary>
+internal sealed class WatchfulHub(IPresence presence, ConcurrentQueue<string> seen) : ReadyHub
+{
+    public override Task OnConnectedAsync() => LookAsync("connected");
+
+    public override Task OnDisconnectedAsync(Exception? exception) => LookAsync("disconnected");
+
+    private Task LookAsync(string moment)
+    {
+        seen.Enqueue($"{moment}: {presence.IsOnline(Context.UserIdentifier!)}, {presence.Users.Any(user => user.Name == Context.UserIdentifier)}");
+        return Task.CompletedTask;
+    }
+}
 
 /// <summary>A client is connected before the server has counted it among its clients. After a call it is.</summary>
 internal abstract class ReadyHub : Hub

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Net.WebSockets;
+using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
@@ -307,14 +309,158 @@ internal abstract class HubTests
         Assert.That(await client.NextAsync(), Is.EqualTo(text));
     }
 
+    /// <summary>In both protocols together it is longer than the longest message of a messenger.</summary>
     [Test]
-    public virtual async Task An_argument_that_cannot_be_serialized_fails_the_call_and_no_client()
+    public async Task A_file_of_10_MB_reaches_the_clients_of_all_servers_before_the_next_message()
+    {
+        TestClient[] clients = [await First.ConnectAsync(usesMessagePack: true), await Second.ConnectAsync(usesMessagePack: true)];
+        byte[] file = RandomNumberGenerator.GetBytes(10_000_000);
+        int whole = 0;
+        foreach (TestClient client in clients)
+        {
+            client.Connection.On<byte[]>("File", received => Interlocked.Add(ref whole, received.AsSpan().SequenceEqual(file) ? 1 : 0));
+        }
+
+        await First.Hub.Clients.All.SendAsync("File", file);
+        await First.Hub.Clients.All.SendAsync("Say", "next");
+        Assert.That(await clients[0].NextAsync() + await clients[1].NextAsync(), Is.EqualTo("nextnext"));
+        Assert.That(whole, Is.EqualTo(2));
+    }
+
+    [Test]
+    public virtual async Task An_argument_that_one_protocol_cannot_write_costs_only_its_clients()
+    {
+        var stay = new List<TestClient>();
+        var go = new List<TestClient>();
+        foreach (HubServer server in new[] { First, Second })
+        {
+            stay.Add(await server.ConnectAsync(usesMessagePack: true));
+            go.Add(await server.ConnectAsync());
+            stay.Add(await server.ConnectAsync(usesMessagePack: true));
+        }
+
+        var numbers = new ConcurrentQueue<double>();
+        stay.ForEach(client => client.Connection.On<double>("Number", numbers.Enqueue));
+        await First.Hub.Clients.Group("everybody").SendAsync("Number", double.NaN);
+        await Task.WhenAll(go.Select(client => client.ClosedAsync()));
+        await AssertReceivedAsync([.. stay], [], [], [], []);
+        Assert.That(numbers, Is.EqualTo(Enumerable.Repeat(double.NaN, 4)));
+    }
+
+    [Test]
+    public async Task Null_for_a_client_a_group_or_a_method_is_refused()
     {
         TestClient[] clients = await ConnectToEachAsync();
-        var endless = new Endless();
-        endless.Next = endless;
-        Assert.That(async () => await First.Hub.Clients.All.SendAsync("Say", endless), Throws.Exception);
+        IHubContext<ChatHub> hub = First.Hub;
+        Func<Task>[] calls =
+        [
+            () => hub.Groups.AddToGroupAsync(null!, "chess"),
+            () => hub.Groups.AddToGroupAsync(clients[0].Id, null!),
+            () => hub.Groups.AddToGroupAsync(clients[1].Id, null!),
+            () => hub.Groups.RemoveFromGroupAsync(null!, "chess"),
+            () => hub.Groups.RemoveFromGroupAsync(clients[1].Id, null!),
+            () => hub.Clients.Client(null!).SendAsync("Say", "never"),
+            () => InvokeAsync<int>(hub.Clients.Client(null!), "Add"),
+            () => hub.Clients.Group(null!).SendAsync("Say", "never"),
+            () => hub.Clients.GroupExcept(null!, []).SendAsync("Say", "never"),
+            () => hub.Clients.All.SendAsync(null!, "never"),
+        ];
+        foreach ((int index, Func<Task> call) in calls.Index())
+        {
+            await Assert.ThatAsync(call, Throws.ArgumentNullException, $"call {index}");
+        }
+
         await AssertReceivedAsync(clients, [], [], []);
+    }
+
+    [Test]
+    public async Task Null_in_a_list_of_clients_is_ignored()
+    {
+        TestClient[] clients = await ConnectToEachAsync();
+        await First.Hub.Clients.Clients([null!, clients[1].Id]).SendAsync("Say", "listed");
+        await AssertReceivedAsync(clients, [], ["listed"], []);
+        await First.Hub.Clients.AllExcept([null!, clients[1].Id]).SendAsync("Say", "others");
+        await AssertReceivedAsync(clients, ["others"], [], ["others"]);
+    }
+
+    [Test]
+    public virtual async Task Null_in_a_list_of_users_is_ignored()
+    {
+        TestClient[] clients = [await First.ConnectAsync(), await Second.ConnectAsync(), await Second.ConnectAsync("ada")];
+        await First.Hub.Clients.Users([null!, "ada"]).SendAsync("Say", "hello");
+        await AssertReceivedAsync(clients, [], [], ["hello"]);
+    }
+
+    [Test]
+    public virtual async Task A_client_or_user_that_is_listed_twice_gets_a_message_once()
+    {
+        TestClient[] clients = await SendToRepeatedTargetsAsync();
+        await AssertReceivedAsync(clients, ["client", "user", "group", "group"], ["client", "user", "group", "group"]);
+    }
+
+    [Test]
+    public async Task A_group_can_have_an_empty_name()
+    {
+        TestClient[] clients = await ConnectToEachAsync();
+        await First.Hub.Groups.AddToGroupAsync(clients[1].Id, "");
+        await First.Hub.Clients.Group("").SendAsync("Say", "hello");
+        await First.Hub.Clients.Client("").SendAsync("Say", "never");
+        await First.Hub.Clients.User("").SendAsync("Say", "never");
+        await AssertReceivedAsync(clients, [], ["hello"], []);
+    }
+
+    [Test]
+    public virtual async Task An_empty_name_in_a_list_of_groups_fails_after_the_earlier_groups()
+    {
+        TestClient[] clients = await ConnectToEachAsync();
+        foreach (string? name in new[] { "", null })
+        {
+            await Assert.ThatAsync(() => First.Hub.Clients.Groups(["everybody", name!, "everybody"]).SendAsync("Say", "hello"), Throws.InvalidOperationException);
+        }
+
+        await AssertReceivedAsync(clients, ["hello", "hello"], ["hello", "hello"], ["hello", "hello"]);
+    }
+
+    [Test]
+    public async Task Names_of_users_and_lists_of_clients_can_be_long()
+    {
+        string user = new('x', 2000);
+        TestClient[] clients = [await Second.ConnectAsync(user + "1"), await Second.ConnectAsync(user + "2")];
+        string[] many = [.. Enumerable.Range(0, 2000).Select(number => $"client {number}"), clients[1].Id];
+        await First.Hub.Clients.User(user + "1").SendAsync("Say", "user");
+        await AssertReceivedAsync(clients, ["user"], []);
+        await First.Hub.Clients.Clients(many).SendAsync("Say", "listed");
+        await First.Hub.Clients.AllExcept(many).SendAsync("Say", "others");
+        await AssertReceivedAsync(clients, ["others"], ["listed"]);
+    }
+
+    [Test]
+    public virtual async Task A_message_with_a_cancelled_token_reaches_no_client()
+    {
+        TestClient[] clients = await ConnectToEachAsync();
+        var cancelled = new CancellationToken(canceled: true);
+        await Assert.ThatAsync(() => First.Hub.Clients.All.SendAsync("Say", "never", cancelled), Throws.InstanceOf<OperationCanceledException>());
+        await Assert.ThatAsync(
+            () => First.Hub.Clients.Clients([clients[1].Id]).SendAsync("Say", "never", cancelled), Throws.InstanceOf<OperationCanceledException>());
+        await Assert.ThatAsync(() => First.Hub.Clients.Client(clients[1].Id).InvokeAsync<int>("Add", cancelled), Throws.InstanceOf<OperationCanceledException>());
+        await First.Hub.Clients.Group("empty").SendAsync("Say", "never", cancelled);
+        await AssertReceivedAsync(clients, [], [], []);
+    }
+
+    [Test]
+    public async Task A_group_changes_although_the_token_is_cancelled()
+    {
+        TestClient[] clients = await ConnectToEachAsync();
+        var cancelled = new CancellationToken(canceled: true);
+        foreach (TestClient client in clients[..2])
+        {
+            await First.Hub.Groups.AddToGroupAsync(client.Id, "chess", cancelled);
+            await First.Hub.Groups.RemoveFromGroupAsync(client.Id, "everybody", cancelled);
+        }
+
+        await Third.Hub.Clients.Group("chess").SendAsync("Say", "chess");
+        await Third.Hub.Clients.Group("everybody").SendAsync("Say", "everybody");
+        await AssertReceivedAsync(clients, ["chess"], ["chess"], ["everybody"]);
     }
 
     [Test]
@@ -377,16 +523,16 @@ internal abstract class HubTests
 
     [Test]
     public void A_call_to_an_unknown_client_fails() =>
-        Assert.That(async () => await InvokeAsync<int>(First.Hub.Clients.Client("nobody"), "Add"), Throws.InstanceOf<IOException>());
+        Assert.That(async () => await InvokeAsync<int>(First.Hub.Clients.Client("nobody"), "Add"), Throws.TypeOf<IOException>());
 
     [Test]
-    public virtual async Task A_call_fails_when_its_client_disconnects()
+    public async Task A_call_fails_when_its_client_disconnects()
     {
         foreach (HubServer server in new[] { First, Second })
         {
             (TestClient client, Task<int> call) = await CallWithoutAnswerAsync(server, CancellationToken.None);
             await client.Connection.StopAsync();
-            Assert.That(async () => await call.WaitAsync(TestClient.Enough), Throws.InstanceOf<IOException>());
+            await Assert.ThatAsync(() => call.WaitAsync(TestClient.Enough), server == First ? Throws.TypeOf<IOException>() : Throws.TypeOf<HubException>());
         }
     }
 
@@ -445,33 +591,37 @@ internal abstract class HubTests
     /// <summary>Starts a server, or returns one that is there already.</summary>
     protected abstract Task<HubServer> StartServerAsync(int number);
 
-    /// <summary>Waits until everything that was sent has arrived, where a last message does not show that.</summary>
-    protected virtual Task SettleAsync() => Task.CompletedTask;
-
     protected async Task<TestClient[]> ConnectToEachAsync() =>
         [await First.ConnectAsync(), await Second.ConnectAsync(), await Third.ConnectAsync()];
 
     /// <summary>Asserts what each client got, in order, and that nothing else came.</summary>
     protected async Task AssertReceivedAsync(TestClient[] clients, params string[][] expected)
     {
-        List<string>[] received = await ReceivedAsync(clients);
+        List<string>[] received = await ReceivedAsync(clients, [.. expected.Select(texts => texts.Length)]);
         for (int index = 0; index < clients.Length; index++)
         {
             Assert.That(received[index], Is.EqualTo(expected[index]), $"client {index}");
         }
     }
 
-    /// <summary>What each client got, in order.</summary>
-    protected async Task<List<string>[]> ReceivedAsync(TestClient[] clients)
+    /// <summary>What each client got, in order. The expected number is read first, because with Redis a last message can overtake them.</summary>
+    protected async Task<List<string>[]> ReceivedAsync(TestClient[] clients, params int[] counts)
     {
-        await SettleAsync();
+        List<string>[] received = [.. clients.Select(_ => new List<string>())];
+        for (int index = 0; index < clients.Length; index++)
+        {
+            while (received[index].Count < counts[index])
+            {
+                received[index].Add(await clients[index].NextAsync());
+            }
+        }
+
         foreach (HubServer server in _servers.Distinct())
         {
             await server.Hub.Clients.All.SendAsync("Say", "end");
         }
 
         int ends = _servers.Distinct().Count();
-        List<string>[] received = [.. clients.Select(_ => new List<string>())];
         for (int index = 0; index < clients.Length; index++)
         {
             for (int end = 0; end < ends; end++)
@@ -498,6 +648,16 @@ internal abstract class HubTests
         }
 
         return (clients, [.. sent]);
+    }
+
+    /// <summary>Sends to lists that name each client, each user and a group twice.</summary>
+    protected async Task<TestClient[]> SendToRepeatedTargetsAsync()
+    {
+        TestClient[] clients = [await First.ConnectAsync("ada"), await Second.ConnectAsync("bob")];
+        await First.Hub.Clients.Clients([clients[0].Id, clients[1].Id, clients[0].Id, clients[1].Id]).SendAsync("Say", "client");
+        await First.Hub.Clients.Users(["ada", "bob", "ada", "bob"]).SendAsync("Say", "user");
+        await First.Hub.Clients.Groups(["everybody", "everybody"]).SendAsync("Say", "group");
+        return clients;
     }
 
     protected static async Task<T> InvokeAsync<T>(ISingleClientProxy client, string method, params object?[] arguments)
@@ -560,11 +720,6 @@ internal abstract class HubTests
         }
 
         await TestContext.Out.WriteLineAsync($"The others waited for {longest.TotalSeconds:0.0} s.");
-    }
-
-    public sealed class Endless
-    {
-        public Endless? Next { get; set; }
     }
 }
 

@@ -98,6 +98,26 @@ internal sealed class LifeCycleTests : HubClusterTests
     }
 
     [Test]
+    public async Task A_message_while_the_messenger_closes_completes_and_is_logged()
+    {
+        await (await Servers.StartServerAsync()).ConnectAsync();
+        IHost job = Servers.BuildJob();
+        await job.StartAsync();
+        IHubContext<ChatHub> hub = HubOf(job.Services);
+        Messenger messenger = job.Services.GetRequiredService<Messenger>();
+        Servers.Hosts.CutOff(messenger.Cluster);
+        await hub.Clients.All.SendAsync("Say", "not confirmed");
+        ValueTask closing = messenger.DisposeAsync();
+        await Eventually.Async(() => messenger.State != MessengerState.Ready);
+
+        await hub.Clients.All.SendAsync("Say", "late");
+
+        Servers.Hosts.Network.Heal();
+        await closing;
+        Assert.That(Servers.Hosts.Log.Entries.Count(entry => entry.Id == 147), Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task Watches_of_presence_end_when_the_host_has_stopped()
     {
         IHost job = Servers.BuildJob();

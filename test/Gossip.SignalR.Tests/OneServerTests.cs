@@ -9,20 +9,12 @@ internal sealed class OneServerTests : HubTests
     protected override async Task<HubServer> StartServerAsync(int number) =>
         number > 0 ? First : await HubServer.StartAsync(signalR => signalR.AddMessagePackProtocol());
 
-    /// <summary>The call succeeds, and the clients are disconnected.</summary>
+    /// <summary>It stands for all clients without a user.</summary>
     [Test]
-    public override async Task An_argument_that_cannot_be_serialized_fails_the_call_and_no_client()
+    public override async Task Null_in_a_list_of_users_is_ignored()
     {
         TestClient client = await First.ConnectAsync();
-        var closed = new TaskCompletionSource();
-        client.Connection.Closed += _ =>
-        {
-            closed.SetResult();
-            return Task.CompletedTask;
-        };
-        var endless = new Endless();
-        endless.Next = endless;
-        await First.Hub.Clients.All.SendAsync("Say", endless);
-        await closed.Task.WaitAsync(TestClient.Enough);
+        await First.Hub.Clients.Users([null!]).SendAsync("Say", "hello");
+        await AssertReceivedAsync([client], ["hello"]);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.SignalR.Tests;
@@ -36,6 +37,19 @@ internal sealed class PresenceTests : HubClusterTests
         await WaitForAsync(watch, "ada on server 0");
         await client.Connection.StopAsync();
         await WaitForAsync(watch, "ada is offline");
+    }
+
+    [Test]
+    public async Task A_hub_sees_its_own_user_come_with_the_first_client_and_go_with_the_last()
+    {
+        var seen = new ConcurrentQueue<string>();
+        HubServer server = await Servers.StartServerAsync(signalR => signalR.Services.AddSingleton(seen));
+        TestClient[] clients = [await server.ConnectAsync("ada", hub: "watchful"), await server.ConnectAsync("ada", hub: "watchful")];
+        await clients[0].Connection.StopAsync();
+        await Eventually.Async(() => seen.Count == 3);
+        await clients[1].Connection.StopAsync();
+        await Eventually.Async(() => seen.Count == 4);
+        Assert.That(seen, Is.EqualTo(["connected: True, True", "connected: True, True", "disconnected: True, True", "disconnected: False, False"]));
     }
 
     [Test]

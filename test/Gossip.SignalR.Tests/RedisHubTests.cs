@@ -33,13 +33,40 @@ internal sealed class RedisHubTests : HubTests
         return Task.CompletedTask;
     }
 
-    /// <summary>The exception is another one.</summary>
+    /// <summary>The call fails, and no client gets the message.</summary>
     [Test]
-    public override async Task A_call_fails_when_its_client_disconnects()
+    public override async Task An_argument_that_one_protocol_cannot_write_costs_only_its_clients()
     {
-        (TestClient client, Task<int> call) = await CallWithoutAnswerAsync(Second, CancellationToken.None);
-        await client.Connection.StopAsync();
-        Assert.That(async () => await call.WaitAsync(TestClient.Enough), Throws.TypeOf<HubException>());
+        TestClient[] clients = [await First.ConnectAsync(usesMessagePack: true), await Second.ConnectAsync()];
+        await Assert.ThatAsync(() => First.Hub.Clients.Group("everybody").SendAsync("Number", double.NaN), Throws.ArgumentException);
+        await AssertReceivedAsync(clients, [], []);
+    }
+
+    /// <summary>It gets it twice.</summary>
+    [Test]
+    public override async Task A_client_or_user_that_is_listed_twice_gets_a_message_once()
+    {
+        TestClient[] clients = await SendToRepeatedTargetsAsync();
+        string[] twice = ["client", "client", "user", "user", "group", "group"];
+        Assert.That(await ReceivedAsync(clients, twice.Length, twice.Length), Is.All.EquivalentTo(twice));
+    }
+
+    /// <summary>The name is ignored.</summary>
+    [Test]
+    public override async Task An_empty_name_in_a_list_of_groups_fails_after_the_earlier_groups()
+    {
+        TestClient client = await Second.ConnectAsync();
+        await First.Hub.Clients.Groups(["", null!, "everybody"]).SendAsync("Say", "hello");
+        await AssertReceivedAsync([client], ["hello"]);
+    }
+
+    /// <summary>The token is ignored.</summary>
+    [Test]
+    public override async Task A_message_with_a_cancelled_token_reaches_no_client()
+    {
+        TestClient client = await Second.ConnectAsync();
+        await First.Hub.Clients.All.SendAsync("Say", "hello", new CancellationToken(canceled: true));
+        await AssertReceivedAsync([client], ["hello"]);
     }
 
     /// <summary>All messages arrive, but one for a client can overtake one for a group.</summary>
@@ -47,7 +74,7 @@ internal sealed class RedisHubTests : HubTests
     public override async Task Messages_for_different_targets_arrive_in_order()
     {
         (TestClient[] clients, string[] sent) = await SendToDifferentTargetsAsync();
-        Assert.That(await ReceivedAsync(clients), Is.All.EquivalentTo(sent));
+        Assert.That(await ReceivedAsync(clients, sent.Length, sent.Length), Is.All.EquivalentTo(sent));
     }
 
     protected override async Task<HubServer> StartServerAsync(int number)
@@ -60,7 +87,4 @@ internal sealed class RedisHubTests : HubTests
 
         return await HubServer.StartAsync(signalR => signalR.AddMessagePackProtocol().AddStackExchangeRedis($"{_endPoint}"));
     }
-
-    /// <summary>Messages for different targets can overtake each other, so the last one does not show that all have arrived.</summary>
-    protected override Task SettleAsync() => Task.Delay(200);
 }

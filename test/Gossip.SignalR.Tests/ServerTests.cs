@@ -1,5 +1,8 @@
+using System.Net.WebSockets;
 using Gossip.Messaging;
+using Gossip.SignalR.Clients;
 using Gossip.SignalR.Servers;
+using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.DependencyInjection;
@@ -42,15 +45,46 @@ internal sealed class ServerTests : HubClusterTests
     }
 
     [Test]
-    public async Task Calls_and_group_changes_end_when_the_server_of_the_client_is_lost()
+    public async Task Messages_calls_and_group_changes_survive_a_broken_link()
+    {
+        (HubServer first, HubServer second) = (await Servers.StartServerAsync(), await Servers.StartServerAsync());
+        TestClient client = await second.ConnectAsync();
+        client.Connection.On("Ask", () => 42);
+        await MessengerOf(second).FlushAsync();
+        Servers.Hosts.CutOff(MessengerOf(second).Cluster);
+        HostFixture.BreakLink(MessengerOf(first).Cluster, MessengerOf(second).Cluster);
+        await Eventually.Async(() => MessengerOf(first).LinkCount == 0);
+
+        await first.Hub.Clients.All.SendAsync("Say", "meanwhile");
+        Task<int> call = first.Hub.Clients.Client(client.Id).InvokeAsync<int>("Ask", CancellationToken.None);
+        Task change = first.Hub.Groups.AddToGroupAsync(client.Id, "chess");
+        Servers.Hosts.Network.Heal();
+
+        Assert.That(await call.WaitAsync(Patience.Limit), Is.EqualTo(42));
+        await change.WaitAsync(Patience.Limit);
+        await first.Hub.Clients.Group("chess").SendAsync("Say", "check");
+        Assert.That(await client.UntilAsync("check"), Is.EqualTo(["meanwhile"]));
+    }
+
+    [TestCase("killed")]
+    [TestCase("cut off", Category = "Exhaustive")] // it is expected back for 30 seconds
+    public async Task Calls_and_group_changes_end_when_the_server_of_the_client_is_lost(string how)
     {
         Servers.Hosts.DetectsSilence = true;
         (HubServer first, HubServer second) = (await Servers.StartServerAsync(), await Servers.StartServerAsync());
         TestClient client = await second.ConnectAsync();
-        Servers.Hosts.CutOff(second.Services.GetRequiredService<Cluster>());
+        var called = new TaskCompletionSource();
+        client.Connection.On("Wait", () =>
+        {
+            called.SetResult();
+            return new TaskCompletionSource<int>().Task;
+        });
         Task call = first.Hub.Clients.Client(client.Id).InvokeAsync<int>("Wait", CancellationToken.None);
+        await called.Task.WaitAsync(Patience.Limit);
+        Action<Cluster> lose = how == "killed" ? Servers.Hosts.Kill : Servers.Hosts.CutOff;
+        lose(MessengerOf(second).Cluster);
         Task change = first.Hub.Groups.AddToGroupAsync(client.Id, "chess");
-        await Assert.ThatAsync(() => call.WaitAsync(Patience.Limit), Throws.InstanceOf<IOException>());
+        await Assert.ThatAsync(() => call.WaitAsync(Patience.Limit), Throws.TypeOf<HubException>());
         await change.WaitAsync(Patience.Limit);
     }
 
@@ -106,6 +140,87 @@ internal sealed class ServerTests : HubClusterTests
         Assert.That(await plain.NextAsync(), Is.EqualTo("old"));
         await server.Hub.Clients.All.SendAsync("Say", "new");
         Assert.That(await client.NextAsync(), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task Applications_in_one_cluster_share_no_clients_and_no_users()
+    {
+        HubServer admin = await Servers.StartServerAsync(application: "admin");
+        HubServer blog = await Servers.StartServerAsync(application: "blog");
+        HubServer otherBlog = await Servers.StartServerAsync(application: "Blog");
+        (TestClient boss, TestClient reader) = (await admin.ConnectAsync("ada"), await blog.ConnectAsync("ada"));
+        Assert.That(MessengerOf(otherBlog).LinkCount, Is.EqualTo(2));
+
+        IHubContext<ChatHub> hub = otherBlog.Hub;
+        await hub.Groups.RemoveFromGroupAsync(boss.Id, "everybody");
+        foreach (IClientProxy target in new[] { hub.Clients.All, hub.Clients.User("ada"), hub.Clients.Group("everybody"), hub.Clients.Clients(boss.Id, reader.Id) })
+        {
+            await target.SendAsync("Say", "blog");
+        }
+
+        await hub.Clients.All.SendAsync("Say", "end");
+        await Assert.ThatAsync(() => hub.Clients.Client(boss.Id).InvokeAsync<int>("Ask", CancellationToken.None), Throws.TypeOf<IOException>());
+        foreach (HubServer server in new[] { admin, blog, otherBlog })
+        {
+            await MessengerOf(server).FlushAsync();
+        }
+
+        await admin.Hub.Clients.Group("everybody").SendAsync("Say", "admin");
+        Assert.That(await reader.UntilAsync("end"), Is.EqualTo(["blog", "blog", "blog", "blog"]));
+        Assert.That(await boss.NextAsync(), Is.EqualTo("admin"));
+        Assert.That(MessengerOf(admin).GetStatistics().Received, Is.Zero);
+        await Eventually.Async(() => otherBlog.Presence.IsOnline("ada"));
+        Assert.That(
+            new[] { admin, blog, otherBlog }.Select(server => $"{server.Presence.Users.Single()}"),
+            Is.EqualTo(["ada on server 0", "ada on server 1", "ada on server 1"]));
+    }
+
+    [TestCase(false)]
+    [TestCase(true, Category = "Exhaustive")] // the framework gives a client five seconds to return
+    public async Task Stateful_reconnect_covers_the_messages_of_other_servers(bool breaks)
+    {
+        (HubServer first, HubServer second) = (await Servers.StartServerAsync(), await Servers.StartServerAsync());
+        ClientWebSocket? socket = null;
+        await using HubConnection client = new HubConnectionBuilder()
+            .WithUrl(second.Address(), HttpTransportType.WebSockets, options => options.WebSocketFactory = async (context, cancellationToken) =>
+            {
+                socket = new ClientWebSocket();
+                await socket.ConnectAsync(context.Uri, cancellationToken);
+                return socket;
+            })
+            .WithStatefulReconnect()
+            .Build();
+        var said = new EventLog<int>();
+        client.On<int>("Count", said.Add);
+        await client.StartAsync();
+        await client.InvokeAsync("Ready");
+        for (int number = 0; number < 100; number++)
+        {
+            await first.Hub.Clients.All.SendAsync("Count", number);
+            if (breaks && number == 50)
+            {
+                socket!.Abort();
+            }
+        }
+
+        await said.WaitForAsync(number => number == 99, Patience.Limit, "the last message arrives");
+        Assert.That(said.ToList(), Is.EqualTo(Enumerable.Range(0, 100)));
+    }
+
+    [Test]
+    [Category("Long")]
+    [NonParallelizable]
+    public async Task A_message_above_the_limit_disconnects_its_clients_on_any_server()
+    {
+        static void OnlyMessagePack(ISignalRServerBuilder signalR) =>
+            signalR.AddMessagePackProtocol().Services.PostConfigure<HubOptions>(options => options.SupportedProtocols = ["messagepack"]);
+
+        (HubServer first, HubServer second) = (await Servers.StartServerAsync(OnlyMessagePack), await Servers.StartServerAsync(OnlyMessagePack));
+        TestClient[] clients = [await first.ConnectAsync(usesMessagePack: true), await second.ConnectAsync(usesMessagePack: true)];
+        await first.Hub.Clients.All.SendAsync("File", new byte[HubClient.MaximumMessageLength]);
+        await Task.WhenAll(clients.Select(client => client.ClosedAsync()));
+        Assert.That(
+            Servers.Hosts.Log.Entries.Where(entry => entry.Id == 149).Select(entry => entry.Text), Has.Exactly(2).Contains("Send it in parts"));
     }
 
     private static Messenger MessengerOf(HubServer server) => server.Services.GetRequiredService<Messenger>();

@@ -12,11 +12,17 @@ internal sealed class TestClient : IAsyncDisposable
     public static readonly TimeSpan Enough = Patience.Limit;
 
     private readonly Channel<string> _said = Channel.CreateUnbounded<string>();
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private TestClient(HubConnection connection)
     {
         Connection = connection;
         connection.On<string>("Say", text => _said.Writer.TryWrite(text));
+        connection.Closed += _ =>
+        {
+            _closed.TrySetResult();
+            return Task.CompletedTask;
+        };
     }
 
     public HubConnection Connection { get; }
@@ -31,6 +37,9 @@ internal sealed class TestClient : IAsyncDisposable
         await client.Connection.InvokeAsync("Ready").WaitAsync(Enough);
         return client;
     }
+
+    /// <summary>Waits until the connection has ended.</summary>
+    public Task ClosedAsync() => _closed.Task.WaitAsync(Enough);
 
     /// <summary>The next text.</summary>
     public async Task<string> NextAsync()

@@ -11,6 +11,8 @@ internal sealed class HubBus : IAsyncDisposable
     private readonly Subscription<ReadOnlyMemory<byte>> _subscription;
     private readonly string _ownTopic;
     private readonly Task _listening;
+    private readonly SemaphoreSlim _oneLongNotice = new(1);
+    private long _longNotices;
 
     /// <summary>Opens the bus. That is possible before the host starts.</summary>
     /// <param name="host">The messenger.</param>
@@ -26,7 +28,7 @@ internal sealed class HubBus : IAsyncDisposable
     public bool IsRunning => _host.IsRunning;
 
     /// <summary>Whether the messenger may still be linking, so that <see cref="HasOtherSubscribers"/> does not know all servers yet.</summary>
-    public bool IsStarting => _messenger.State == MessengerState.Starting && IsRunning;
+    public bool IsStarting => _messenger.State == MessengerState.Starting;
 
     /// <summary>Waits until the other servers are linked, and can answer this one.</summary>
     public Task WaitForOthersAsync() => IsStarting ? SubscribeAsync(_ownTopic) : _listening;
@@ -41,8 +43,9 @@ internal sealed class HubBus : IAsyncDisposable
     /// <summary>Whether another server subscribes to a topic, as far as this one knows.</summary>
     public bool HasOtherSubscribers(string topic) => _messenger.HasOtherSubscribers(topic);
 
-    /// <summary>Sends a message to the other servers that subscribe to a topic. The wait for slow ones is bounded, and cannot be cancelled.</summary>
-    public ValueTask PublishAsync(string topic, byte[] message) => _messenger.PublishAsync<ReadOnlyMemory<byte>>(topic, message);
+    /// <summary>Sends a notice to the other servers that subscribe to a topic. The wait for slow ones is bounded, and cannot be cancelled.</summary>
+    public ValueTask PublishAsync(string topic, ReadOnlyMemory<byte> notice) =>
+        notice.Length <= Messenger.MaximumMessageLength ? _messenger.PublishAsync(topic, notice) : PublishInPiecesAsync(topic, notice);
 
     /// <summary>Reads the messages of other servers, in the order in which each sent them. There can be one reader.</summary>
     public async IAsyncEnumerable<Received<ReadOnlyMemory<byte>>> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -59,4 +62,20 @@ internal sealed class HubBus : IAsyncDisposable
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => _subscription.DisposeAsync();
+
+    private async ValueTask PublishInPiecesAsync(string topic, ReadOnlyMemory<byte> notice)
+    {
+        await _oneLongNotice.WaitAsync();
+        try
+        {
+            foreach (HubNotice.Piece piece in HubPieces.Divide(++_longNotices, notice))
+            {
+                await _messenger.PublishAsync(topic, piece.ToBytes());
+            }
+        }
+        finally
+        {
+            _oneLongNotice.Release();
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gossip.SignalR.Clients;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Options;
@@ -18,9 +19,28 @@ internal sealed class HubFormats<THub>
         _protocols = [.. protocols.AllProtocols.Where(protocol => names?.Contains(protocol.Name, StringComparer.OrdinalIgnoreCase) ?? true)];
     }
 
-    /// <summary>Serializes a message in each protocol, unless that was done before.</summary>
-    public IReadOnlyDictionary<string, ReadOnlyMemory<byte>> Serialize(SerializedHubMessage message) =>
-        _protocols.ToDictionary(protocol => protocol.Name, message.GetSerializedMessage);
+    /// <summary>Serializes a message in each protocol, unless that was done before. A protocol that fails concerns only the clients that use it.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="excluded">The connections that do not get it.</param>
+    public HubNotice.Invocation Serialize(SerializedHubMessage message, IReadOnlySet<string> excluded)
+    {
+        var formats = new Dictionary<string, ReadOnlyMemory<byte>>(_protocols.Length);
+        Dictionary<string, string>? failures = null;
+        foreach (IHubProtocol protocol in _protocols)
+        {
+            try
+            {
+                ReadOnlyMemory<byte> bytes = message.GetSerializedMessage(protocol);
+                formats[protocol.Name] = bytes.Length <= HubClient.MaximumMessageLength ? bytes : throw new InvalidDataException(HubClient.TooLong(bytes.Length));
+            }
+            catch (Exception exception)
+            {
+                (failures ??= [])[protocol.Name] = exception.Message;
+            }
+        }
+
+        return new HubNotice.Invocation(excluded, formats, failures);
+    }
 
     /// <summary>Reads what a client of another server returned.</summary>
     /// <param name="protocolName">The client's protocol.</param>

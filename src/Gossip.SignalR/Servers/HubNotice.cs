@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.ObjectModel;
 using MessagePack;
 
 namespace Gossip.SignalR.Servers;
@@ -12,6 +13,7 @@ internal abstract record HubNotice
     private const int InvocationKind = 0;
     private const int GroupChangeKind = 1;
     private const int AnswerKind = 2;
+    private const int PieceKind = 3;
 
     /// <summary>Reads a notice.</summary>
     /// <param name="bytes">The bytes, which the notice keeps.</param>
@@ -20,24 +22,25 @@ internal abstract record HubNotice
     public static HubNotice? Read(ReadOnlyMemory<byte> bytes)
     {
         var reader = new MessagePackReader(bytes);
-        reader.ReadArrayHeader();
+        int fields = reader.ReadArrayHeader();
         return reader.ReadInt32() switch
         {
-            InvocationKind => Invocation.Read(ref reader),
+            InvocationKind => Invocation.Read(ref reader, fields),
             GroupChangeKind => new GroupChange(ReadText(ref reader), reader.ReadBoolean(), ReadText(ref reader), ReadText(ref reader)),
             AnswerKind => new Answer(ReadText(ref reader), ReadText(ref reader), reader.ReadString(), reader.ReadString(), ReadBytes(ref reader)),
+            PieceKind => new Piece(reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt32(), ReadBytes(ref reader)),
             _ => null,
         };
     }
 
     /// <summary>Writes the notice.</summary>
-    public byte[] ToBytes()
+    public ReadOnlyMemory<byte> ToBytes()
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(output);
         Write(ref writer);
         writer.Flush();
-        return output.WrittenSpan.ToArray();
+        return output.WrittenMemory;
     }
 
     private protected abstract void Write(ref MessagePackWriter writer);
@@ -51,9 +54,11 @@ internal abstract record HubNotice
     /// <summary>A message for the clients of the topic.</summary>
     /// <param name="Excluded">The connections that do not get it.</param>
     /// <param name="Formats">The message in each hub protocol that the sender has, by name.</param>
-    internal sealed record Invocation(IReadOnlySet<string> Excluded, IReadOnlyDictionary<string, ReadOnlyMemory<byte>> Formats) : HubNotice
+    /// <param name="Failures">Why it could not be serialized in the other protocols, by name; <see langword="null"/> if there are none.</param>
+    internal sealed record Invocation(
+        IReadOnlySet<string> Excluded, IReadOnlyDictionary<string, ReadOnlyMemory<byte>> Formats, IReadOnlyDictionary<string, string>? Failures) : HubNotice
     {
-        internal static Invocation Read(ref MessagePackReader reader)
+        internal static Invocation Read(ref MessagePackReader reader, int fields)
         {
             var excluded = new HashSet<string>(StringComparer.Ordinal);
             for (int left = reader.ReadArrayHeader(); left > 0; left--)
@@ -67,12 +72,18 @@ internal abstract record HubNotice
                 formats[ReadText(ref reader)] = ReadBytes(ref reader);
             }
 
-            return new Invocation(excluded, formats);
+            Dictionary<string, string>? failures = null;
+            for (int left = fields > 3 ? reader.ReadMapHeader() : 0; left > 0; left--)
+            {
+                (failures ??= new(StringComparer.Ordinal))[ReadText(ref reader)] = ReadText(ref reader);
+            }
+
+            return new Invocation(excluded, formats, failures);
         }
 
         private protected override void Write(ref MessagePackWriter writer)
         {
-            writer.WriteArrayHeader(3);
+            writer.WriteArrayHeader(4);
             writer.Write(InvocationKind);
             writer.WriteArrayHeader(Excluded.Count);
             foreach (string connectionId in Excluded)
@@ -85,6 +96,13 @@ internal abstract record HubNotice
             {
                 writer.Write(protocol);
                 writer.Write(bytes.Span);
+            }
+
+            writer.WriteMapHeader(Failures?.Count ?? 0);
+            foreach ((string protocol, string reason) in Failures ?? ReadOnlyDictionary<string, string>.Empty)
+            {
+                writer.Write(protocol);
+                writer.Write(reason);
             }
         }
     }
@@ -124,6 +142,24 @@ internal abstract record HubNotice
             writer.Write(Error);
             writer.Write(Protocol);
             writer.Write(Result.Span);
+        }
+    }
+
+    /// <summary>A part of a notice that is too long for one message.</summary>
+    /// <param name="Number">Tells the notice from other long ones of the sender.</param>
+    /// <param name="Offset">Where in the notice the part begins.</param>
+    /// <param name="Length">The length of the whole notice.</param>
+    /// <param name="Bytes">The part.</param>
+    internal sealed record Piece(long Number, int Offset, int Length, ReadOnlyMemory<byte> Bytes) : HubNotice
+    {
+        private protected override void Write(ref MessagePackWriter writer)
+        {
+            writer.WriteArrayHeader(5);
+            writer.Write(PieceKind);
+            writer.Write(Number);
+            writer.Write(Offset);
+            writer.Write(Length);
+            writer.Write(Bytes.Span);
         }
     }
 }

@@ -5,11 +5,14 @@ using System.Globalization;
 namespace Gossip.SignalR.Servers;
 
 /// <summary>
-/// The requests of this server that wait for a client, or for the server of a connection. The identifier of a request names this server, so that
-/// the other one needs no memory of it.
+/// The requests of this server that wait for a client, or for the server of a connection. The identifier of a request names this server and the
+/// connection, so that the other server needs no memory of it.
 /// </summary>
 internal sealed class HubRequests : IAsyncDisposable
 {
+    /// <summary>The length of the identifier of a server: a GUID as digits.</summary>
+    private const int ServerIdLength = 32;
+
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Request> _requests = new(StringComparer.Ordinal);
@@ -28,11 +31,17 @@ internal sealed class HubRequests : IAsyncDisposable
         _timer = time.CreateTimer(_ => EndOrphans(), null, s_interval, s_interval);
     }
 
+    /// <summary>The answer to a request whose connection has closed, or was lost with its server.</summary>
+    public static object Closed { get; } = new();
+
     /// <summary>The identifier of this server.</summary>
     public string ServerId { get; } = Guid.NewGuid().ToString("N");
 
     /// <summary>The identifier of the server that made a request, or <see langword="null"/> if the text is no request's.</summary>
-    public static string? ServerOf(string requestId) => requestId.IndexOf('.', StringComparison.Ordinal) is > 0 and var end ? requestId[..end] : null;
+    public static string? ServerOf(string requestId) => requestId.IndexOf('.', StringComparison.Ordinal) == ServerIdLength ? requestId[..ServerIdLength] : null;
+
+    /// <summary>The connection that a request is for, or <see langword="null"/> if the text does not say. Those of 5f4fbe9 do not.</summary>
+    public static string? ConnectionOf(string requestId) => requestId.Split('.', 3) is [{ Length: ServerIdLength }, _, var connectionId] ? connectionId : null;
 
     /// <summary>Sends a request and waits for its answer.</summary>
     /// <param name="connectionId">The connection that it is for.</param>
@@ -40,21 +49,16 @@ internal sealed class HubRequests : IAsyncDisposable
     /// <param name="patience">How long to wait, or <see cref="Timeout.InfiniteTimeSpan"/>.</param>
     /// <param name="send">Sends the request with this identifier.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="ConnectionClosedException">There is no such connection, or it closed.</exception>
+    /// <returns>The answer, or <see cref="Closed"/>.</returns>
     /// <exception cref="TimeoutException">No answer came in time.</exception>
     public async Task<object?> SendAsync(
         string connectionId, Type answer, TimeSpan patience, Func<string, Task> send, CancellationToken cancellationToken)
     {
-        string id = string.Create(CultureInfo.InvariantCulture, $"{ServerId}.{Interlocked.Increment(ref _count)}");
+        string id = string.Create(CultureInfo.InvariantCulture, $"{ServerId}.{Interlocked.Increment(ref _count)}.{connectionId}");
         var request = new Request(connectionId, answer, patience, _time.GetTimestamp());
         _requests[id] = request;
         try
         {
-            if (!_isConnected(connectionId))
-            {
-                throw new ConnectionClosedException($"Connection '{connectionId}' does not exist.");
-            }
-
             await send(id);
             return await request.Outcome.Task.WaitAsync(cancellationToken);
         }
@@ -96,13 +100,20 @@ internal sealed class HubRequests : IAsyncDisposable
         {
             if (request.ConnectionId == connectionId)
             {
-                request.FailAsClosed();
+                request.Outcome.TrySetResult(Closed);
             }
         }
     }
 
     /// <inheritdoc />
-    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _timer.DisposeAsync();
+        foreach (Request request in _requests.Values)
+        {
+            request.Outcome.TrySetResult(Closed);
+        }
+    }
 
     /// <summary>
     /// Ends the requests for connections that closed on another server or were lost with it. Such a connection has to be missing twice: an answer
@@ -122,7 +133,7 @@ internal sealed class HubRequests : IAsyncDisposable
             }
             else if (request.IsOrphan)
             {
-                request.FailAsClosed();
+                request.Outcome.TrySetResult(Closed);
             }
             else
             {
@@ -145,10 +156,5 @@ internal sealed class HubRequests : IAsyncDisposable
 
         /// <summary>Whether the connection was missing at the last look. Only the timer uses this.</summary>
         public bool IsOrphan { get; set; }
-
-        public void FailAsClosed() => Outcome.TrySetException(new ConnectionClosedException($"Connection '{connectionId}' disconnected."));
     }
 }
-
-/// <summary>The exception that is thrown when a request is for a connection that does not exist or has closed.</summary>
-internal sealed class ConnectionClosedException(string message) : IOException(message);

@@ -40,6 +40,12 @@ internal sealed class HostFixture : IAsyncDisposable
     /// <summary>Cuts a node off from all others.</summary>
     public void CutOff(Cluster cluster) => Network.Divide([_transports[cluster.LocalMember.EndPoint]]);
 
+    /// <summary>Ends the connection between two nodes, which then open another one.</summary>
+    public static void BreakLink(Cluster cluster, Cluster other) => cluster.Links.Find(other.LocalMember.Address)!.Abort();
+
+    /// <summary>Ends a node as if its process were killed.</summary>
+    public void Kill(Cluster cluster) => _transports[cluster.LocalMember.EndPoint].Crash(CrashKind.ProcessLost);
+
     /// <summary>Makes options those of a quick node on the network in memory.</summary>
     public Action<GossipOptions> Quick(string name) => options =>
     {
