@@ -7,6 +7,7 @@
   - href: service-discovery.md
   - href: signalr.md
   - href: data-protection.md
+  - href: rate-limits.md
   - href: caching.md
   - href: jobs.md
   - href: messaging.md
@@ -41,5 +42,6 @@
   items:
   - href: measurements/benchmarks.md
   - href: measurements/performance.md
+  - href: measurements/rate-limits.md
   - href: measurements/reliability.md
   - href: measurements/evaluation.md

@@ -13,7 +13,7 @@ public sealed class PackageContentTests
     private static readonly string[] Libraries =
     [
         "Gossip", "Gossip.Caching", "Gossip.Dashboard", "Gossip.DataProtection", "Gossip.Hosting", "Gossip.Jobs", "Gossip.Messaging", "Gossip.ServiceDiscovery",
-        "Gossip.SignalR", "Gossip.Simulation", "Gossip.Tls", "Gossip.TransportConformance",
+        "Gossip.RateLimiting", "Gossip.SignalR", "Gossip.Simulation", "Gossip.Tls", "Gossip.TransportConformance",
     ];
 
     /// <summary>What the packages below them bring; listed too, since this tree pins their versions.</summary>
@@ -64,6 +64,7 @@ public sealed class PackageContentTests
     [TestCase("Gossip.Hosting", "Gossip Microsoft.Extensions.Diagnostics.HealthChecks Microsoft.Extensions.Hosting.Abstractions Microsoft.Extensions.Options")]
     [TestCase("Gossip.DataProtection", "Gossip.Messaging")]
     [TestCase("Gossip.SignalR", "Gossip.Messaging")]
+    [TestCase("Gossip.RateLimiting", "Gossip.Messaging")]
     [TestCase("Gossip.Messaging", "Gossip Gossip.Hosting")]
     [TestCase("Gossip.Caching", "Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
     [TestCase("Gossip.Dashboard", "Cronos DistributedLock.Core Gossip.Jobs Gossip.Messaging")]

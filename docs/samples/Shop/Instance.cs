@@ -5,6 +5,7 @@ using Gossip.ServiceDiscovery;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.RateLimiting;
 
 namespace Shop;
 
@@ -16,7 +17,7 @@ internal static class Instance
         WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 
         // The instances find each other, and exchange messages.
-        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip")).PublishService("shop").AddMessaging();
+        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip")).PublishService("shop").AddMessaging().AddRateLimiting();
 
         // A login is valid on every instance.
         builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(builder.Configuration["Folder"]!);
@@ -27,18 +28,21 @@ internal static class Instance
         // A chat message reaches the visitors of every instance.
         builder.Services.AddSignalR().AddGossip();
 
+        // The shop accepts 30 logins a minute, whichever instances get them.
+        builder.Services.AddRateLimiter(limiters => limiters.AddGossipFixedWindowLimiter("login", limit => (limit.PermitLimit, limit.Window) = (30, TimeSpan.FromMinutes(1))));
+
         builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
         builder.Services.AddAuthorization();
         builder.Services.AddHostedService<EndWithFront>();
 
         WebApplication app = builder.Build();
         app.UseDefaultFiles().UseStaticFiles();
-        app.UseAuthentication().UseAuthorization();
+        app.UseAuthentication().UseAuthorization().UseRateLimiter();
         app.MapPost("/login", async (HttpContext context, string name) =>
         {
             var identity = new ClaimsIdentity([new(ClaimTypes.NameIdentifier, name), new(ClaimTypes.Name, name)], CookieAuthenticationDefaults.AuthenticationScheme);
             await context.SignInAsync(new ClaimsPrincipal(identity));
-        });
+        }).RequireRateLimiting("login");
         app.MapHub<ShopHub>("/hub");
         await app.RunAsync();
     }

@@ -11,6 +11,7 @@ internal static partial class SampleRegions
         "test/Gossip.Hosting.Tests/Samples", "test/Gossip.ServiceDiscovery.Tests/Samples", "test/Gossip.TelemetryTests",
         "test/Gossip.Caching.Tests/Samples", "test/Gossip.Dashboard.Tests/Samples", "test/Gossip.DataProtection.Tests/Samples",
         "test/Gossip.Messaging.Tests/Samples", "test/Gossip.SignalR.Tests/Samples",
+        "test/Gossip.RateLimiting.Tests/Samples",
         "docs/samples/Console",
         "test/Gossip.Jobs.Tests/Samples",
     ];

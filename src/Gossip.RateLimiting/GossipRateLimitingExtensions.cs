@@ -1,0 +1,49 @@
+using Gossip;
+using Gossip.Hosting;
+using Gossip.Messaging;
+using Gossip.RateLimiting;
+using Gossip.RateLimiting.Limiters;
+using Gossip.RateLimiting.Sharing;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Lets the instances of an application count rate limits together.</summary>
+public static class GossipRateLimitingExtensions
+{
+    /// <summary>
+    /// Adds what limiters such as <see cref="GossipRateLimiterOptionsExtensions.AddGossipFixedWindowLimiter"/> need, and the service
+    /// <see cref="SharedRateLimits"/>. Of the instances that call this, the one that has run longest counts for all. Adds the messenger, unless it
+    /// is there. Can be called several times; the cluster of the first call is used.
+    /// </summary>
+    /// <param name="builder">The cluster.</param>
+    /// <param name="configure">Changes the options. The host does not start if one is not valid.</param>
+    /// <returns>The cluster.</returns>
+    public static GossipBuilder AddRateLimiting(this GossipBuilder builder, Action<SharedRateLimitOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        (IServiceCollection services, string cluster) = (builder.Services, builder.Name);
+        if (configure is not null)
+        {
+            services.Configure(configure);
+        }
+
+        if (services.Any(service => service.ServiceType == typeof(Participant)))
+        {
+            return builder;
+        }
+
+        builder.AddMessaging();
+        services.AddSingleton(provider => new Participant(
+            provider.GetRequiredKeyedService<Messenger>(cluster),
+            provider.GetRequiredService<IOptions<SharedRateLimitOptions>>().Value,
+            provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster),
+            provider.GetRequiredService<ILogger<SharedRateLimits>>()));
+        services.AddSingleton(provider => new SharedRateLimits(provider.GetRequiredService<Participant>()));
+        services.AddHostedService<ParticipantHost>();
+        services.PostConfigure<RateLimiterOptions>(options => options.GlobalLimiter = options.GlobalLimiter is { } global ? new AskedOnce(global) : null);
+        return builder;
+    }
+}

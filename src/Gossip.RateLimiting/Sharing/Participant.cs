@@ -1,0 +1,178 @@
+using System.Buffers.Binary;
+using System.Diagnostics.Metrics;
+using Gossip.Messaging;
+using Gossip.RateLimiting.Counting;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.RateLimiting.Sharing;
+
+/// <summary>
+/// Connects a <see cref="Sharing.Decider"/> with the other instances. Each lists itself in a replicated map when it starts, answers requests, and
+/// hands its counts over before it stops.
+/// </summary>
+internal sealed class Participant : IAsyncDisposable
+{
+    /// <summary>How long a stop waits for the next owner to take the counts.</summary>
+    private static readonly TimeSpan TimeToHandOver = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Messenger _messenger;
+    private readonly ReplicatedMap<byte[]> _listed;
+    private readonly Meter _meter;
+    private readonly Task[] _loops;
+    private readonly Lazy<Task> _retiring;
+
+    /// <summary>Set when this instance retires. Questions are turned away once it has completed.</summary>
+    private volatile Task? _turnsAway;
+
+    /// <summary>Must be called before the messenger is ready.</summary>
+    public Participant(Messenger messenger, SharedRateLimitOptions options, GossipOptions node, ILogger logger)
+    {
+        options.Validate();
+        (_messenger, Time) = (messenger, node.TimeProvider);
+        _listed = messenger.Map<byte[]>("gossip: rate limits", new ReplicatedMapOptions { Scope = MessageScope.Application });
+        Decider = new Decider(messenger.NodeName, options, Time, logger);
+        _meter = RateLimitMetrics.Create(node, Decider);
+        _retiring = new Lazy<Task>(HandOverAsync);
+
+        // The answers end with the messenger.
+        var requests = new OwnerRequests(messenger);
+        requests.Questions.Answer((message, sender, _) => AnswerQuestionsAsync(message, sender));
+        requests.Counts.Answer((message, sender, _) => new(TakeCounts(message, sender)));
+        messenger.LoadBeforeReady("the instances that share rate limits", timeout => EnrolAsync(requests, timeout));
+        _loops = [Decider.RunAsync(requests), FollowListAsync(_ending.Token)];
+    }
+
+    public Decider Decider { get; }
+
+    public TimeProvider Time { get; }
+
+    /// <summary>Hands the counts over, and leaves the list. This instance still gets decisions afterwards.</summary>
+    public Task RetireAsync() => _retiring.Value;
+
+    public async ValueTask DisposeAsync()
+    {
+        _ending.Cancel();
+        Decider.Dispose();
+        _meter.Dispose();
+        foreach (Task loop in _loops)
+        {
+            await loop;
+        }
+    }
+
+    private async Task EnrolAsync(OwnerRequests requests, CancellationToken timeout)
+    {
+        byte[] since = new byte[sizeof(long)];
+        Instance? owner = null;
+        try
+        {
+            await _listed.WaitUntilLoadedAsync(timeout);
+        }
+        finally
+        {
+            Decider.Change(roster =>
+            {
+                ReadList(roster);
+                BinaryPrimitives.WriteInt64LittleEndian(since, roster.Enrol(Time.GetUtcNow()));
+                owner = roster.Owner;
+            });
+            await _listed.SetOwnedAsync(_messenger.NodeName, since, CancellationToken.None);
+        }
+
+        if (owner is not null)
+        {
+            // The first question runs code that is not compiled yet, on both sides. That must not count as a silence.
+            var nothing = new Question(default, new Rule(1, new Pace(1, Pace.Everything, 0)), Permits: 0);
+            await requests.SendAsync(requests.Questions, owner, Messages.Write([nothing]), decisions: 1, timeout);
+            await TellOthersAsync(timeout);
+        }
+    }
+
+    /// <summary>The owner may be stopped as soon as this instance is ready, and has to know it by then.</summary>
+    private async Task TellOthersAsync(CancellationToken timeout)
+    {
+        try
+        {
+            await _messenger.FlushAsync(timeout);
+        }
+        catch (FlushFailedException)
+        {
+            return; // a silent member learns it when it answers again
+        }
+    }
+
+    private async Task FollowListAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await foreach (MapChange<byte[]> _ in _listed.WatchAsync(cancellationToken))
+            {
+                Decider.Change(ReadList);
+            }
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            return; // this instance or its messenger has stopped
+        }
+    }
+
+    private void ReadList(Roster roster) => roster.Update(
+        _listed.Where(entry => entry.Value.Length >= sizeof(long)).Select(entry => new Instance(entry.Key, BinaryPrimitives.ReadInt64LittleEndian(entry.Value))));
+
+    /// <summary>An instance that is not the owner asks the owner in turn: the sender may have no link with it.</summary>
+    private async ValueTask<byte[]> AnswerQuestionsAsync(byte[] message, Member sender)
+    {
+        if (_turnsAway is { } handedOver)
+        {
+            await handedOver;
+            return [];
+        }
+
+        Decider.HearFrom(sender.Name);
+        List<ValueTask<Decision>> asked = Messages.ReadQuestions(message).ConvertAll(question => Decider.DecideAsync(question));
+        var decisions = new Decision[asked.Count];
+        for (int i = 0; i < decisions.Length; i++)
+        {
+            decisions[i] = await asked[i];
+        }
+
+        return Messages.Write(decisions);
+    }
+
+    private byte[] TakeCounts(byte[] message, Member sender)
+    {
+        if (_turnsAway is not null)
+        {
+            return [];
+        }
+
+        Decider.Add(Messages.ReadCounts(message), sender.Name);
+        return Messages.Write(Array.Empty<Decision>());
+    }
+
+    private async Task HandOverAsync()
+    {
+        var handedOver = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using (Time.CreateTimer(_ => handedOver.TrySetResult(), null, TimeToHandOver, Timeout.InfiniteTimeSpan))
+        {
+            // The owner holds questions back meanwhile, so that none reaches the next owner before the counts do.
+            Decider.Change(roster =>
+            {
+                ReadList(roster);
+                _turnsAway = roster.Owner is null ? handedOver.Task : Task.CompletedTask;
+            });
+            Decider.Retire(handedOver);
+            await handedOver.Task;
+        }
+
+        try
+        {
+            await _listed.RemoveAsync(_messenger.NodeName, _ending.Token);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            return; // the entry ends with the messenger
+        }
+    }
+}

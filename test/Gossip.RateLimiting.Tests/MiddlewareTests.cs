@@ -1,0 +1,176 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Threading.RateLimiting;
+using Gossip.RateLimiting.Tests.Samples;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.RateLimiting.Tests;
+
+/// <summary>The framework's middleware in real hosts, on a network in memory.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class MiddlewareTests : IAsyncDisposable
+{
+    private readonly HostFixture _fixture = new();
+    private readonly List<(IHost Host, RequestDelegate Pipeline)> _instances = [];
+    private readonly string _name = $"{Guid.NewGuid():N}";
+    private int _started;
+
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
+
+    [Test]
+    public async Task Each_kind_of_policy_admits_30_of_120_on_three_hosts([Values] Kind kind)
+    {
+        TimeSpan day = TimeSpan.FromDays(1);
+        await StartAsync(3, limiters => _ = kind switch
+        {
+            Kind.FixedWindow => limiters.AddGossipFixedWindowLimiter("api", ThirtyADay),
+            Kind.SlidingWindow => limiters.AddGossipSlidingWindowLimiter("api", own => (own.PermitLimit, own.Window, own.SegmentsPerWindow) = (30, day, 4)),
+            _ => limiters.AddGossipTokenBucketLimiter("api", own => (own.TokenLimit, own.ReplenishmentPeriod, own.TokensPerPeriod) = (30, day, 1)),
+        });
+
+        Assert.That(await SendAsync(120), Is.EqualTo(30));
+    }
+
+    [Test]
+    public async Task Each_address_and_each_policy_has_its_own_count()
+    {
+        static string? Address(HttpContext context) => context.Connection.RemoteIpAddress?.ToString();
+        await StartAsync(2, limiters => limiters.AddGossipFixedWindowLimiter("api", ThirtyADay, Address).AddGossipFixedWindowLimiter("other", ThirtyADay, Address));
+
+        int[] admitted = [await SendAsync(40), await SendAsync(40, from: "10.1.1.1"), await SendAsync(40, from: "10.1.1.2"), await SendAsync(40, "other")];
+        Assert.That(admitted, Has.All.EqualTo(30));
+    }
+
+    [Test]
+    public async Task A_shared_global_limiter_counts_each_request_once()
+    {
+        await StartAsync(2, limiters => RateLimitSamples.AddGlobalLimit(limiters.AddGossipFixedWindowLimiter("api", ThirtyADay)));
+
+        Assert.That((await SendAsync(40), await SendAsync(1000, policy: null)), Is.EqualTo((30, 960)));
+    }
+
+    [Test]
+    public async Task A_global_limiter_of_the_framework_counts_each_request_once()
+    {
+        await StartAsync(1, limiters => limiters.AddGossipFixedWindowLimiter("api", ThirtyADay).GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, int>(
+            _ => RateLimitPartition.GetFixedWindowLimiter(0, _ => new() { PermitLimit = 20, Window = TimeSpan.FromDays(1) })));
+
+        Assert.That(await SendAsync(40), Is.EqualTo(20));
+    }
+
+    [Test]
+    public async Task The_framework_drops_the_limiter_of_a_key_and_the_count_stays()
+    {
+        int created = 0;
+        await StartAsync(1, limiters => limiters.AddPolicy("api", context => GossipRateLimitPartition.GetFixedWindowLimiter(context, "api", "key", _ =>
+        {
+            Interlocked.Increment(ref created);
+            return new() { PermitLimit = 1, Window = TimeSpan.FromDays(1) };
+        })));
+        int admitted = 0;
+
+        await Eventually.Async(async () => (admitted += await SendAsync(1)) > 0 && created > 1);
+        Assert.That(admitted, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Counts_survive_when_a_host_stops_as_soon_as_its_successor_has_started()
+    {
+        static void Configure(RateLimiterOptions limiters) => limiters.AddGossipFixedWindowLimiter("api", ThirtyADay);
+        await StartAsync(1, Configure);
+        for (int deployment = 0; deployment < 3; deployment++)
+        {
+            await SendAsync(7);
+            await StartAsync(1, Configure);
+            await _instances[0].Host.StopAsync();
+            _instances.RemoveAt(0);
+        }
+
+        Assert.That(await SendAsync(40), Is.EqualTo(9));
+    }
+
+    [Test]
+    public async Task The_metrics_show_the_owner_and_its_keys_and_are_documented()
+    {
+        await StartAsync(1, limiters => limiters.AddGossipFixedWindowLimiter("api", ThirtyADay));
+        await SendAsync(1);
+        Dictionary<string, long> values = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Name == "Gossip.RateLimiting" && instrument.Meter.Tags!.Any(tag => Equals(tag.Value, $"{_name}-0")))
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => values[instrument.Name] = value);
+        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => values[instrument.Name] = value);
+        listener.Start();
+        listener.RecordObservableInstruments();
+
+        Assert.That(values.Keys, Is.EquivalentTo(new DocumentationPage("docs/rate-limits.md").RowsOf("metric").Select(row => row[0].Trim('`'))));
+        Assert.That((values["gossip.ratelimit.owner"], values["gossip.ratelimit.keys"]), Is.EqualTo((1L, 1L)));
+    }
+
+    [Test]
+    public void Bad_options_name_the_option_and_its_value()
+    {
+        Assert.That(
+            () => new RateLimiterOptions().AddGossipFixedWindowLimiter("api", options => options.PermitLimit = 5),
+            Throws.ArgumentException.With.Message.Contains("Window is 00:00:00"));
+        Assert.That(
+            () => new RateLimiterOptions().AddGossipSlidingWindowLimiter("api", options => options.SegmentsPerWindow = 5000),
+            Throws.ArgumentException.With.Message.Contains("SegmentsPerWindow is 5000"));
+        Assert.That(
+            () => _fixture.StartAsync(services => services.AddGossip(_fixture.Quick("a")).AddRateLimiting(options => options.MaximumKeys = 0)),
+            Throws.ArgumentException.With.Message.Contains("MaximumKeys is 0"));
+    }
+
+    [Test]
+    public void A_limiter_without_the_service_names_the_missing_call()
+    {
+        using ServiceProvider services = new ServiceCollection().BuildServiceProvider();
+
+        Assert.That(
+            () => GossipRateLimitPartition.GetFixedWindowLimiter(new DefaultHttpContext { RequestServices = services }, "api", null, _ => new()),
+            Throws.InvalidOperationException.With.Message.Contains("AddRateLimiting()"));
+    }
+
+    private static void ThirtyADay(FixedWindowRateLimiterOptions options) => (options.PermitLimit, options.Window) = (30, TimeSpan.FromDays(1));
+
+    private async Task StartAsync(int count, Action<RateLimiterOptions> configure)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            IHost host = await _fixture.StartAsync(services => services.AddRateLimiter(configure).AddGossip(options =>
+            {
+                _fixture.Quick($"{_name}-{_started++}")(options);
+                options.Seeds = [.. _instances.Select(instance => $"{instance.Host.Cluster().LocalMember.EndPoint}")];
+            }).AddMessaging(options => options.StartTimeout = options.FlushTimeout = Patience.Limit).AddRateLimiting(options => options.Timeout = Patience.Limit));
+            IApplicationBuilder application = new ApplicationBuilder(host.Services).UseRateLimiter();
+            application.Run(_ => Task.CompletedTask);
+            _instances.Add((host, application.Build()));
+        }
+    }
+
+    /// <returns>How many requests were admitted.</returns>
+    private async Task<int> SendAsync(int requests, string? policy = "api", string? from = null)
+    {
+        int admitted = 0;
+        for (int request = 0; request < requests; request++)
+        {
+            (IHost host, RequestDelegate pipeline) = _instances[request % _instances.Count];
+            var context = new DefaultHttpContext { RequestServices = host.Services };
+            context.Connection.RemoteIpAddress = from is null ? null : IPAddress.Parse(from);
+            context.SetEndpoint(policy is null ? null : new Endpoint(null, new EndpointMetadataCollection(new EnableRateLimitingAttribute(policy)), policy));
+            await pipeline(context);
+            admitted += context.Response.StatusCode == StatusCodes.Status200OK ? 1 : 0;
+        }
+
+        return admitted;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Gossip.RateLimiting.Tests.Samples;
+
+/// <summary>The code of docs/rate-limits.md.</summary>
+internal static class RateLimitSamples
+{
+    public static void AddLimit(IServiceCollection services, IConfiguration configuration)
+    {
+        #region rate limits: a policy
+        services.AddGossip(configuration.GetSection("Gossip")).AddRateLimiting();
+        services.AddRateLimiter(limiters => limiters.AddGossipFixedWindowLimiter("api", options =>
+        {
+            options.PermitLimit = 30;
+            options.Window = TimeSpan.FromMinutes(1);
+        }));
+        #endregion
+    }
+
+    public static void UseLimit(WebApplication app)
+    {
+        #region rate limits: an endpoint
+        app.UseRateLimiter();
+        app.MapGet("/prices", () => "...").RequireRateLimiting("api");
+        #endregion
+    }
+
+    public static void AddLimitForEachUser(RateLimiterOptions limiters)
+    {
+        #region rate limits: for each user
+        limiters.AddGossipTokenBucketLimiter("search", options =>
+        {
+            options.TokenLimit = 20;
+            options.TokensPerPeriod = 5;
+            options.ReplenishmentPeriod = TimeSpan.FromSeconds(10);
+        }, partitionBy: context => context.User.Identity?.Name);
+        #endregion
+    }
+
+    public static void AddGlobalLimit(RateLimiterOptions limiters)
+    {
+        #region rate limits: global
+        limiters.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(context =>
+            GossipRateLimitPartition.GetFixedWindowLimiter(context, "by address", context.Connection.RemoteIpAddress?.ToString(),
+                address => new FixedWindowRateLimiterOptions { PermitLimit = 1000, Window = TimeSpan.FromHours(1) }));
+        #endregion
+    }
+}
