@@ -1,4 +1,4 @@
 // The tests wait far more than they compute.
 [assembly: Parallelizable(ParallelScope.All)]
-[assembly: LevelOfParallelism(6)]
+[assembly: LevelOfParallelism(8)]
 [assembly: FixtureLifeCycle(LifeCycle.InstancePerTestCase)]

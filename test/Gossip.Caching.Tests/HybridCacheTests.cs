@@ -119,14 +119,6 @@ public sealed class HybridCacheTests
         Assert.That(() => services.AddHybridCache().AddGossipInvalidation(), Throws.InvalidOperationException.With.Message.Contains("WithGossipBackplane"));
     }
 
-    [Test]
-    public async Task Removing_before_the_host_has_started_fails_and_says_why()
-    {
-        await using var hosts = new GossipHosts();
-        HybridCache cache = hosts.Build(services => services.AddHybridCache().AddGossipInvalidation()).Services.GetRequiredService<HybridCache>();
-        Assert.That(async () => await cache.RemoveAsync("price"), Throws.InvalidOperationException.With.Message.Contains("has not started"));
-    }
-
     private static async Task<HybridCache[]> StartAsync(
         GossipHosts hosts, int count, bool includeSet = false, Action<IServiceCollection>? configure = null)
     {

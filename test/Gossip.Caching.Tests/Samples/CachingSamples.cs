@@ -1,3 +1,4 @@
+using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -47,6 +48,15 @@ internal static class CachingSamples
         await database.SavePriceAsync(product, price);
         await cache.RemoveAsync($"price:{product}", options => options.SetSkipBackplaneNotifications(false));
         #endregion
+    }
+
+    public static FusionCache CreateFusionCache(Messenger messenger)
+    {
+        #region caching: create a fusion cache
+        var cache = new FusionCache(new FusionCacheOptions { WaitForInitialBackplaneSubscribe = true });
+        cache.SetupBackplane(new GossipBackplane(cache, messenger));
+        #endregion
+        return cache;
     }
 
     public static void AddBoth(IServiceCollection services, IConfiguration configuration)

@@ -1,0 +1,83 @@
+using Gossip.Caching.Hybrid;
+using Gossip.Messaging;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.Logging;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Connects the <see cref="HybridCache"/> of all instances of a service over a Gossip cluster.</summary>
+public static class GossipHybridCacheExtensions
+{
+    /// <summary>
+    /// Lets <see cref="HybridCache.RemoveAsync(string, CancellationToken)"/> and <see cref="HybridCache.RemoveByTagAsync(string, CancellationToken)"/>
+    /// take effect on all instances of the application. An instance that missed notices invalidates all its entries. Adds the cluster and its
+    /// <see cref="Messenger"/> to the host, unless they are there.
+    /// </summary>
+    /// <typeparam name="TBuilder">The type of the builder.</typeparam>
+    /// <param name="builder">
+    /// The result of <c>AddHybridCache</c> or <c>AddKeyedHybridCache</c>. It does not name its cache. So this connects the cache that was added last,
+    /// and the one without a key if that is not connected yet.
+    /// </param>
+    /// <param name="includeSet">
+    /// Whether <see cref="HybridCache.SetAsync"/> removes the former value from the other instances, too. Leave it out if the cache is only filled
+    /// with it.
+    /// </param>
+    /// <param name="cluster">The name with which the cluster was added; by default the one without a name.</param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="InvalidOperationException">The cache is connected already, or is not the framework's own.</exception>
+    // Generic, so that the compiler prefers the method of this name in Gossip.Caching where both packages are referenced.
+    public static TBuilder AddGossipInvalidation<TBuilder>(this TBuilder builder, bool includeSet = false, string cluster = "")
+        where TBuilder : IHybridCacheBuilder
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        IServiceCollection services = builder.Services;
+        AddMessaging(services, cluster);
+        ServiceDescriptor[] all = [.. services.Where(service => service.ServiceType == typeof(HybridCache))];
+        ServiceDescriptor[] caches =
+            [.. new[] { all.LastOrDefault(), all.LastOrDefault(cache => !cache.IsKeyedService) }.OfType<ServiceDescriptor>().Distinct().Where(CanConnect)];
+        if (caches.Length == 0)
+        {
+            throw new InvalidOperationException(
+                $"{nameof(AddGossipInvalidation)} must be called once for each cache, directly after AddHybridCache or AddKeyedHybridCache, and not for "
+                + "KeyedService.AnyKey. For a FusionCache that is used as a HybridCache, call WithGossipBackplane of the package Gossip.Caching instead.");
+        }
+
+        foreach (ServiceDescriptor cache in caches)
+        {
+            Connect(services, cache, includeSet, cluster);
+        }
+
+        return builder;
+    }
+
+    internal static void AddMessaging(IServiceCollection services, string cluster)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        (cluster.Length == 0 ? services.AddGossip() : services.AddGossip(cluster)).AddMessaging();
+    }
+
+    /// <summary>Only the framework's cache is known to keep its entries in the <see cref="IMemoryCache"/>. A key has to be known before the start.</summary>
+    private static bool CanConnect(ServiceDescriptor cache) =>
+        (cache.IsKeyedService ? cache.KeyedImplementationFactory?.Target?.GetType() : cache.ImplementationType)?.Assembly == typeof(HybridCacheOptions).Assembly
+        && cache.ServiceKey != KeyedService.AnyKey;
+
+    private static void Connect(IServiceCollection services, ServiceDescriptor cache, bool includeSet, string cluster)
+    {
+        // The framework's cache and its wrapper are registered under a key that only this method has.
+        object own = new();
+        services.Add(cache.IsKeyedService
+            ? ServiceDescriptor.KeyedSingleton<object>(own, (provider, _) => cache.KeyedImplementationFactory!(provider, cache.ServiceKey))
+            : ServiceDescriptor.KeyedSingleton(typeof(object), own, cache.ImplementationType!));
+        services.AddKeyedSingleton(own, (provider, _) => new GossipHybridCache(
+            (HybridCache)provider.GetRequiredKeyedService<object>(own),
+            provider.GetRequiredService<IMemoryCache>(),
+            provider.GetRequiredKeyedService<Messenger>(cluster),
+            cache.ServiceKey,
+            includeSet,
+            provider.GetRequiredService<ILogger<GossipHybridCache>>()));
+        services[services.IndexOf(cache)] =
+            ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own));
+        services.OpenWithMessenger((provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own), cluster);
+    }
+}

@@ -1,0 +1,88 @@
+using System.Diagnostics.CodeAnalysis;
+using Gossip.Caching.Notices;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
+
+namespace Gossip.Caching.Hybrid;
+
+/// <summary>
+/// Keeps a value out of the cache if another instance invalidated it while it was loaded. <see cref="HybridCache"/> itself would store it in both
+/// levels. Calls that began before the change may still get that value, and later ones load again.
+/// </summary>
+/// <param name="cache">The framework's cache.</param>
+/// <param name="local">Where it keeps its local entries, under their keys.</param>
+/// <param name="invalidations">The changes of other instances.</param>
+internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidations invalidations)
+{
+    private static readonly HybridCacheEntryOptions NotStored = new()
+    {
+        Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCache,
+    };
+
+    public ValueTask<T> GetOrCreateAsync<TState, T>(Read<TState, T> read, CancellationToken cancellationToken)
+    {
+        long began = invalidations.Count;
+        ValueTask<T> reading = StartAsync(read, began, cancellationToken);
+        return reading.IsCompletedSuccessfully && invalidations.Count == began ? reading : FinishAsync(read, began, reading, cancellationToken);
+    }
+
+    private ValueTask<T> StartAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) => cache.GetOrCreateAsync(
+        read.Key,
+        (Guard: this, Read: read, Began: began),
+        static (load, token) => load.Guard.LoadAsync(load.Read, load.Began, token),
+        read.Options,
+        read.Tags,
+        cancellationToken);
+
+    /// <summary>An exception is the only way for a factory to have nothing stored. It reaches all calls that share the load.</summary>
+    private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
+    {
+        T value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
+        return invalidations.AnySince(began, read.Key, read.Tags) ? throw new OutdatedException<T>(value, began) : value;
+    }
+
+    private async ValueTask<T> FinishAsync<TState, T>(Read<TState, T> read, long began, ValueTask<T> reading, CancellationToken cancellationToken)
+    {
+        long called = began;
+        while (true)
+        {
+            try
+            {
+                T value = await reading.ConfigureAwait(false);
+                if (read.Key is not null && invalidations.AnySince(began, read.Key, read.Tags))
+                {
+                    // The change came while the second level was read, or just after the factory.
+                    local.Remove(read.Key);
+                }
+
+                return value;
+            }
+            catch (OutdatedException<T> outdated) when (outdated.Began >= called)
+            {
+                return await CopyAsync(outdated.Value).ConfigureAwait(false);
+            }
+            catch (OutdatedException<T>)
+            {
+                began = invalidations.Count;
+                reading = StartAsync(read, began, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Each caller gets its own copy of a mutable value, as from the cache. The key is unique, so that no other call shares this one.</summary>
+    private ValueTask<T> CopyAsync<T>(T value) =>
+        cache.GetOrCreateAsync(Guid.NewGuid().ToString("N"), value, static (original, _) => ValueTask.FromResult(original), NotStored);
+
+    /// <summary>The arguments of a read.</summary>
+    internal readonly record struct Read<TState, T>(
+        string Key, TState State, Func<TState, CancellationToken, ValueTask<T>> Factory, HybridCacheEntryOptions? Options, IEnumerable<string>? Tags);
+
+    [SuppressMessage("Design", "CA1064", Justification = "It never leaves this class.")]
+    private sealed class OutdatedException<T>(T value, long began) : Exception("Another instance invalidated the value while it was loaded.")
+    {
+        public T Value => value;
+
+        /// <summary>The number of invalidations before the load.</summary>
+        public long Began => began;
+    }
+}

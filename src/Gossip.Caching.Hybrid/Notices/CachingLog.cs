@@ -1,0 +1,21 @@
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Caching.Notices;
+
+internal static partial class CachingLog
+{
+    [LoggerMessage(120, LogLevel.Information, "Missed changes of {Publisher} on {Topic} (at most {Count}); the local cache is cleared")]
+    public static partial void Missed(this ILogger logger, string publisher, string topic, long count);
+
+    [LoggerMessage(121, LogLevel.Error, "A notice of {Publisher} on {Topic} could not be applied; the local cache may be stale until its entries expire")]
+    public static partial void NotApplied(this ILogger logger, string publisher, string topic, Exception exception);
+
+    [LoggerMessage(122, LogLevel.Error, "The cache does not listen on {Topic}, so it does not learn of changes on other instances")]
+    public static partial void DoesNotListen(this ILogger logger, string topic, Exception exception);
+
+    [LoggerMessage(EventId = 127, Message = "Changes of {Publisher} may have been missed; the local cache is cleared")]
+    public static partial void MayHaveMissed(this ILogger logger, LogLevel level, string publisher);
+
+    [LoggerMessage(128, LogLevel.Warning, "A change of the cache was not announced to the other instances, because the host was not running")]
+    public static partial void NotAnnounced(this ILogger logger);
+}

@@ -1,0 +1,18 @@
+using System.Security.Cryptography;
+using System.Text;
+using Gossip.Messaging;
+
+namespace Gossip.Caching.Notices;
+
+/// <summary>Tells the caches of other instances about one change.</summary>
+/// <param name="Topic">The topic on which it travels.</param>
+/// <param name="Content">What has changed, in the format of that topic.</param>
+internal readonly record struct Notice(string Topic, byte[] Content)
+{
+    /// <summary>Returns a valid topic for a name that contains the name of a cache, and so can have any length.</summary>
+    public static string TopicFor(string name)
+    {
+        byte[] bytes = Encoding.UTF8.GetBytes(name);
+        return bytes.Length <= Messenger.MaximumNameLength ? Encoding.UTF8.GetString(bytes) : Convert.ToHexString(SHA256.HashData(bytes));
+    }
+}

@@ -1,0 +1,134 @@
+using Gossip.Caching.Fusion;
+using Gossip.Caching.Notices;
+using Gossip.Messaging;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using ZiggyCreatures.Caching.Fusion;
+using ZiggyCreatures.Caching.Fusion.Backplane;
+
+namespace Gossip.Caching;
+
+/// <summary>
+/// Carries the notices of one FusionCache to the other instances of the application, and expires its entries if notices were missed. Pass it to
+/// <see cref="IFusionCache.SetupBackplane"/> of a cache that you create yourself. For a cache of the host, call <c>WithGossipBackplane</c>.
+/// </summary>
+public sealed class GossipBackplane : IFusionCacheBackplane
+{
+    private readonly Messenger _messenger;
+    private readonly ILogger _logger;
+
+    /// <summary>The cache may publish before it has subscribed, and only the subscription names the channel.</summary>
+    private readonly TaskCompletionSource<(string Topic, Announcer Announcer)> _channel = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _subscribed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private IFusionCache? _cache;
+    private volatile FusionTarget? _target;
+    private NoticeListener? _listener;
+
+    /// <summary>Creates the backplane of one cache. The cache subscribes in <see cref="IFusionCache.SetupBackplane"/>, and unsubscribes when it is disposed.</summary>
+    /// <param name="cache">The cache.</param>
+    /// <param name="messenger">The messenger. It need not have started.</param>
+    /// <param name="logger">The log; by default none.</param>
+    public GossipBackplane(IFusionCache cache, Messenger messenger, ILogger<GossipBackplane>? logger = null)
+        : this(messenger, logger)
+    {
+        ArgumentNullException.ThrowIfNull(cache);
+        TryServe(cache);
+    }
+
+    /// <summary>Creates the backplane of a cache that is being built. <see cref="TryServe"/> must follow before the messenger starts.</summary>
+    internal GossipBackplane(Messenger messenger, ILogger? logger)
+    {
+        ArgumentNullException.ThrowIfNull(messenger);
+        _messenger = messenger;
+        _logger = logger ?? NullLogger.Instance;
+    }
+
+    /// <summary>Waits until the cache has subscribed, which FusionCache does in the background by default. No later change is missed silently.</summary>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>A task that completes when the other instances know the first subscription.</returns>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task WaitUntilSubscribedAsync(CancellationToken cancellationToken = default) => _subscribed.Task.WaitAsync(cancellationToken);
+
+    /// <inheritdoc />
+    public async ValueTask SubscribeAsync(BackplaneSubscriptionOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        string topic = Notice.TopicFor(options.ChannelName ?? options.CacheName);
+        if (!_channel.Task.IsCompleted)
+        {
+            _channel.TrySetResult((topic, new Announcer(_messenger, new Notice(topic, FusionTarget.Everything), _logger)));
+        }
+
+        FusionTarget target = _target = new FusionTarget(options, () => _cache ?? throw new InvalidOperationException(
+            $"The cache '{options.CacheName}' is not the one that the host has under this name. Give each cache a name of its own."));
+        var listener = new NoticeListener(_messenger, [topic], target, _logger);
+        if (Interlocked.Exchange(ref _listener, listener) is { } former)
+        {
+            await former.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await listener.Subscribed.ConfigureAwait(false);
+        _subscribed.TrySetResult();
+    }
+
+    /// <inheritdoc />
+    public async ValueTask UnsubscribeAsync()
+    {
+        _target = null;
+        if (Interlocked.Exchange(ref _listener, null) is { } listener)
+        {
+            await listener.DisposeAsync().ConfigureAwait(false);
+            (await _channel.Task.ConfigureAwait(false)).Announcer.Close();
+        }
+    }
+
+    /// <summary>Announces a change to the other instances. One that is made before the messenger starts is announced during the start, and one after its stop is logged.</summary>
+    /// <param name="message">The change.</param>
+    /// <param name="options">Not used.</param>
+    /// <param name="token">Not used: the change has been made, so the others have to know.</param>
+    /// <returns>A task that completes when the notice is queued.</returns>
+    public async ValueTask PublishAsync(BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
+    {
+        (string topic, Announcer announcer) = await _channel.Task.ConfigureAwait(false);
+        await announcer.AnnounceAsync(new Notice(topic, BackplaneMessage.ToByteArray(message))).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc />
+    public void Subscribe(BackplaneSubscriptionOptions options) => Wait(() => SubscribeAsync(options));
+
+    /// <inheritdoc />
+    public void Unsubscribe() => Wait(UnsubscribeAsync);
+
+    /// <inheritdoc />
+    public void Publish(BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default) =>
+        Wait(() => PublishAsync(message, options, token));
+
+    /// <summary>Takes the cache to which this backplane belongs.</summary>
+    /// <returns>Whether it had none yet.</returns>
+    internal bool TryServe(IFusionCache cache)
+    {
+        if (Interlocked.CompareExchange(ref _cache, cache, null) is not null)
+        {
+            return false;
+        }
+
+        cache.Events.Memory.Set += (_, stored) => _target?.Stored(stored.Key);
+        return true;
+    }
+
+    /// <summary>Blocks, as the cache's synchronous methods do, without the caller's context: a task that needed it could not complete.</summary>
+    private static void Wait(Func<ValueTask> action)
+    {
+        SynchronizationContext? context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        try
+        {
+            action().AsTask().GetAwaiter().GetResult();
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+        }
+    }
+}
