@@ -12,7 +12,7 @@ public sealed class PackageContentTests
 
     private static readonly string[] Libraries =
     [
-        "Gossip.Caching.Hybrid",
+        "Gossip.Caching.Hybrid", "Gossip.Caching.Output",
         "Gossip", "Gossip.Caching", "Gossip.Dashboard", "Gossip.DataProtection", "Gossip.Hosting", "Gossip.Jobs", "Gossip.Messaging", "Gossip.ServiceDiscovery",
         "Gossip.RateLimiting", "Gossip.SignalR", "Gossip.Simulation", "Gossip.Tls", "Gossip.TransportConformance",
     ];
@@ -68,6 +68,7 @@ public sealed class PackageContentTests
     [TestCase("Gossip.RateLimiting", "Gossip.Messaging")]
     [TestCase("Gossip.Messaging", "Gossip Gossip.Hosting")]
     [TestCase("Gossip.Caching.Hybrid", "Gossip.Messaging Microsoft.Extensions.Caching.Hybrid")]
+    [TestCase("Gossip.Caching.Output", "Gossip.Caching.Hybrid Gossip.Messaging Microsoft.Extensions.Caching.Hybrid")]
     [TestCase("Gossip.Caching", "Gossip.Caching.Hybrid Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
     [TestCase("Gossip.Dashboard", "Cronos DistributedLock.Core Gossip.Jobs Gossip.Messaging")]
     [TestCase("Gossip.Jobs", "Cronos DistributedLock.Core Gossip.Messaging")]

@@ -1,4 +1,6 @@
 using Gossip.Messaging;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -59,6 +61,27 @@ internal static class CachingSamples
         return cache;
     }
 
+    public static void AddOutputCache(IServiceCollection services, IConfiguration configuration)
+    {
+        #region caching: output cache
+        services.AddGossip(configuration.GetSection("Gossip"));
+        services.AddGossipOutputCache();
+        #endregion
+    }
+
+    public static void CachePages(WebApplication app, Database database)
+    {
+        #region caching: evict pages
+        app.UseOutputCache();
+        app.MapGet("/prices", database.ReadPricesAsync).CacheOutput(policy => policy.Tag("prices"));
+        app.MapPut("/prices/{product}", async (string product, decimal price, IOutputCacheStore pages) =>
+        {
+            await database.SavePriceAsync(product, price);
+            await pages.EvictByTagAsync("prices", CancellationToken.None); // on all instances
+        });
+        #endregion
+    }
+
     public static void AddBoth(IServiceCollection services, IConfiguration configuration)
     {
         #region caching: package
@@ -72,5 +95,7 @@ internal static class CachingSamples
     internal abstract class Database
     {
         public abstract Task SavePriceAsync(string product, decimal price);
+
+        public abstract Task<Dictionary<string, decimal>> ReadPricesAsync();
     }
 }

@@ -1,0 +1,72 @@
+using Gossip;
+using Gossip.Caching.Output;
+using Gossip.Messaging;
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Connects the output caches of all instances of an application over a Gossip cluster.</summary>
+public static class GossipOutputCacheExtensions
+{
+    /// <summary>
+    /// Lets <see cref="IOutputCacheStore.EvictByTagAsync"/> take effect on all instances of the application. Pages stay where they were rendered. An
+    /// instance that missed evictions drops all its pages. Adds the output cache, the cluster and its <see cref="Messenger"/>, unless they are there.
+    /// </summary>
+    /// <remarks>Call this before or after <c>AddOutputCache</c>, but after registering a store of your own. A second call changes nothing.</remarks>
+    /// <param name="services">The services.</param>
+    /// <param name="cluster">The name with which the cluster was added; by default the one without a name.</param>
+    /// <returns>The services.</returns>
+    public static IServiceCollection AddGossipOutputCache(this IServiceCollection services, string cluster = "")
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(cluster);
+        if (services.Any(service => service.ServiceType == typeof(RenderGuard)))
+        {
+            return services;
+        }
+
+        GossipHybridCacheExtensions.AddMessaging(services.AddOutputCache(), cluster);
+        services.AddSingleton<RenderGuard>();
+        services.AddOptions<OutputCacheOptions>().Configure<RenderGuard>((options, guard) => options.AddBasePolicy(guard));
+
+        // The store that holds the pages moves to a key that only this method has.
+        object own = new();
+        ServiceDescriptor store = services.Last(service => service.ServiceType == typeof(IOutputCacheStore) && !service.IsKeyedService);
+        services.Add(store switch
+        {
+            { ImplementationInstance: { } instance } => ServiceDescriptor.KeyedSingleton<object>(own, instance),
+            { ImplementationFactory: { } create } => ServiceDescriptor.KeyedSingleton<object>(own, (provider, _) => create(provider)),
+            _ => ServiceDescriptor.KeyedSingleton(typeof(object), own, store.ImplementationType!),
+        });
+        services[services.IndexOf(store)] = ServiceDescriptor.Singleton<IOutputCacheStore>(provider =>
+            Connect((IOutputCacheStore)provider.GetRequiredKeyedService<object>(own), provider, cluster));
+        return services.OpenWithMessenger((provider, _) => Open(provider), cluster);
+    }
+
+    private static GossipOutputCacheStore Connect(IOutputCacheStore pages, IServiceProvider services, string cluster)
+    {
+        RenderGuard guard = services.GetRequiredService<RenderGuard>();
+        var evictions = new Evictions(
+            pages,
+            guard.Invalidations,
+            services.GetRequiredKeyedService<Messenger>(cluster),
+            services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider,
+            services.GetRequiredService<ILogger<GossipOutputCacheStore>>());
+        return pages is IOutputCacheBufferStore buffers
+            ? new GossipOutputCacheBufferStore(buffers, guard, evictions)
+            : new GossipOutputCacheStore(pages, guard, evictions);
+    }
+
+    /// <summary>Creates the store, which then listens.</summary>
+    private static void Open(IServiceProvider services)
+    {
+        if (services.GetRequiredService<IOutputCacheStore>() is not GossipOutputCacheStore and var store)
+        {
+            throw new InvalidOperationException(
+                $"The output cache store {store.GetType()} has replaced the one of {nameof(AddGossipOutputCache)}, so evictions would not reach other "
+                + $"instances. Call {nameof(AddGossipOutputCache)} after registering it.");
+        }
+    }
+}
