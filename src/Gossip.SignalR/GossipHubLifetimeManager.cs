@@ -80,11 +80,11 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         string[] topics = [_topics.All, _topics.Connection(client.Id)];
         Task added = user is null
             ? _audiences.AddAsync(client, topics)
-            : Task.WhenAll(_audiences.AddAsync(client, [.. topics, _topics.User(user)]), _presence.ConnectedAsync(user));
+            : Task.WhenAll(_audiences.AddAsync(client, [.. topics, _topics.User(user)]), _presence.ConnectedAsync(user, client));
         client.WhenClosed(() =>
         {
             _requests.ConnectionClosed(client.Id);
-            return user is null ? Task.CompletedTask : _presence.DisconnectedAsync(user);
+            return user is null ? Task.CompletedTask : _presence.DisconnectedAsync(user, client);
         });
         return added;
     }

@@ -168,6 +168,20 @@ internal sealed class LifetimeManagerTests : HubClusterTests
     }
 
     [Test]
+    public async Task A_user_is_offline_as_soon_as_the_token_of_its_last_client_is_cancelled()
+    {
+        PipeClient client = await ConnectAsync("client", isRemote: false, user: "ada");
+        IPresence presence = _hosts[0].Services.GetRequiredService<IPresence>();
+        var seen = new TaskCompletionSource<(bool, int)>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // The latest callback runs first, so this one comes before that of the lifetime manager.
+        client.ConnectionAborted.Register(() => seen.SetResult((presence.IsOnline("ada"), presence.Users.Count)));
+        client.Abort();
+
+        Assert.That(await seen.Task.WaitAsync(Patience.Limit), Is.EqualTo((false, 0)));
+    }
+
+    [Test]
     public async Task A_user_that_is_not_valid_Unicode_connects_and_gets_messages()
     {
         PipeClient client = await ConnectAsync("client", isRemote: true, user: "half \ud83d");

@@ -37,7 +37,7 @@ internal sealed class HubClient(HubConnectionContext connection, SignalRLog log)
     public static string TooLong(int length) =>
         $"It has {length:N0} bytes, and at most {MaximumMessageLength:N0} are allowed. Send it in parts, or as a stream.";
 
-    /// <summary>Calls a function once when the connection closes. That is before the hub's own <see cref="Hub.OnDisconnectedAsync"/>.</summary>
+    /// <summary>Calls a function once when the connection closes. It does not wait for the hub's own <see cref="Hub.OnDisconnectedAsync"/>.</summary>
     /// <param name="closed">The function. <see cref="FinishAsync"/> awaits its task.</param>
     public void WhenClosed(Func<Task> closed)
     {

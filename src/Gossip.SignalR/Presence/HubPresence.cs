@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Gossip.Messaging;
+using Gossip.SignalR.Clients;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.SignalR.Presence;
@@ -12,7 +13,7 @@ namespace Gossip.SignalR.Presence;
 internal sealed class HubPresence : IPresence, IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, int> _clients = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<HubClient>> _clients = new(StringComparer.Ordinal);
     private readonly Dictionary<string, OnlineUser> _users = new(StringComparer.Ordinal);
     private readonly HashSet<Watcher> _watchers = [];
     private readonly CancellationTokenSource _stopping = new();
@@ -36,7 +37,7 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         {
             lock (_lock)
             {
-                return [.. _users.Values];
+                return [.. _users.Values.Select(WithoutClosedClients).Where(user => user.IsOnline)];
             }
         }
     }
@@ -58,27 +59,33 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(user);
         lock (_lock)
         {
-            return _users.ContainsKey(user);
+            return _users.TryGetValue(user, out OnlineUser? known) && WithoutClosedClients(known).IsOnline;
         }
     }
 
     /// <summary>Counts a client of a user that has connected to this server.</summary>
-    public Task ConnectedAsync(string user)
+    public Task ConnectedAsync(string user, HubClient client)
     {
         lock (_lock)
         {
-            int clients = _clients.GetValueOrDefault(user);
-            _clients[user] = clients + 1;
-            return clients == 0 ? ChangeOwnAsync(user, isThere: true) : Task.CompletedTask;
+            if (_clients.TryGetValue(user, out HashSet<HubClient>? clients))
+            {
+                clients.Add(client);
+                return Task.CompletedTask;
+            }
+
+            _clients[user] = [client];
+            return ChangeOwnAsync(user, isThere: true);
         }
     }
 
     /// <summary>Counts a client of a user that has disconnected.</summary>
-    public Task DisconnectedAsync(string user)
+    public Task DisconnectedAsync(string user, HubClient client)
     {
         lock (_lock)
         {
-            if (--_clients[user] > 0)
+            _clients[user].Remove(client);
+            if (_clients[user].Count > 0)
             {
                 return Task.CompletedTask;
             }
@@ -162,6 +169,12 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
             _log.UserNotShared(exception);
         }
     }
+
+    /// <summary>SignalR can call a hub's <c>OnDisconnectedAsync</c> before <see cref="DisconnectedAsync"/> has run. The client is closed by then.</summary>
+    private OnlineUser WithoutClosedClients(OnlineUser user) =>
+        _clients.TryGetValue(user.Name, out HashSet<HubClient>? clients) && clients.All(client => client.IsClosed)
+            ? new OnlineUser(user.Name, [.. user.Servers.Where(server => server != _messenger.NodeName)])
+            : user;
 
     private OnlineUser[] TakeChanges(Watcher watcher)
     {
