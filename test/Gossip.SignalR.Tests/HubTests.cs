@@ -18,7 +18,7 @@ internal abstract class HubTests
 {
     private readonly List<HubServer> _servers = [];
 
-    protected HubServer First => _servers[0];
+    protected internal HubServer First => _servers[0];
 
     protected HubServer Second => _servers[1];
 
@@ -552,46 +552,10 @@ internal abstract class HubTests
         }
     }
 
-    /// <summary>A measurement: how long a message takes to a client on another server, and how many a second 300 clients get.</summary>
-    [Test, Category("Long"), NonParallelizable]
-    public async Task Messages_reach_300_clients_on_3_servers()
-    {
-        var clients = new List<TestClient>();
-        for (int number = 0; number < 100; number++)
-        {
-            clients.AddRange(await ConnectToEachAsync());
-        }
-
-        var times = new List<double>();
-        for (int round = 0; round < 1100; round++)
-        {
-            TestClient client = clients[1 + (round % 100 * 3)];
-            long sent = Stopwatch.GetTimestamp();
-            await First.Hub.Clients.Client(client.Id).SendAsync("Say", "hello");
-            await client.NextAsync();
-            times.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
-        }
-
-        double[] sorted = [.. times.Skip(100).Order()];
-        const int Count = 1000;
-        long start = Stopwatch.GetTimestamp();
-        for (int number = 0; number < Count; number++)
-        {
-            await First.Hub.Clients.All.SendAsync("Say", "hello");
-        }
-
-        await First.Hub.Clients.All.SendAsync("Say", "end");
-        List<string>[] received = await Task.WhenAll(clients.Select(client => client.UntilAsync("end")));
-        double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-        Assert.That(received.Select(texts => texts.Count), Is.All.EqualTo(Count));
-        await TestContext.Out.WriteLineAsync(
-            $"{GetType().Name}: latency {sorted[500]:0.00} ms (99%: {sorted[990]:0.00} ms), {Count / seconds:N0} messages a second to 300 clients");
-    }
-
     /// <summary>Starts a server, or returns one that is there already.</summary>
     protected abstract Task<HubServer> StartServerAsync(int number);
 
-    protected async Task<TestClient[]> ConnectToEachAsync() =>
+    protected internal async Task<TestClient[]> ConnectToEachAsync() =>
         [await First.ConnectAsync(), await Second.ConnectAsync(), await Third.ConnectAsync()];
 
     /// <summary>Asserts what each client got, in order, and that nothing else came.</summary>
