@@ -28,6 +28,10 @@ internal static class Instance
         // A chat message reaches the visitors of every instance.
         builder.Services.AddSignalR().AddGossip();
 
+        // Each instance caches the price list. A new price reaches all instances, and then evicts it on all.
+        builder.Services.AddGossip().AddMap<decimal>("prices", new ReplicatedMapOptions { ConfirmWrites = true });
+        builder.Services.AddGossipOutputCache();
+
         // The shop accepts 30 logins a minute, whichever instances get them.
         builder.Services.AddRateLimiter(limiters => limiters.AddGossipFixedWindowLimiter("login", limit => (limit.PermitLimit, limit.Window) = (30, TimeSpan.FromMinutes(1))));
 
@@ -43,6 +47,8 @@ internal static class Instance
             var identity = new ClaimsIdentity([new(ClaimTypes.NameIdentifier, name), new(ClaimTypes.Name, name)], CookieAuthenticationDefaults.AuthenticationScheme);
             await context.SignInAsync(new ClaimsPrincipal(identity));
         }).RequireRateLimiting("login");
+        app.UseOutputCache();
+        app.MapGet("/prices", ShopHub.ReadPriceListAsync).CacheOutput(page => page.Tag("prices").Expire(TimeSpan.FromHours(1)));
         app.MapHub<ShopHub>("/hub");
         await app.RunAsync();
     }

@@ -3,13 +3,14 @@ using Gossip;
 using Gossip.Messaging;
 using Gossip.SignalR;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 
 namespace Shop;
 
 /// <summary>What the page talks to.</summary>
 [Authorize]
-internal sealed class ShopHub(Cluster cluster, Messenger messenger, IPresence presence) : Hub
+internal sealed class ShopHub(Cluster cluster, Messenger messenger, IPresence presence, IOutputCacheStore pages) : Hub
 {
     private static readonly Dictionary<string, decimal> FirstPrices = new() { ["Apples"] = 2.40m, ["Bread"] = 3.10m, ["Coffee"] = 2.90m };
 
@@ -22,7 +23,23 @@ internal sealed class ShopHub(Cluster cluster, Messenger messenger, IPresence pr
     public Task Say(string text) => Clients.All.SendAsync("said", Context.UserIdentifier, text);
 
     /// <summary>Changes a price on all instances.</summary>
-    public Task SetPrice(string product, decimal price) => _prices.SetAsync(product, price).AsTask();
+    public async Task SetPrice(string product, decimal price)
+    {
+        await _prices.SetAsync(product, price);
+        await pages.EvictByTagAsync("prices", CancellationToken.None);
+    }
+
+    /// <summary>The page /prices.</summary>
+    public static async Task<Dictionary<string, decimal>> ReadPriceListAsync(Messenger messenger)
+    {
+        var list = new Dictionary<string, decimal>();
+        foreach ((string product, decimal first) in FirstPrices)
+        {
+            list[product] = await messenger.Map<decimal>("prices").ReadAsync(product) is { IsFound: true } price ? price.Value : first;
+        }
+
+        return list;
+    }
 
     /// <summary>The prices, and each change from now on.</summary>
     public async IAsyncEnumerable<KeyValuePair<string, decimal>> Prices([EnumeratorCancellation] CancellationToken cancellationToken)

@@ -60,7 +60,7 @@ internal sealed partial class ShopProcess : IAsyncDisposable
     }
 
     /// <summary>Returns the program that was built together with these tests.</summary>
-    private static string Program()
+    public static string Program()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         string output = Path.Combine("bin", folder.Parent!.Name, folder.Name);
