@@ -30,6 +30,18 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
     /// <summary>Returns the number that stands for a type of requests.</summary>
     public static ulong TypeOf(string name) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name));
 
+    /// <summary>Sends a request or an answer. An idle link writes it on the caller's thread, which saves waking another.</summary>
+    public static ValueTask SendAsync(Connection connection, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
+    {
+        if (!connection.TrySend(ExchangeKind.Requests, message, rented: null, trace))
+        {
+            return connection.SendAsync(ExchangeKind.Requests, message, trace, cancellationToken);
+        }
+
+        connection.Flush(onThisThread: true);
+        return default;
+    }
+
     /// <summary>Whether a member that asks is this node, or is live and has shown a key that is still valid.</summary>
     public bool IsTrusted(Member asker) => asker.Name == context.Name
         || (peers.FindConnection(asker.Name) is { IsOutdated: false } && context.Cluster.TryGetMember(asker.Name, out Member? member) && member.IsLive);
@@ -175,7 +187,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
             request.Span[0] = (byte)RequestOperation.Ask;
             BinaryPrimitives.WriteUInt64LittleEndian(request.Span[1..], number);
             BinaryPrimitives.WriteUInt64LittleEndian(request.Span[(1 + sizeof(ulong))..], question.Type);
-            await connection.SendAsync(ExchangeKind.Requests, request, question.Trace, cancellationToken);
+            await SendAsync(connection, request, question.Trace, cancellationToken);
             return connection.Peer.Connection == connection ? await waiting.Answer.AwaitAsync(cancellationToken) : null;
         }
         catch (OperationCanceledException)

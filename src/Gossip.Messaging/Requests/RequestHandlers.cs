@@ -88,14 +88,15 @@ internal sealed class RequestHandlers(MessengerContext context)
             }
         }
 
-        context.Errands.Start("answering a request", async stopping =>
+        // Not through the strand: each change of thread delays the answer.
+        Task answering = context.Host.RunAsideAsync(async () =>
         {
-            using CancellationTokenRegistration registration = stopping.UnsafeRegister(static request => ((CancellationTokenSource)request!).Cancel(), cancelled);
+            using CancellationTokenRegistration registration = context.Host.Stopping.UnsafeRegister(
+                static request => ((CancellationTokenSource)request!).Cancel(), cancelled);
             using var abandoned = new Deadline(Timeout.InfiniteTimeSpan, context.Time, cancelled.Token);
             try
             {
-                Memory<byte> answer = await Aside.RunAsync(() => AnswerAsync(request, connection.Member, abandoned.Token));
-                await SendAsync(connection, number, answer, cancelled.Token);
+                await SendAsync(connection, number, await AnswerAsync(request, connection.Member, abandoned.Token), cancelled.Token);
             }
             catch (OperationCanceledException)
             {
@@ -111,6 +112,7 @@ internal sealed class RequestHandlers(MessengerContext context)
                 _requests.Return(connection, request.Bytes.Length);
             }
         });
+        context.Errands.Start("answering a request", _ => answering);
     }
 
     private async ValueTask SendAsync(Connection connection, ulong number, Memory<byte> answer, CancellationToken cancellationToken)
@@ -124,7 +126,7 @@ internal sealed class RequestHandlers(MessengerContext context)
 
         try
         {
-            await connection.SendAsync(ExchangeKind.Requests, Address(answer, number), trace: null, cancellationToken);
+            await RequestExchange.SendAsync(connection, Address(answer, number), trace: null, cancellationToken);
         }
         finally
         {
