@@ -12,9 +12,8 @@ namespace Gossip.RateLimiting.Sharing;
 /// </summary>
 internal sealed class Participant : IAsyncDisposable
 {
-    /// <summary>How long a stop waits for the next owner to take the counts.</summary>
-    private static readonly TimeSpan TimeToHandOver = TimeSpan.FromSeconds(2);
-
+    /// <summary>How long a stop waits for the next owner to take the counts: 2 s, or as long as a question waits.</summary>
+    private readonly TimeSpan _timeToHandOver;
     private readonly CancellationTokenSource _ending = new();
     private readonly Messenger _messenger;
     private readonly ReplicatedMap<byte[]> _listed;
@@ -30,6 +29,7 @@ internal sealed class Participant : IAsyncDisposable
     {
         options.Validate();
         (_messenger, Time) = (messenger, node.TimeProvider);
+        _timeToHandOver = TimeSpan.FromSeconds(Math.Max(2, options.Timeout.TotalSeconds));
         _listed = messenger.Map<byte[]>("gossip: rate limits", new ReplicatedMapOptions { Scope = MessageScope.Application });
         Decider = new Decider(messenger.NodeName, options, Time, logger);
         _meter = RateLimitMetrics.Create(node, Decider);
@@ -154,7 +154,7 @@ internal sealed class Participant : IAsyncDisposable
     private async Task HandOverAsync()
     {
         var handedOver = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using (Time.CreateTimer(_ => handedOver.TrySetResult(), null, TimeToHandOver, Timeout.InfiniteTimeSpan))
+        using (Time.CreateTimer(_ => handedOver.TrySetResult(), null, _timeToHandOver, Timeout.InfiniteTimeSpan))
         {
             // The owner holds questions back meanwhile, so that none reaches the next owner before the counts do.
             Decider.Change(roster =>
