@@ -55,4 +55,4 @@ internal sealed class Application(string name) : IAsyncDisposable
 internal sealed record Phase(int Callers, int Decisions, bool Pauses);
 
 /// <summary>How long a phase took on one instance, and its decisions in microseconds.</summary>
-internal sealed record Result(double Seconds, double Median, double Percentile99);
+internal sealed record Result(double Seconds, double Percentile10, double Median, double Percentile99);

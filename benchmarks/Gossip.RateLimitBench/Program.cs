@@ -39,9 +39,9 @@ return await root.Parse(args).InvokeAsync();
 // The systems take turns, because the load of a shared machine changes. The first rounds let .NET compile the hot code, and do not count.
 static async Task CompareAsync(Application[] systems, int rounds)
 {
-    const int Warming = 4;
+    const int Warming = 3;
     var paced = new Phase(Callers: 1, Decisions: 250, Pauses: true);
-    var busy = new Phase(Callers: 64, Decisions: 400, Pauses: false);
+    var busy = new Phase(Callers: 64, Decisions: 200, Pauses: false);
     List<(Application System, Result[] Paced, Result[] Busy)> results = [];
     foreach (Application system in Enumerable.Repeat(systems, Warming + rounds).SelectMany(round => round))
     {
@@ -54,6 +54,7 @@ static async Task CompareAsync(Application[] systems, int rounds)
         Console.WriteLine(JsonSerializer.Serialize(new
         {
             who = own.Key.Name,
+            p10_us = Median(own.Select(round => round.Paced.Max(result => result.Percentile10))),
             median_us = Median(own.Select(round => round.Paced.Max(result => result.Median))),
             p99_us = Median(own.Select(round => round.Paced.Max(result => result.Percentile99))),
             median_us_by_instance = Enumerable.Range(0, Application.Instances).Select(i => Median(own.Select(round => round.Paced[i].Median))),
