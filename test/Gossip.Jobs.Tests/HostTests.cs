@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.Jobs.Tests;
 
 /// <summary>An unchanged background service in real hosts. Each test waits for the pause of a cluster's first instance.</summary>
-[Category("Long")]
 public sealed class HostTests : IAsyncDisposable
 {
     private readonly HostFixture _hosts = new();
@@ -71,6 +70,27 @@ public sealed class HostTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_service_that_cannot_be_created_stops_the_host()
+    {
+        IHost host = await _hosts.StartAsync(services => services.AddHostedServiceOnOneInstance<Worker>().AddGossip(_hosts.Quick("a")));
+
+        await Eventually.Async(() => IsStopping(host));
+
+        Assert.That(_hosts.Log.Entries.Select(entry => entry.Text), Has.Some.StartsWith("BackgroundService failed Unable to resolve service"));
+    }
+
+    [Test]
+    public async Task A_service_with_a_life_cycle_goes_through_all_its_stages()
+    {
+        IHost host = await _hosts.StartAsync(services => services.AddSingleton(_events).AddHostedServiceOnOneInstance<Stages>().AddGossip(_hosts.Quick("a")));
+        await WaitForAsync("started");
+
+        await host.StopAsync();
+
+        Assert.That(_events.ToList(), Is.EqualTo(new[] { "starting", "start", "started", "stopping", "stop", "stopped" }));
+    }
+
+    [Test]
     public async Task A_job_runs_in_a_cluster_with_a_name()
     {
         IHost host = await _hosts.StartAsync(services =>
@@ -99,6 +119,27 @@ public sealed class HostTests : IAsyncDisposable
         });
 
     private sealed record Script(string Name, EventLog<string> Events, Func<CancellationToken, Task> Work);
+
+    private sealed class Stages(EventLog<string> events) : IHostedLifecycleService
+    {
+        public Task StartingAsync(CancellationToken cancellationToken) => NoteAsync("starting");
+
+        public Task StartAsync(CancellationToken cancellationToken) => NoteAsync("start");
+
+        public Task StartedAsync(CancellationToken cancellationToken) => NoteAsync("started");
+
+        public Task StoppingAsync(CancellationToken cancellationToken) => NoteAsync("stopping");
+
+        public Task StopAsync(CancellationToken cancellationToken) => NoteAsync("stop");
+
+        public Task StoppedAsync(CancellationToken cancellationToken) => NoteAsync("stopped");
+
+        private Task NoteAsync(string stage)
+        {
+            events.Add(stage);
+            return Task.CompletedTask;
+        }
+    }
 
     private sealed class Worker : BackgroundService
     {

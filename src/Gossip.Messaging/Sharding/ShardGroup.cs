@@ -23,7 +23,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>The timestamps from which shards that no member holds can be taken.</summary>
     private readonly long[] _freeAt = new long[count];
 
-    /// <summary>The peers that held shards when their links ended, if that is the reason for the pause.</summary>
+    /// <summary>The peers that had shards, or were due to, when their links ended, if that is the reason for the pause.</summary>
     private readonly Peer?[] _lostWith = new Peer?[count];
 
     /// <summary>The shards that the application was told to begin, and not yet to stop.</summary>
@@ -78,12 +78,8 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>Removes a member that may still work on its shards for a while.</summary>
     public void Remove(ShardMember member)
     {
-        Reserve(shard => member.Held[shard] || member.Draining[shard] || DueTo(shard) == member);
-        for (int shard = 0; shard < count; shard++)
-        {
-            _lostWith[shard] = member.Held[shard] ? member.Connection?.Peer : _lostWith[shard];
-        }
-
+        Reserve(shard => member.Held[shard] || DueTo(shard) == member, member.Connection?.Peer);
+        Reserve(shard => member.Draining[shard]);
         _others.Remove(member);
         _rendezvous.Remove(member);
         Settle(hasNews: false);
@@ -262,12 +258,12 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     private bool IsDraining(int shard) => _others.Exists(member => member.Draining[shard]);
 
     /// <summary>Leaves shards alone for the pause, because a member may still work on them, or is about to begin.</summary>
-    private void Reserve(Func<int, bool> condition)
+    private void Reserve(Func<int, bool> condition, Peer? lostWith = null)
     {
         long freeAt = time.After(time.GetTimestamp(), pause);
         for (int shard = 0; shard < count; shard++)
         {
-            (_freeAt[shard], _lostWith[shard]) = condition(shard) ? (freeAt, null) : (_freeAt[shard], _lostWith[shard]);
+            (_freeAt[shard], _lostWith[shard]) = condition(shard) ? (freeAt, lostWith) : (_freeAt[shard], _lostWith[shard]);
         }
     }
 

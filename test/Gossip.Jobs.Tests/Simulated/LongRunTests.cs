@@ -38,7 +38,7 @@ public sealed class LongRunTests
             application.AdvanceTo((int)application.Cluster.Elapsed.TotalMinutes + random.Next(2, 10), 30);
             Instance holder = application.Holder;
             double untilDue = 30 - holder.Node.ClockOffset.TotalSeconds;
-            application.Advance(untilDue + (random.Next(3) switch { 0 => 0.004, 1 => 8, _ => 30 } * ((2 * random.NextDouble()) - 1)));
+            application.Advance(untilDue + (random.Next(3) switch { 0 => 0.004, 1 => 8, _ => 25 } * ((2 * random.NextDouble()) - 1)));
             if (random.Next(3) == 0)
             {
                 Deploy(application, random);

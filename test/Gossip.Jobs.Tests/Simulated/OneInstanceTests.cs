@@ -62,6 +62,21 @@ public sealed class OneInstanceTests
     }
 
     [Test]
+    public void After_a_kill_of_all_but_one_the_service_moves_within_a_second([Range(0, 2)] int survivor)
+    {
+        using Application application = Create().With(instances: 4);
+        Instance last = application.Running.Except([application.Holder]).ElementAt(survivor);
+
+        foreach (Instance instance in application.Running.Except([last]))
+        {
+            instance.Crash();
+        }
+
+        application.Advance(1);
+        Assert.That(application.Working, Is.EqualTo(new[] { last }));
+    }
+
+    [Test]
     public void After_the_loss_of_a_machine_the_service_moves_within_20_s()
     {
         using Application application = Create().With(instances: 3);
