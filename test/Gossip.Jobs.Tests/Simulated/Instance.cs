@@ -51,11 +51,14 @@ internal sealed class Instance
     {
         _application.Working.Remove(this);
         Node.Crash(kind);
-        _application.Cluster.Run(() =>
+
+        // Ends what is left of the process, which no longer reaches the others.
+        _ = _application.Cluster.Simulator.Start(async () =>
         {
             _aborting.Cancel();
-            return Task.CompletedTask;
+            await _messenger.DisposeAsync();
         });
+        _application.Advance(0);
     }
 
     public IDisposable CutOff() => _application.Cluster.Network.Divide([Node.Transport]);

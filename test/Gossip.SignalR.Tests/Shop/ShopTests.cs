@@ -44,6 +44,7 @@ internal sealed class ShopTests
         await SayAsync(bob, "So am I");
         await HearAsync(ada, "So am I");
         Assert.That(await ada.EvaluateAsync("document.getElementById('login').hidden"), Is.EqualTo("true"), "nobody had to log in again");
+        await bob.WaitUntilAsync("document.getElementById('offer').innerText.includes('from shop-')", Patience.Limit);
     }
 
     [Test]
