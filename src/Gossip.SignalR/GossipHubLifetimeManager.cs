@@ -182,7 +182,11 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
             throw new IOException($"Connection '{connectionId}' does not exist.");
         }
 
-        cancellationToken.ThrowIfCancellationRequested();
+        if (cancellationToken.IsCancellationRequested)
+        {
+            await Task.FromCanceled(cancellationToken); // a TaskCanceledException, as on one server
+        }
+
         try
         {
             object? result = await _requests.SendAsync(connectionId, typeof(T), Timeout.InfiniteTimeSpan, SendCallAsync, cancellationToken);

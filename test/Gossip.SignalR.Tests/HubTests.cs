@@ -442,7 +442,7 @@ internal abstract class HubTests
         await Assert.ThatAsync(() => First.Hub.Clients.All.SendAsync("Say", "never", cancelled), Throws.InstanceOf<OperationCanceledException>());
         await Assert.ThatAsync(
             () => First.Hub.Clients.Clients([clients[1].Id]).SendAsync("Say", "never", cancelled), Throws.InstanceOf<OperationCanceledException>());
-        await Assert.ThatAsync(() => First.Hub.Clients.Client(clients[1].Id).InvokeAsync<int>("Add", cancelled), Throws.InstanceOf<OperationCanceledException>());
+        await Assert.ThatAsync(() => First.Hub.Clients.Client(clients[1].Id).InvokeAsync<int>("Add", cancelled), Throws.TypeOf<TaskCanceledException>());
         await First.Hub.Clients.Group("empty").SendAsync("Say", "never", cancelled);
         await AssertReceivedAsync(clients, [], [], []);
     }
