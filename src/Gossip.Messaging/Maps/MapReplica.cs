@@ -115,7 +115,13 @@ internal sealed class MapReplica
     public MapImage Save() => Locked(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
 
     /// <inheritdoc cref="IExchange.HasSentAll"/>
-    public bool HasSentAll(Connection connection) => Locked(() => _links.Find(connection) is not { } link || (link.HasSentAll && !_loading.Holds(link)));
+    public bool HasSentAll(Connection connection) => Locked(() =>
+    {
+        // A flush includes the renewals that would wait for the next tick.
+        _lifetimes.SendRenewals();
+        Pump();
+        return _links.Find(connection) is not { } link || (link.HasSentAll && !_loading.Holds(link));
+    });
 
     /// <inheritdoc cref="MapEntries.Set"/>
     /// <returns>What completes when the other members have the write, if it has to wait for them.</returns>
