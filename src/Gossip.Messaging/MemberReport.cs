@@ -33,6 +33,9 @@ public sealed class MemberReport
     /// <summary>The member's <see cref="Messenger.LinkCount"/>; <see langword="null"/> if it has no messenger.</summary>
     public int? LinkCount { get; }
 
+    /// <summary>The member's first 16 maps. Empty if its version of this library does not report them.</summary>
+    public IReadOnlyList<MapStatistics> Maps { get; init; } = [];
+
     /// <summary>Creates the report of a node in this process.</summary>
     /// <param name="cluster">The node.</param>
     /// <param name="messenger">Its messenger, if it has one.</param>
@@ -46,7 +49,10 @@ public sealed class MemberReport
             from member in cluster.Members
             let estimate = cluster.GetRoundTrip(member)
             where estimate.HasValue
-            select KeyValuePair.Create(member.Name, estimate.Value.Smoothed));
+            select KeyValuePair.Create(member.Name, estimate.Value.Smoothed))
+        {
+            Maps = [.. messenger?.GetStatistics().MapDetails.Take(MapReports.MostMaps) ?? []],
+        };
     }
 
     /// <summary>Returns the member's smoothed round trip to another one.</summary>
@@ -62,12 +68,12 @@ public sealed class MemberReport
     /// <returns>The report, or <see langword="null"/> if the bytes are none.</returns>
     internal static MemberReport? Read(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < HeaderLength || (bytes.Length - HeaderLength) % EntryLength != 0)
+        if (MapReports.Read(ref bytes) is not { } maps || bytes.Length < HeaderLength || (bytes.Length - HeaderLength) % EntryLength != 0)
         {
             return null;
         }
 
-        var report = new MemberReport(BinaryPrimitives.ReadInt32LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(int)..]), []);
+        var report = new MemberReport(BinaryPrimitives.ReadInt32LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(int)..]), []) { Maps = maps };
         for (bytes = bytes[HeaderLength..]; !bytes.IsEmpty; bytes = bytes[EntryLength..])
         {
             report._roundTrips[BinaryPrimitives.ReadUInt64LittleEndian(bytes)] = BinaryPrimitives.ReadUInt32LittleEndian(bytes[sizeof(ulong)..]);
@@ -76,7 +82,7 @@ public sealed class MemberReport
         return report;
     }
 
-    internal byte[] Write()
+    internal byte[] Write(bool includesMaps)
     {
         byte[] bytes = new byte[HeaderLength + (_roundTrips.Count * EntryLength)];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, HealthScore);
@@ -89,7 +95,7 @@ public sealed class MemberReport
             rest = rest[EntryLength..];
         }
 
-        return bytes;
+        return includesMaps ? [.. MapReports.Write(Maps), .. bytes] : bytes;
     }
 
     private static ulong NumberOf(string name) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name));

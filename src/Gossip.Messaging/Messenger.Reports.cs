@@ -38,8 +38,8 @@ public sealed partial class Messenger
         ArgumentNullException.ThrowIfNull(member);
         try
         {
-            // Not through Request: a page that asks every second would fill the traces.
-            var question = new Question(RequestExchange.TypeOf(ReportRequest), new byte[RequestExchange.RequestHeaderLength]);
+            // Not through Request: a page that asks every second would fill the traces. The one byte of the request asks for the maps too.
+            var question = new Question(RequestExchange.TypeOf(ReportRequest), new byte[RequestExchange.RequestHeaderLength + 1]);
             return MemberReport.Read((await _parts.Requests.AskAsync(member, question, cancellationToken)).Span);
         }
         catch (RequestFailedException)
@@ -49,5 +49,5 @@ public sealed partial class Messenger
     }
 
     private void AnswerReports() =>
-        Request<byte[], byte[]>(ReportRequest).Answer((_, _, _) => ValueTask.FromResult(MemberReport.Of(Cluster, this).Write()));
+        Request<byte[], byte[]>(ReportRequest).Answer((request, _, _) => ValueTask.FromResult(MemberReport.Of(Cluster, this).Write(includesMaps: request.Length > 0)));
 }

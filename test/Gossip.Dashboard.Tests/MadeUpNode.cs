@@ -33,7 +33,7 @@ internal sealed class MadeUpNode : INode
 
     public IReadOnlyList<Member> Neighbours => HasMessenger ? [.. Members.Skip(1)] : [];
 
-    public string? Messages => HasMessenger ? "12 messages published, 30 received, 0 missed; map prices: 3" : null;
+    public string? Messages => HasMessenger ? "12 messages published, 30 received, 0 missed" : null;
 
     /// <summary>The number of watches that are open.</summary>
     public int Watches { get; private set; }
@@ -43,6 +43,9 @@ internal sealed class MadeUpNode : INode
 
     /// <summary>What asking a member involves.</summary>
     public Func<CancellationToken, Task> Asking { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>The maps of a member, by its name.</summary>
+    public Func<string, MapStatistics[]> MapsOf { get; init; } = _ => [];
 
     public static Member Create(string name, int number, MemberState state = MemberState.Alive, string metadata = "") => new(
         name, new IPEndPoint(new IPAddress([10, 0, (byte)(number >> 8), (byte)number]), 7946), Encoding.UTF8.GetBytes(metadata), state);
@@ -92,7 +95,10 @@ internal sealed class MadeUpNode : INode
                    let to = NumberOf(other)
                    let microseconds = 180 + (own * 7 % 50) + (to * 13 % 90) + (own % 3 == to % 3 ? 0 : 900) + (own % 97 == 11 || to % 97 == 11 ? 9000 : 0)
                    select KeyValuePair.Create(other.Name, TimeSpan.FromMicroseconds(microseconds)),
-            ]);
+            ])
+        {
+            Maps = MapsOf(member.Name),
+        };
     }
 
     private static int NumberOf(Member member) => int.Parse(member.Name[(member.Name.LastIndexOf('-') + 1)..], System.Globalization.CultureInfo.InvariantCulture);

@@ -21,7 +21,7 @@ internal interface INode
     /// <summary>The members that can be asked for their reports.</summary>
     IReadOnlyList<Member> Neighbours { get; }
 
-    /// <summary>What its messenger has done and holds; <see langword="null"/> if it has none.</summary>
+    /// <summary>What its messenger has done; <see langword="null"/> if it has none.</summary>
     string? Messages { get; }
 
     /// <summary>What the node itself measures; <see langword="null"/> before it has started.</summary>

@@ -19,7 +19,6 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
 
     public string? Messages => messenger?.Current?.GetStatistics() is { } all
         ? $"{all.Published:N0} messages published, {all.Received:N0} received, {all.Missed:N0} missed, {all.Gaps:N0} gaps of unknown size"
-            + string.Concat(all.Maps.Take(10).Select(map => $"; map {map.Key}: {map.Value:N0}"))
         : null;
 
     public MemberReport? Report() => cluster.Current is { } current ? MemberReport.Of(current, messenger?.Current) : null;

@@ -75,6 +75,7 @@ internal static class PageJson
             json.WriteNumber("links", links);
         }
 
+        WriteMaps(json, report.Maps);
         json.WriteStartArray("us");
         foreach (uint roundTrip in roundTrips)
         {
@@ -84,6 +85,23 @@ internal static class PageJson
         json.WriteEndArray();
         json.WriteEndObject();
     });
+
+    private static void WriteMaps(Utf8JsonWriter json, IReadOnlyList<MapStatistics> maps)
+    {
+        json.WriteStartArray("maps");
+        foreach (MapStatistics map in maps)
+        {
+            json.WriteStartObject();
+            json.WriteString("name", map.Name);
+            json.WriteNumber("entries", map.Entries);
+            json.WriteNumber("bytes", map.Bytes);
+            json.WriteNumber("evicted", map.Evicted);
+            json.WriteBoolean("behind", map.IsBehind);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
 
     private static string StateOf(MemberState state) => state switch
     {

@@ -1,0 +1,96 @@
+using System.Buffers;
+using MessagePack;
+
+namespace Gossip.Messaging;
+
+/// <summary>
+/// What a <see cref="MemberReport"/> says of maps. It stands before the rest, and only if the asker wants it: four bytes that no health score has, and a
+/// MessagePack array with one array for each map. Later versions add to the end of those.
+/// </summary>
+internal static class MapReports
+{
+    /// <summary>A report names no more maps than this.</summary>
+    public const int MostMaps = 16;
+
+    private const int Fields = 6;
+
+    private static ReadOnlySpan<byte> Mark => [0xFF, 0xFF, 0xFF, 0xFF];
+
+    public static byte[] Write(IReadOnlyList<MapStatistics> maps)
+    {
+        if (maps.Count == 0)
+        {
+            return [];
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        output.Write(Mark);
+        var writer = new MessagePackWriter(output);
+        writer.WriteArrayHeader(maps.Count);
+        foreach (MapStatistics map in maps)
+        {
+            writer.WriteArrayHeader(Fields);
+            writer.Write(map.Name);
+            writer.Write(map.Entries);
+            writer.Write(map.Bytes);
+            writer.Write(map.IsBehind);
+            writer.Write(map.Evicted);
+            writer.Write(map.Expired);
+        }
+
+        writer.Flush();
+        return output.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Takes the maps from the start of a report, if it has any.</summary>
+    /// <returns>The maps, or <see langword="null"/> if they are malformed.</returns>
+    public static List<MapStatistics>? Read(ref ReadOnlySpan<byte> report)
+    {
+        List<MapStatistics> maps = [];
+        if (!report.StartsWith(Mark))
+        {
+            return maps;
+        }
+
+        try
+        {
+            var reader = new MessagePackReader(report[Mark.Length..].ToArray());
+            for (int left = reader.ReadArrayHeader(); left > 0; left--)
+            {
+                int fields = reader.ReadArrayHeader();
+                if (fields < Fields || maps.Count == MostMaps || reader.ReadString() is not { Length: <= Messenger.MaximumNameLength } name)
+                {
+                    return null;
+                }
+
+                maps.Add(new MapStatistics
+                {
+                    Name = name,
+                    Entries = reader.ReadInt32(),
+                    Bytes = reader.ReadInt64(),
+                    IsBehind = reader.ReadBoolean(),
+                    Evicted = reader.ReadInt64(),
+                    Expired = reader.ReadInt64(),
+                });
+                for (; fields > Fields; fields--)
+                {
+                    // Skipping nested values would recurse as deep as the sender likes.
+                    if (reader.NextMessagePackType is MessagePackType.Array or MessagePackType.Map)
+                    {
+                        return null;
+                    }
+
+                    reader.Skip();
+                }
+            }
+
+            report = report[(Mark.Length + (int)reader.Consumed)..];
+            return maps;
+        }
+        catch (Exception)
+        {
+            // The reader throws several types, some of them undocumented.
+            return null;
+        }
+    }
+}

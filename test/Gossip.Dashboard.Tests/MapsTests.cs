@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+using Gossip.Messaging;
+
+namespace Gossip.Dashboard.Tests;
+
+/// <summary>What the page shows of the members' maps.</summary>
+internal sealed class MapsTests
+{
+    private static MadeUpNode Node => new(2)
+    {
+        MapsOf = member => [new MapStatistics { Name = "<b>carts", Entries = 1200, Bytes = 3 << 19, Evicted = 7, IsBehind = member == "shop-2" }],
+    };
+
+    [Test]
+    public async Task The_data_has_the_entries_and_bytes_of_each_map()
+    {
+        await using Site site = await Site.StartAsync(Node);
+
+        JsonNode map = JsonNode.Parse((await site.GetAsync(accept: "application/json")).Body)!["reports"]![0]!["maps"]!.AsArray().Single()!;
+
+        Assert.That(((string)map["name"]!, (int)map["entries"]!, (int)map["bytes"]!, (int)map["evicted"]!), Is.EqualTo(("<b>carts", 1200, 3 << 19, 7)));
+    }
+
+    [Test]
+    [Category("Long")]
+    public async Task The_page_shows_each_copy_and_first_the_one_that_is_behind()
+    {
+        await using Site site = await Site.StartAsync(Node, isReal: true);
+        await using Chromium browser = await Chromium.StartAsync();
+        await browser.OpenAsync(site.Address);
+
+        await browser.WaitUntilAsync("document.querySelectorAll('#shared:not([hidden]) #copies tr').length === 2", Patience.Limit);
+
+        Assert.That(
+            await browser.EvaluateAsync("[...document.querySelectorAll('#copies td')].map(cell => cell.textContent).join('|')"),
+            Is.EqualTo("<b>carts|shop-2|1,200|1.5 MiB|7|behind|<b>carts|shop-1|1,200|1.5 MiB|7|current"));
+        await browser.AttachPictureAsync("maps");
+        Assert.That(browser.Complaints, Is.Empty);
+    }
+}
