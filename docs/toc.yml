@@ -8,6 +8,7 @@
   - href: signalr.md
   - href: data-protection.md
   - href: rate-limits.md
+  - href: sessions.md
   - href: caching.md
   - href: jobs.md
   - href: messaging.md
@@ -41,6 +42,7 @@
 - name: Measurements
   items:
   - href: measurements/benchmarks.md
+  - href: measurements/sessions.md
   - href: measurements/performance.md
   - href: measurements/rate-limits.md
   - href: measurements/reliability.md

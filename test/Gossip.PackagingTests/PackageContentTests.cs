@@ -15,6 +15,7 @@ public sealed class PackageContentTests
         "Gossip.Caching.Hybrid", "Gossip.Caching.Output",
         "Gossip", "Gossip.Caching", "Gossip.Dashboard", "Gossip.DataProtection", "Gossip.Hosting", "Gossip.Jobs", "Gossip.Messaging", "Gossip.ServiceDiscovery",
         "Gossip.RateLimiting", "Gossip.SignalR", "Gossip.Simulation", "Gossip.Tls", "Gossip.TransportConformance",
+        "Gossip.Caching.Distributed",
     ];
 
     /// <summary>What the packages below them bring; listed too, since this tree pins their versions.</summary>
@@ -23,6 +24,7 @@ public sealed class PackageContentTests
         "DnsClient", "MessagePack", "Microsoft.Extensions.Configuration.Binder", "Microsoft.Extensions.Diagnostics.HealthChecks",
         "Microsoft.Extensions.Hosting.Abstractions", "Microsoft.Extensions.Http", "Microsoft.Extensions.Logging",
         "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "Microsoft.NET.StringTools", "System.IO.Hashing",
+        "Microsoft.Extensions.Caching.Abstractions",
     ];
 
     private static IEnumerable<string> Packages => [.. Libraries, Tool, Templates];
@@ -64,6 +66,7 @@ public sealed class PackageContentTests
     [TestCase("Gossip.TransportConformance", "Gossip")]
     [TestCase("Gossip.Hosting", "Gossip Microsoft.Extensions.Diagnostics.HealthChecks Microsoft.Extensions.Hosting.Abstractions Microsoft.Extensions.Options")]
     [TestCase("Gossip.DataProtection", "Gossip.Messaging")]
+    [TestCase("Gossip.Caching.Distributed", "Gossip.Messaging Microsoft.Extensions.Caching.Abstractions")]
     [TestCase("Gossip.SignalR", "Gossip.Messaging")]
     [TestCase("Gossip.RateLimiting", "Gossip.Messaging")]
     [TestCase("Gossip.Messaging", "Gossip Gossip.Hosting")]

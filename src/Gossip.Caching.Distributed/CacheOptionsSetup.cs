@@ -1,0 +1,115 @@
+using System.Globalization;
+using Gossip.Messaging;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Options;
+
+namespace Gossip.Caching.Distributed;
+
+/// <summary>Reads the options from the configuration without reflection, and reports all faults together.</summary>
+internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
+    : IConfigureOptions<GossipDistributedCacheOptions>, IValidateOptions<GossipDistributedCacheOptions>
+{
+    public const string Section = "Gossip:DistributedCache";
+
+    private const string Size = "a size such as 500000, 64KiB, 100MB or 1GiB";
+    private const string Time = "a time such as 00:00:02 or 00:00:00.5";
+    private const long LeastMemory = 1 << 20;
+
+    private static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan LongestTimeout = TimeSpan.FromMinutes(1);
+
+    public void Configure(GossipDistributedCacheOptions options) => Read(options);
+
+    public ValidateOptionsResult Validate(string? name, GossipDistributedCacheOptions options)
+    {
+        List<string> faults = Read(new GossipDistributedCacheOptions());
+        if (options.MaximumMemory < LeastMemory)
+        {
+            faults.Add($"{Section}:{nameof(options.MaximumMemory)} is {options.MaximumMemory} bytes, allowed is at least 1 MiB");
+        }
+
+        if (options.MaximumValueLength is < 1 or > ReplicatedMapOptions.MaximumValueLength)
+        {
+            faults.Add($"{Section}:{nameof(options.MaximumValueLength)} is {options.MaximumValueLength} bytes, allowed is 1 byte to 1 MiB");
+        }
+
+        if (options.CatchUpTimeout < ShortestTimeout || options.CatchUpTimeout > LongestTimeout)
+        {
+            faults.Add($"{Section}:{nameof(options.CatchUpTimeout)} is {options.CatchUpTimeout}, allowed is {ShortestTimeout} to {LongestTimeout}");
+        }
+
+        return faults.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(faults);
+    }
+
+    /// <returns>A sentence for each setting that cannot be read. Its option does not change.</returns>
+    private List<string> Read(GossipDistributedCacheOptions options)
+    {
+        List<string> faults = [];
+        IConfigurationSection? section = configuration?.GetSection(Section);
+        if (!string.IsNullOrEmpty(section?.Value))
+        {
+            faults.Add($"{Section} is '{section.Value}', allowed is a section with options such as {nameof(options.MaximumMemory)}");
+        }
+
+        foreach (IConfigurationSection setting in section?.GetChildren() ?? [])
+        {
+            string text = setting.Value ?? "";
+            if (Is(nameof(options.MaximumMemory)))
+            {
+                options.MaximumMemory = ParseSize(text) ?? Refuse(Size, options.MaximumMemory);
+            }
+            else if (Is(nameof(options.MaximumValueLength)))
+            {
+                options.MaximumValueLength = ParseSize(text) ?? Refuse(Size, options.MaximumValueLength);
+            }
+            else if (Is(nameof(options.CatchUpTimeout)))
+            {
+                options.CatchUpTimeout = ParseTime(text) ?? Refuse(Time, options.CatchUpTimeout);
+            }
+            else if (Is(nameof(options.Folder)))
+            {
+                options.Folder = setting.GetChildren().Any() ? Refuse("a path", options.Folder) : setting.Value;
+            }
+            else
+            {
+                faults.Add(
+                    $"{setting.Path} is not an option of the distributed cache, allowed are {nameof(options.MaximumMemory)}, "
+                    + $"{nameof(options.MaximumValueLength)}, {nameof(options.Folder)} and {nameof(options.CatchUpTimeout)}");
+            }
+
+            bool Is(string option) => setting.Key.Equals(option, StringComparison.OrdinalIgnoreCase);
+
+            T Refuse<T>(string allowed, T unchanged)
+            {
+                faults.Add($"{setting.Path} is {(setting.Value is null ? "null or a section" : $"'{text}'")}, allowed is {allowed}");
+                return unchanged;
+            }
+        }
+
+        return faults;
+    }
+
+    /// <summary>Takes the units of Kubernetes too, such as 512Mi.</summary>
+    private static long? ParseSize(string text)
+    {
+        string number = string.Concat(text.Trim().TakeWhile(character => char.IsAsciiDigit(character) || character == '.'));
+        long unit = text.Trim()[number.Length..].Trim().ToUpperInvariant() switch
+        {
+            "" or "B" => 1,
+            "K" or "KB" => 1_000,
+            "M" or "MB" => 1_000_000,
+            "G" or "GB" => 1_000_000_000,
+            "KI" or "KIB" => 1 << 10,
+            "MI" or "MIB" => 1 << 20,
+            "GI" or "GIB" => 1 << 30,
+            _ => 0,
+        };
+        return unit > 0 && decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal count) && count <= long.MaxValue / unit
+            ? (long)(count * unit)
+            : null;
+    }
+
+    /// <summary>A number alone would mean days.</summary>
+    private static TimeSpan? ParseTime(string text) =>
+        text.Count(character => character == ':') == 2 && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) ? time : null;
+}

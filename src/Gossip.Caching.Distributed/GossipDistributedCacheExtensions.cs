@@ -1,0 +1,75 @@
+using Gossip;
+using Gossip.Caching.Distributed;
+using Gossip.Hosting;
+using Gossip.Messaging;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Adds a distributed cache that the instances of a service keep for each other.</summary>
+public static class GossipDistributedCacheExtensions
+{
+    /// <summary>
+    /// Adds an <see cref="IDistributedCache"/> of which every instance of the application has a whole copy. Reads are local. When a write has returned,
+    /// every ready instance reads it. Replaces an earlier distributed cache, and <c>AddDistributedMemoryCache</c> does not replace this one. Adds the
+    /// cluster and its <see cref="Messenger"/> to the host, unless they are there. The host does not start unless the cluster is encrypted.
+    /// </summary>
+    /// <param name="services">The services.</param>
+    /// <param name="configure">Changes the options, after they were read from the section <c>Gossip:DistributedCache</c>.</param>
+    /// <param name="cluster">The name with which the cluster was added; by default the one without a name.</param>
+    /// <returns>The services.</returns>
+    /// <exception cref="InvalidOperationException">The cache was already added for another cluster.</exception>
+    public static IServiceCollection AddGossipDistributedCache(
+        this IServiceCollection services, Action<GossipDistributedCacheOptions>? configure = null, string cluster = "")
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(cluster);
+        object? added = services.FirstOrDefault(service => service.ServiceType == typeof(GossipDistributedCache))?.ServiceKey;
+        if (added is null)
+        {
+            AddCache(services, cluster);
+        }
+        else if (!cluster.Equals(added))
+        {
+            throw new InvalidOperationException(
+                $"The distributed cache cannot use the cluster '{cluster}', because it already uses '{added}'. A host has one such cache: name the same cluster in each call.");
+        }
+
+        services.RemoveAll<IDistributedCache>().RemoveAll<IBufferDistributedCache>();
+        services.AddSingleton<IDistributedCache>(provider => provider.GetRequiredKeyedService<GossipDistributedCache>(cluster));
+        services.AddSingleton<IBufferDistributedCache>(provider => provider.GetRequiredKeyedService<GossipDistributedCache>(cluster));
+        return configure is null ? services : services.Configure(configure);
+    }
+
+    private static void AddCache(IServiceCollection services, string cluster)
+    {
+        GossipBuilder gossip = cluster.Length == 0 ? services.AddGossip() : services.AddGossip(cluster);
+        gossip.AddMessaging();
+
+        // First, so that options set in code replace those of the configuration, in whatever order they were added.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GossipDistributedCacheOptions>, CacheOptionsSetup>());
+        services.AddSingleton<IValidateOptions<GossipDistributedCacheOptions>, CacheOptionsSetup>();
+        services.AddOptions<GossipDistributedCacheOptions>().ValidateOnStart();
+        services.AddKeyedSingleton(cluster, (provider, _) => new GossipDistributedCache(
+            provider.GetRequiredKeyedService<Messenger>(cluster), provider.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value));
+        services.OpenWithMessenger(
+            (provider, _) =>
+            {
+                RequireEncryption(provider.GetRequiredKeyedService<Cluster>(cluster));
+                provider.GetRequiredKeyedService<GossipDistributedCache>(cluster);
+            },
+            cluster);
+    }
+
+    private static void RequireEncryption(Cluster cluster)
+    {
+        if (!cluster.IsEncrypted)
+        {
+            throw new InvalidOperationException(
+                "The cluster is not encrypted, so anyone on the network could read and change the sessions in the distributed cache. Set a key on all "
+                + "instances, for example Gossip:Keys in the configuration; `openssl rand -base64 32` makes one.");
+        }
+    }
+}

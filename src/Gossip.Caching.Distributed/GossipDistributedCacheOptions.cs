@@ -1,0 +1,31 @@
+using Gossip.Messaging;
+
+namespace Gossip.Caching.Distributed;
+
+/// <summary>
+/// The settings of the distributed cache. They are read from the configuration section <c>Gossip:DistributedCache</c> when the host starts. Use the same
+/// limits on every instance.
+/// </summary>
+public sealed class GossipDistributedCacheOptions
+{
+    /// <summary>
+    /// The memory that the entries may take in each process, in bytes; at least 1 MiB. Default: 256 MiB, or a quarter of the memory that the process may
+    /// use if that is less. At the limit, entries without a sliding expiry are evicted first, and then the least recently used sessions.
+    /// </summary>
+    public long MaximumMemory { get; set; } = Math.Min(256 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
+
+    /// <summary>The length of the longest value, 1 byte to 1 MiB. Default: 1 MiB. Setting a longer value throws.</summary>
+    public long MaximumValueLength { get; set; } = ReplicatedMapOptions.MaximumValueLength;
+
+    /// <summary>
+    /// A folder of this instance, in which the entries survive an orderly stop of all instances. It is created if necessary. Default: none. The entries
+    /// are not encrypted there.
+    /// </summary>
+    public string? Folder { get; set; }
+
+    /// <summary>
+    /// How long a call waits while this instance may lack writes of others, 1 ms to 1 minute. Default: 2 seconds. The call then throws a
+    /// <see cref="MapBehindException"/>.
+    /// </summary>
+    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(2);
+}

@@ -1,0 +1,37 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Caching.Tests.Distributed.Processes;
+
+/// <summary>
+/// What this assembly does when it is started as a program: an ordinary web application with default settings, whose page counts the requests of each
+/// visitor in the session.
+/// </summary>
+internal static class CounterApplication
+{
+    public static async Task Main(string[] args)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
+        builder.Logging.AddFilter("Microsoft", LogLevel.Error).AddSimpleConsole(options => options.SingleLine = true);
+        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip"));
+        builder.Services.AddDataProtection().SetApplicationName("counter").PersistKeysToGossip(builder.Configuration["Folder"]!);
+        builder.Services.AddGossipDistributedCache();
+        builder.Services.AddSession();
+
+        await using WebApplication app = builder.Build();
+        app.UseSession();
+        app.Run(context =>
+        {
+            int count = (context.Session.GetInt32("count") ?? 0) + 1;
+            context.Session.SetInt32("count", count);
+            return context.Response.WriteAsync($"{count}");
+        });
+        await app.StartAsync();
+        Console.WriteLine($"ready {app.Urls.Single()}");
+        await app.WaitForShutdownAsync();
+    }
+}

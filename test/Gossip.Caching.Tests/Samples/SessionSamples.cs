@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Gossip.Caching.Tests.Samples;
+
+/// <summary>The code of docs/sessions.md.</summary>
+internal static class SessionSamples
+{
+    public static void AddSessions(WebApplicationBuilder builder)
+    {
+        #region sessions: add
+        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip"));
+        builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip("keys"); // for the session's cookie
+        builder.Services.AddGossipDistributedCache();
+        builder.Services.AddSession();
+        #endregion
+    }
+
+    public static void AddTickets(WebApplicationBuilder builder)
+    {
+        #region sessions: add the ticket store
+        builder.Services.AddOptions<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme)
+            .Configure<IDistributedCache>((options, cache) => options.SessionStore = new TicketStore(cache));
+        #endregion
+    }
+
+    public static void AddRedis(WebApplicationBuilder builder)
+    {
+        #region sessions: redis
+        builder.Services.AddStackExchangeRedisCache(options => options.Configuration = builder.Configuration.GetConnectionString("Redis"));
+        #endregion
+    }
+
+    #region sessions: ticket store
+    internal sealed class TicketStore(IDistributedCache cache) : ITicketStore
+    {
+        public async Task<string> StoreAsync(AuthenticationTicket ticket)
+        {
+            string key = $"ticket:{RandomNumberGenerator.GetHexString(32)}";
+            await RenewAsync(key, ticket);
+            return key;
+        }
+
+        public Task RenewAsync(string key, AuthenticationTicket ticket) => cache.SetAsync(key, TicketSerializer.Default.Serialize(ticket), new()
+        {
+            AbsoluteExpiration = ticket.Properties.ExpiresUtc,
+            SlidingExpiration = TimeSpan.FromDays(14), // at the memory limit, entries without one go first
+        });
+
+        public async Task<AuthenticationTicket?> RetrieveAsync(string key) =>
+            await cache.GetAsync(key) is { } bytes ? TicketSerializer.Default.Deserialize(bytes) : null;
+
+        public Task RemoveAsync(string key) => cache.RemoveAsync(key);
+    }
+    #endregion
+}
