@@ -25,6 +25,9 @@ internal static class Instance
         // One instance announces the offers.
         builder.Services.AddScheduledJob<Offer>("*/10 * * * * *");
 
+        // A cart in the session is the same on every instance.
+        builder.Services.AddGossipDistributedCache().AddSession();
+
         // A chat message reaches the visitors of every instance.
         builder.Services.AddSignalR().AddGossip();
 
@@ -49,6 +52,8 @@ internal static class Instance
         }).RequireRateLimiting("login");
         app.UseOutputCache();
         app.MapGet("/prices", ShopHub.ReadPriceListAsync).CacheOutput(page => page.Tag("prices").Expire(TimeSpan.FromHours(1)));
+        app.UseSession();
+        app.MapCart();
         app.MapHub<ShopHub>("/hub");
         await app.RunAsync();
     }

@@ -35,6 +35,7 @@ internal sealed class ShopTests
         await bob.WaitUntilAsync($"document.querySelector('[data-product=Coffee]').value === '{price}'", Patience.Limit);
         await SayAsync(bob, "Hi Ada, I see the new price");
         await HearAsync(ada, "Bob: Hi Ada, I see the new price");
+        await BuyAsync(ada, "Coffee", cart: "Coffee× 1");
         await ada.AttachPictureAsync("shop");
 
         shop.Kill(server);
@@ -43,6 +44,7 @@ internal sealed class ShopTests
         await HearAsync(bob, "My server has gone, and I am still here");
         await SayAsync(bob, "So am I");
         await HearAsync(ada, "So am I");
+        await BuyAsync(ada, "Bread", cart: "Bread× 1Coffee× 1");
         Assert.That(await ada.EvaluateAsync("document.getElementById('login').hidden"), Is.EqualTo("true"), "nobody had to log in again");
         await bob.WaitUntilAsync("document.getElementById('offer').innerText.includes('from shop-')", Patience.Limit);
     }
@@ -120,6 +122,12 @@ internal sealed class ShopTests
         await browser.OpenAsync("about:blank");
         await browser.OpenAsync(shop.Address);
         await browser.WaitUntilAsync("document.getElementById('server') !== null", Patience.Limit);
+    }
+
+    private static async Task BuyAsync(Chromium browser, string product, string cart)
+    {
+        await browser.EvaluateAsync($"document.querySelector('[data-buy={product}]').click()");
+        await browser.WaitUntilAsync($"document.getElementById('cart').textContent === '{cart}'", Patience.Limit);
     }
 
     private static Task<string> ServerAsync(Chromium browser) => browser.EvaluateAsync("document.getElementById('server').textContent");
