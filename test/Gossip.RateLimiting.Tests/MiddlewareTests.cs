@@ -112,7 +112,9 @@ public sealed class MiddlewareTests : IAsyncDisposable
         listener.Start();
         listener.RecordObservableInstruments();
 
-        Assert.That(values.Keys, Is.EquivalentTo(new DocumentationPage("docs/rate-limits.md").RowsOf("metric").Select(row => row[0].Trim('`'))));
+        IEnumerable<string> documented = Repository.Read("docs/telemetry.md").Split('\n')
+            .Where(line => line.StartsWith("| `gossip.ratelimit.", StringComparison.Ordinal)).Select(row => row.Split('`')[1]);
+        Assert.That(values.Keys, Is.EquivalentTo(documented));
         Assert.That((values["gossip.ratelimit.owner"], values["gossip.ratelimit.keys"]), Is.EqualTo((1L, 1L)));
     }
 
