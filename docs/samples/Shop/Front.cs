@@ -2,8 +2,9 @@ using System.Diagnostics;
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Security;
-using Gossip.ServiceDiscovery;
+using Yarp.ReverseProxy;
 using Yarp.ReverseProxy.Configuration;
+using Yarp.ReverseProxy.Model;
 
 namespace Shop;
 
@@ -29,13 +30,13 @@ internal static class Front
     }
 
     /// <summary>Keeps three instances running, each a process of its own.</summary>
-    private sealed class Instances(IClusterAccessor cluster, IConfiguration configuration) : BackgroundService
+    private sealed class Instances(IClusterAccessor cluster, IProxyStateLookup proxy, IConfiguration configuration) : BackgroundService
     {
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
             Cluster own = await cluster.WaitUntilStartedAsync(stoppingToken);
             Task[] running = [.. Enumerable.Range(1, 3).Select(number => KeepRunningAsync($"shop-{number}", $"{own.LocalMember.EndPoint}", stoppingToken))];
-            while (own.Members.Count(member => ServiceRecord.Read(member.Metadata.Span).Count > 0) < running.Length)
+            while (!proxy.TryGetCluster("shop", out ClusterState? shop) || shop.DestinationsState.AvailableDestinations.Count < running.Length)
             {
                 await Task.Delay(50, stoppingToken);
             }
