@@ -56,13 +56,24 @@ public sealed class ServiceCatalogTests
     public void A_disposed_subscription_is_not_notified()
     {
         ServiceSubscription orders = _catalog.Subscribe("orders");
-        orders.Look(out IChangeToken changed);
         orders.Dispose();
+        orders.Look(out IChangeToken changed);
 
         _catalog.Set("a", Address, [new("orders", 1)]);
         _catalog.Publish();
 
         Assert.That(changed.HasChanged, Is.False);
+    }
+
+    [Test]
+    public void A_subscription_that_ends_makes_its_reader_resolve_again()
+    {
+        ServiceSubscription orders = _catalog.Subscribe("orders");
+        orders.Look(out IChangeToken changed);
+
+        orders.Dispose();
+
+        Assert.That(changed.HasChanged, Is.True);
     }
 
     [Test]

@@ -21,6 +21,12 @@ internal sealed class ServiceSubscription(ServiceCatalog catalog, string service
     /// <summary>Reports that the endpoints have changed.</summary>
     public void Notify() => Interlocked.Exchange(ref _changed, new CancellationTokenSource()).Cancel();
 
-    /// <inheritdoc />
-    public void Dispose() => catalog.Unsubscribe(this);
+    /// <summary>
+    /// Fires the token a last time. The framework ends a subscription that was not read for 10 seconds, while YARP still waits for its token.
+    /// </summary>
+    public void Dispose()
+    {
+        catalog.Unsubscribe(this);
+        Notify();
+    }
 }
