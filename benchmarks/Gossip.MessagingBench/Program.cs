@@ -23,12 +23,16 @@ subscribe.SetAction(async parsed =>
 var busyLink = new Command("busy-link", "Compares a ping with a short message while a topic fills a slow line, over TLS.");
 busyLink.SetAction(_ => BusyLink.MeasureAsync());
 
+var entries = new Option<int[]>("--entries") { Description = "The numbers of entries.", DefaultValueFactory = _ => [100_000, 1_000_000], AllowMultipleArgumentsPerToken = true };
+var mapSize = new Command("map-size", "Measures the memory of a map with confirmed writes, and a newcomer's time to ready.") { entries };
+mapSize.SetAction(parsed => MapSize.MeasureAsync(parsed.GetValue(entries)!));
+
 var lengths = new Option<int[]>("--bytes") { Description = "The lengths of the messages.", DefaultValueFactory = _ => [100, 10_000], AllowMultipleArgumentsPerToken = true };
 var rate = new Option<int>("--rate") { Description = "The messages a second at which the latency is measured.", DefaultValueFactory = _ => 1000 };
 var seconds = new Option<double>("--seconds") { Description = "How long the latency is measured in each round.", DefaultValueFactory = _ => 1 };
 var rounds = new Option<int>("--rounds") { Description = "The number of rounds. The median counts.", DefaultValueFactory = _ => 35 };
 var against = new Option<FileInfo>("--against") { Description = "This program as another commit builds it. Compares with that, and not with Redis." }.AcceptExistingOnly();
-var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, against, publish, subscribe, busyLink };
+var root = new RootCommand("Compares topics with Redis pub/sub: one publisher and two subscribers, each in its own process.") { lengths, rate, seconds, rounds, against, publish, subscribe, busyLink, mapSize };
 root.SetAction(async parsed =>
 {
     if (parsed.GetValue(against) is { } otherBuild)

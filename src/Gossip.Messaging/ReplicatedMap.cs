@@ -53,7 +53,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     public bool IsLoaded => _replica.IsLoaded;
 
     /// <summary>
-    /// Whether this copy may lack a confirmed write: it is new, its process was paused, or a member has just fallen silent. Always false without
+    /// Whether this copy may lack a confirmed write: it is new, its process was paused, or it does not keep up. Always false without
     /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>.
     /// </summary>
     public bool IsBehind => _replica.IsBehind;

@@ -21,6 +21,24 @@ public sealed class MemoryTests
     }
 
     [Test]
+    public async Task A_map_counts_the_memory_that_it_takes_and_reads_bytes_without_a_copy()
+    {
+        const int Count = 50_000;
+        await using Messenger messenger = await Messenger.StartAloneAsync();
+        ReplicatedMap<ReadOnlyMemory<byte>> map = messenger.Map<ReadOnlyMemory<byte>>("map");
+        long before = GC.GetTotalMemory(forceFullCollection: true);
+
+        for (int i = 0; i < Count; i++)
+        {
+            await map.SetExpiringAsync($"{i:D36}", new byte[100], new MapExpiry { Sliding = TimeSpan.FromDays(1) });
+        }
+
+        Assert.That(GC.GetTotalMemory(forceFullCollection: true) - before, Is.EqualTo(map.Statistics.Bytes).Within(20).Percent);
+        Assert.That(map.Statistics.Bytes / Count, Is.LessThanOrEqualTo(36 + 100 + 250));
+        Assert.That(map.Read($"{0:D36}").Value.Equals(map.Read($"{0:D36}").Value), "the same array");
+    }
+
+    [Test]
     public void Kept_messages_take_no_more_memory_than_the_option_says()
     {
         using var messengers = new MessengerFixture(1, messengers: new MessengerOptions { MaximumLogBytes = 16 << 20 });

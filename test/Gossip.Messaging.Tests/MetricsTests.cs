@@ -12,6 +12,8 @@ public sealed class MetricsTests
         using var messengers = new MessengerFixture(3, options: GossipOptions.Lan() with { MetricTags = [mine] });
         messengers.Collect<int>(1, "numbers");
         messengers.Publish(0, "numbers", 1, 2, 3);
+        messengers.Cluster.Run(async () => await messengers[0].Map<int>("map").SetExpiringAsync("a", 1, new MapExpiry { After = TimeSpan.FromSeconds(0.5) }));
+        messengers.Cluster.Run(async () => await messengers[0].Map<int>("map").SetAsync("b", 2));
         messengers.Advance(1);
 
         var measured = new Dictionary<(string Instrument, object? Node), long>();
@@ -35,6 +37,10 @@ public sealed class MetricsTests
         Assert.That(measured[("gossip.messaging.published", "node-0")], Is.EqualTo(3));
         Assert.That(measured[("gossip.messaging.received", "node-1")], Is.EqualTo(3));
         Assert.That(measured[("gossip.messaging.missed", "node-1")], Is.Zero);
+        Assert.That(measured[("gossip.map.entries", "node-0")], Is.EqualTo(1));
+        Assert.That(measured[("gossip.map.expired", "node-0")], Is.EqualTo(1));
+        Assert.That(measured[("gossip.map.memory", "node-0")], Is.EqualTo(messengers[0].GetStatistics().MapDetails[0].Bytes).And.Positive);
+        Assert.That(measured[("gossip.map.behind", "node-0")] + measured[("gossip.map.evicted", "node-0")], Is.Zero);
 
         void Add(Instrument instrument, long value) =>
             measured[(instrument.Name, instrument.Meter.Tags?.FirstOrDefault(tag => tag.Key == "gossip.node").Value)] = value;

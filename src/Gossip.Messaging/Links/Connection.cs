@@ -45,6 +45,12 @@ internal abstract class Connection
     /// <param name="message">The message, which must not change afterwards. The same bytes may go to many connections.</param>
     public abstract void Send(ExchangeKind kind, ReadOnlyMemory<byte> message);
 
+    /// <summary>Like <see cref="Send"/>, but <see cref="Flush"/> must follow.</summary>
+    public virtual void Queue(ExchangeKind kind, ReadOnlyMemory<byte> message) => Send(kind, message);
+
+    /// <summary>Like <see cref="Send"/>, within <see cref="IExchange.Receive"/> of this connection. The replies to all that arrived together leave together.</summary>
+    public virtual void Reply(ExchangeKind kind, ReadOnlyMemory<byte> message) => Send(kind, message);
+
     /// <summary>Queues a message once there is room for it, however long that takes. Does nothing if the link has ended.</summary>
     public virtual ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
     {

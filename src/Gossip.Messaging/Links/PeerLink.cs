@@ -28,6 +28,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
+    private bool _hasReplied;
     private bool _closesWhenReady;
     private long _heard = time.GetTimestamp();
 
@@ -47,9 +48,21 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
+        Queue(kind, message);
+        link.Wake();
+    }
+
+    public override void Reply(ExchangeKind kind, ReadOnlyMemory<byte> message)
+    {
+        Queue(kind, message);
+        _hasReplied = true;
+    }
+
+    public override void Queue(ExchangeKind kind, ReadOnlyMemory<byte> message)
+    {
         lock (_gate)
         {
-            Enqueue(kind, message);
+            _queue.Add(kind, message);
             if (_queue.Bytes <= 2 * maximumQueuedBytes + LongestMessage)
             {
                 return;
@@ -210,11 +223,17 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
             if (length > bytes.Length)
             {
                 _arriving = (bytes.ToArray(), bytes.Length, length, kind);
-                return;
+                break;
             }
 
             Receive(kind, bytes[..length]);
             bytes = bytes[length..];
+        }
+
+        if (_hasReplied)
+        {
+            _hasReplied = false;
+            link.Wake(onThisThread: true);
         }
     }
 

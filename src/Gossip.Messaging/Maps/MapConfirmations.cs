@@ -1,3 +1,4 @@
+using Gossip.Messaging.Links;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Maps;
@@ -15,6 +16,8 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
 
     /// <summary>The pieces that are not confirmed yet. Those of one link are confirmed in their order.</summary>
     private readonly Dictionary<MapLink, Queue<Piece>> _pieces = [];
+
+    public bool HasWrites => _writes.Count > 0;
 
     /// <summary>Returns what completes when all have this member's writes so far; <see langword="null"/> if there is none to wait for.</summary>
     public TaskCompletionSource? Await(bool isBehind)
@@ -53,7 +56,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         {
             if (AllHave(detours, map.Contents.Offers))
             {
-                link.Confirm(length, hasAccepted);
+                link.Connection.Reply(ExchangeKind.Maps, link.Confirmation(length, hasAccepted));
                 return;
             }
 
@@ -70,7 +73,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         {
             while (waiting.TryPeek(out Piece? piece) && (AllHave(piece.Detours, piece.Offer) || partners.Awake - piece.Since > LongestDetour))
             {
-                link.Confirm(waiting.Dequeue().Length, piece.HasAccepted);
+                link.Connection.Send(ExchangeKind.Maps, link.Confirmation(waiting.Dequeue().Length, piece.HasAccepted));
             }
 
             if (waiting.Count == 0)

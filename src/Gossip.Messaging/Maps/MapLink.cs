@@ -136,8 +136,9 @@ internal sealed class MapLink(Connection connection, MapState map)
     }
 
     /// <summary>Sends as much as may be on its way.</summary>
+    /// <param name="flushes">Whether the caller flushes the connection.</param>
     /// <returns>Whether a comparison has ended: the member has everything that this one had at its start.</returns>
-    public bool Pump()
+    public bool Pump(bool flushes)
     {
         while (_sent - _handled < Window && (!_rest.IsEmpty || Fill()))
         {
@@ -147,7 +148,15 @@ internal sealed class MapLink(Connection connection, MapState map)
             piece.Write(_rest.Span[..length]);
             _rest = _rest[length..];
             _sent += length;
-            Connection.Send(ExchangeKind.Maps, piece.Written);
+            if (flushes)
+            {
+                Connection.Queue(ExchangeKind.Maps, piece.Written);
+            }
+            else
+            {
+                Connection.Send(ExchangeKind.Maps, piece.Written);
+            }
+
             if (_rest.IsEmpty)
             {
                 _offersSent = Math.Max(_offersSent, _batchOffers);
@@ -207,13 +216,13 @@ internal sealed class MapLink(Connection connection, MapState map)
         return hasMore ? [] : _received.Written.Span;
     }
 
-    /// <summary>Tells the member that a piece has been handled.</summary>
-    public void Confirm(int length, bool hasAccepted)
+    /// <summary>Returns the message that a piece has been handled.</summary>
+    public ReadOnlyMemory<byte> Confirmation(int length, bool hasAccepted)
     {
         MapWriter handled = MapWriter.Start(MapMessage.Handled, map.Name, (3 * map.Name.Length) + 10);
         handled.Write(length);
         handled.Write((byte)(hasAccepted ? 1 : 0));
-        Connection.Send(ExchangeKind.Maps, handled.Written);
+        return handled.Written;
     }
 
     private bool EndRounds()

@@ -56,11 +56,12 @@ internal sealed class MapLinks(MapState map)
     }
 
     /// <summary>Sends what may be sent now. Ends every operation.</summary>
-    public void Pump()
+    /// <param name="flushes">Whether the caller flushes the connections.</param>
+    public void Pump(bool flushes)
     {
         foreach (MapLink link in All)
         {
-            if (link.Pump())
+            if (link.Pump(flushes))
             {
                 Send(link.Connection, MapMessage.Complete);
             }

@@ -25,7 +25,10 @@ internal sealed class MapPartner(Peer peer)
     /// <summary>For how many ticks this process has run since.</summary>
     public long Silence { get; set; }
 
-    /// <summary>Until then, it confirms no write that this copy lacks.</summary>
+    /// <summary>Whether nothing has come from it since it was asked.</summary>
+    public bool IsOverdue => Dialogue is null || (Dialogue.AwaitsAnswer && Heard <= Dialogue.Asked);
+
+    /// <summary>Until then, it confirms no write that this copy lacks, unless the two are cut off from each other.</summary>
     public long LeaseUntil { get; set; }
 
     /// <summary>Whether it has answered since this copy began to catch up, and was not catching up itself.</summary>

@@ -149,6 +149,12 @@ internal sealed class MapPartners(MapState map)
             {
                 GiveUp(partner, now);
             }
+
+            // This process runs, so the silence is the partner's, or a partition. Reads need not wait until it is given up.
+            if (now < partner.LeaseUntil && partner.IsOverdue && !IsDraining)
+            {
+                partner.LeaseUntil = Math.Max(partner.LeaseUntil, now + Pause);
+            }
         }
 
         _all.RemoveAll(partner => partner.Silence > Memory && partner.Peer.Connection is null && !IsDraining);
@@ -203,23 +209,23 @@ internal sealed class MapPartners(MapState map)
     {
         IsCatchingUp = true;
         _all.ForEach(partner => partner.IsWitness = false);
-        RaiseDoubt();
+        RaiseDoubt(endsLeases: true);
     }
 
     private void GiveUp(MapPartner partner, long now)
     {
-        if (IsNeeded(partner) && partner.LeaseUntil <= now)
+        if (IsNeeded(partner))
         {
-            RaiseDoubt();
+            RaiseDoubt(endsLeases: partner.LeaseUntil <= now);
         }
 
         HaveChanged |= partner.IsInStep;
         (partner.IsGivenUp, partner.IsInStep, partner.LeaseUntil) = (true, false, 0);
     }
 
-    private void RaiseDoubt()
+    private void RaiseDoubt(bool endsLeases)
     {
         Doubt++;
-        _all.ForEach(partner => partner.LeaseUntil = 0);
+        _all.ForEach(partner => partner.LeaseUntil = endsLeases ? 0 : partner.LeaseUntil);
     }
 }

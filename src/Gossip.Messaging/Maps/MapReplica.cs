@@ -127,13 +127,25 @@ internal sealed class MapReplica
     /// <returns>What completes when the other members have the write, if it has to wait for them.</returns>
     public TaskCompletionSource? Set(string key, byte[] value, bool isOwned, Lifetime? life)
     {
+        TaskCompletionSource? confirmed;
+        MapLink[] flushed;
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
             _entries.Set(key, value, isOwned, life);
             HasWritten |= !isOwned;
-            return Written();
+
+            // A writer that would only wait sends by itself. Among several, the links' own threads send the writes together.
+            flushed = Options.ConfirmWrites && !_confirmations.HasWrites ? _links.All : [];
+            confirmed = Written(flushes: flushed.Length > 0);
         }
+
+        foreach (MapLink link in flushed)
+        {
+            link.Connection.Flush(onThisThread: true);
+        }
+
+        return confirmed;
     }
 
     /// <param name="key">The key.</param>
@@ -148,7 +160,7 @@ internal sealed class MapReplica
             bool wasOwned = !onlyOfOthers && _entries.RemoveOwn(key);
             bool wasShared = _entries.RemoveShared(key, keepsOwnWrite: onlyOfOthers);
             HasWritten |= wasShared;
-            confirmed = Written();
+            confirmed = Written(flushes: false);
             return wasOwned || wasShared;
         }
     }
@@ -345,10 +357,10 @@ internal sealed class MapReplica
     }
 
     /// <summary>Ends every operation.</summary>
-    private void Pump()
+    private void Pump(bool flushes = false)
     {
         _lifetimes.Evict();
-        _links.Pump();
+        _links.Pump(flushes);
         if (Options.ConfirmWrites)
         {
             long now = Clock.Age;
@@ -359,9 +371,9 @@ internal sealed class MapReplica
         }
     }
 
-    private TaskCompletionSource? Written()
+    private TaskCompletionSource? Written(bool flushes)
     {
-        Pump();
+        Pump(flushes);
         return Options.ConfirmWrites ? _confirmations.Await(IsBehind) : null;
     }
 

@@ -94,6 +94,19 @@ internal sealed class StoredDataTests
         await HoldsAsync(Open(reader, file), new(LaterEntries) { ["added"] = added });
     }
 
+    [TestCase(1, "never, two days, unused for four days")]
+    [TestCase(3, "never, unused for four days")]
+    [TestCase(5, "never")]
+    public async Task A_map_file_of_format_3_opens_with_the_entries_that_still_live(int daysLater, string keys)
+    {
+        await using Cluster cluster = await StartAsync("reader", new InMemoryNetwork(), daysLater);
+        await using Messenger messenger = Messenger.Start(cluster);
+
+        Assert.That(
+            Open(messenger, Path.Combine(Copy("map-3"), "expiring.map")).ToDictionary(),
+            Is.EquivalentTo(keys.Split(", ").ToDictionary(key => key, key => new Price(key, 1))));
+    }
+
     [Test]
     public async Task A_key_folder_opens_whole()
     {

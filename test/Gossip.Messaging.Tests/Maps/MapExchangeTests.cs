@@ -43,6 +43,52 @@ public sealed class MapExchangeTests
     }
 
     [Test]
+    public void Malformed_messages_about_expiry_and_leases_end_only_the_link()
+    {
+        int seed = Environment.TickCount;
+        TestContext.Out.WriteLine($"Seed {seed}");
+        var random = new Random(seed);
+        var options = new ReplicatedMapOptions { ConfirmWrites = true, MaximumMemory = 1 << 20 };
+        var network = new FakeNetwork { Abilities = Abilities.Expiry, Records = [] };
+        FakeMember[] members = [network.Add("one", options), network.Add("other", options)];
+        Array.ForEach(members, member => member.Replica.TakePart());
+        for (int i = 0; i < 10; i++)
+        {
+            network.Run(MapExchange.TickInterval);
+            members[0].Map.Touch("2");
+            _ = members[0].Map.SetExpiringAsync($"{i}", "value", new MapExpiry { Sliding = 3 * MapExchange.TickInterval }).AsTask();
+            Array.ForEach(members, member => member.Exchange.Tick());
+        }
+
+        byte[][] messages = [.. network.Records.Select(message => message.ToArray())];
+        Assert.That(messages.Select(message => (MapMessage)message[0]), Is.SupersetOf([MapMessage.Piece, MapMessage.Question, MapMessage.Answer, MapMessage.Partners]));
+        for (int i = 0; i < 300; i++)
+        {
+            MapExchange exchange = Create(1, new FakeTimeProvider());
+            ReplicatedMap<string> map = exchange.Map<string>("map", options);
+            var peer = new RecordingPeer(0) { Abilities = Abilities.Expiry };
+            exchange.Find("map")!.TakePart();
+            exchange.Linked(peer);
+            exchange.Receive(peer, peer.Sent[0].Span);
+            try
+            {
+                foreach (byte[] original in messages.Where(message => message[0] != (byte)MapMessage.Handled && random.Next(3) == 0))
+                {
+                    byte[] message = [.. original];
+                    message[random.Next(Math.Min(100, message.Length))] ^= (byte)(random.Next(2) * random.Next(256));
+                    exchange.Receive(peer, message);
+                    map.Touch("2");
+                    exchange.Tick();
+                }
+            }
+            catch (WireException)
+            {
+                exchange.Lost(peer);
+            }
+        }
+    }
+
+    [Test]
     public async Task The_loops_compare_and_save_until_they_are_cancelled()
     {
         string path = Path.GetTempFileName();

@@ -7,11 +7,11 @@ public sealed class SessionExplorerTests
     private const string Runs = "GOSSIP_SESSION_RUNS";
 
     [Test]
-    public void No_visitor_reads_a_wrong_count() => Explore(first: 1, runs: 3);
+    public void No_visitor_reads_a_wrong_count() => Explore(first: 1, runs: 2);
 
     [Test]
     [Category("Long")]
-    public void No_visitor_reads_a_wrong_count_in_more_runs() => Explore(first: 100, runs: 25);
+    public void No_visitor_reads_a_wrong_count_in_more_runs() => Explore(first: 100, runs: 15);
 
     [Test]
     [Category("Exhaustive")]

@@ -1,3 +1,4 @@
+using Gossip.Scheduling;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 
@@ -9,7 +10,7 @@ namespace Gossip.Messaging.Tests.Maps;
 /// </summary>
 internal sealed class SessionRun : IDisposable
 {
-    private static readonly MapExpiry Expiry = new() { Sliding = TimeSpan.FromSeconds(60) };
+    private static readonly MapExpiry Expiry = new() { Sliding = TimeSpan.FromSeconds(45) };
 
     private readonly Random _random;
     private readonly VirtualCluster _cluster;
@@ -22,6 +23,10 @@ internal sealed class SessionRun : IDisposable
     private readonly bool _hasWrongClocks;
     private string? _fault;
     private bool _isHalted;
+    private TimeSpan _lastEvent;
+
+    /// <summary>Cancelled when something happens.</summary>
+    private CancellationTokenSource _event = new();
 
     public SessionRun(int seed)
     {
@@ -45,6 +50,7 @@ internal sealed class SessionRun : IDisposable
 
     public int Served { get; private set; }
 
+    /// <summary>The requests that an instance has refused although it was neither paused nor about to stop.</summary>
     public int Refused { get; private set; }
 
     public string Story => $"Latency: {_latency:F4} s.\n{string.Join('\n', _story.TakeLast(40))}";
@@ -85,7 +91,11 @@ internal sealed class SessionRun : IDisposable
         Array.ForEach(Serving, instance => Require(instance.Map!.Count == 0, "entries have not expired"));
     }
 
-    public void Dispose() => _cluster.Dispose();
+    public void Dispose()
+    {
+        _cluster.Dispose();
+        _event.Dispose();
+    }
 
     private void Act(Step step)
     {
@@ -167,25 +177,29 @@ internal sealed class SessionRun : IDisposable
             for (int i = _random.Next(1, 5); i > 0; i--)
             {
                 Advance(0.1 + RandomTime(8));
-                _cluster.Run(async () => await Pick(Staying).Map!.SetExpiringAsync("contested", ++last, Expiry));
+                _cluster.Run(async () => await Pick(Staying).Map!.SetAsync("contested", ++last));
             }
         }
 
         Tell(side[0], "is no longer cut off");
         Settle();
-        Array.ForEach(Staying, instance => Require(instance.Map!.GetValueOrDefault("contested", last) == last, $"the last writer has not won at {instance}"));
+        Array.ForEach(Staying, instance => Require(instance.Map!.GetValueOrDefault("contested") == last, $"the last writer has not won at {instance}"));
+        _cluster.Run(async () => await side[0].Map!.RemoveAsync("contested"));
         _visitors.ForEach(visitor => visitor.Side = null);
     }
 
-    /// <summary>A third instance reaches both, so nothing changes for the visitors.</summary>
+    /// <summary>A third instance reaches both, so the visitors can go anywhere again once the two have given each other up.</summary>
     private void CutPair()
     {
         Settle();
         if (Staying is [var one, var other, _, ..])
         {
+            Halt();
             Tell(one, $"is cut off from {other}");
             using (_cluster.Network.Divide([one.Node.Transport], [other.Node.Transport]))
             {
+                Advance(1);
+                _isHalted = false;
                 Advance(RandomTime(10));
             }
 
@@ -261,7 +275,13 @@ internal sealed class SessionRun : IDisposable
     {
         while (true)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(visitor.Writes ? Pick([1, 1, 20, 300]) : 500), _cluster.Simulator.Time);
+            // The more recently something has happened, the more requests come.
+            double calm = Math.Clamp((_cluster.Elapsed - _lastEvent).TotalSeconds / 4, 0.004, 0.5);
+            using (var rest = new CancellationTokenSource(TimeSpan.FromSeconds(0.001 + (calm * _random.NextDouble())), _cluster.Simulator.Time))
+            {
+                await Completions.WhenCancelledAsync(rest.Token, _event.Token);
+            }
+
             Instance instance = Pick(visitor.Side ?? Serving);
             if (_isHalted || (instance.IsPaused && _random.Next(20) > 0))
             {
@@ -269,6 +289,7 @@ internal sealed class SessionRun : IDisposable
             }
 
             visitor.IsBusy = true;
+            bool wasPaused = instance.IsPaused;
             try
             {
                 await RequestAsync(visitor, instance);
@@ -276,8 +297,7 @@ internal sealed class SessionRun : IDisposable
             }
             catch (Exception exception) when (exception is MapBehindException or ObjectDisposedException)
             {
-                Refused += exception is MapBehindException ? 1 : 0;
-                Tell(instance, $"refuses {visitor.Key}: {exception.GetType().Name}");
+                Refused += exception is MapBehindException && !wasPaused && instance is { HasLeft: false, HasEnded: false } ? 1 : 0;
                 await Task.Delay(TimeSpan.FromSeconds(0.001 + (2 * _latency)), _cluster.Simulator.Time);
             }
 
@@ -407,6 +427,10 @@ internal sealed class SessionRun : IDisposable
         {
             _story.Add($"{_cluster.Elapsed.TotalSeconds:F3} {instance} {action}");
         }
+
+        CancellationTokenSource happened = _event;
+        (_event, _lastEvent) = (new CancellationTokenSource(), _cluster.Elapsed);
+        happened.Cancel();
     }
 
     private static void Require(bool condition, string fault)

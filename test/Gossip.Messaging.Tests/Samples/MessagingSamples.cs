@@ -88,6 +88,17 @@ internal static class MessagingSamples
         #endregion
     }
 
+    public static async Task ConfirmedMapAsync(Messenger messenger, string token, string user, CancellationToken cancellationToken)
+    {
+        #region messaging: expiry and confirmed writes
+        ReplicatedMap<string> logins = messenger.Map<string>("logins", new ReplicatedMapOptions { ConfirmWrites = true, MaximumMemory = 64 << 20 });
+        await logins.SetExpiringAsync(token, user, new MapExpiry { Sliding = TimeSpan.FromMinutes(20) }, cancellationToken); // now every member has it
+
+        MapRead<string> login = await logins.ReadAsync(token, cancellationToken); // local; renews the 20 minutes
+        #endregion
+        Console.WriteLine(login.IsFound);
+    }
+
     public static async Task MapAsync(Messenger messenger, CancellationToken cancellationToken)
     {
         #region messaging: a map
