@@ -25,6 +25,9 @@ internal sealed class MapLoading(MapState map, MapLinks links)
     /// <summary>Whether a member has entries that are still to come.</summary>
     public bool IsBusy => _waiting.Count + _fetching.Count > 0;
 
+    /// <summary>Whether the first member is still sending its entries.</summary>
+    public bool HasFirst => _first is not null;
+
     /// <summary>Whether ordinary comparisons with a member have to wait.</summary>
     public bool Holds(MapLink link) => _first is not null || _fetching.Contains(link);
 

@@ -16,9 +16,6 @@ internal sealed class MapPartner(Peer peer)
     /// <summary>Whether it has ended, or was silent for too long and has not been heard since.</summary>
     public bool IsGivenUp { get; set; }
 
-    /// <summary>Whether its node has left the cluster.</summary>
-    public bool HasLeft { get => Dialogue?.Connection.HasLeft ?? field; set; }
-
     /// <summary>When it was last heard.</summary>
     public long Heard { get; set; }
 

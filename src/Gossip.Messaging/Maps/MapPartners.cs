@@ -34,6 +34,7 @@ internal sealed class MapPartners(MapState map)
     private long _sureUntil = map.Options.ConfirmWrites ? 0 : long.MaxValue;
     private long _ticked = map.Clock.Age;
     private bool _hasNoticedPause;
+    private bool _isStranded;
 
     /// <summary>Until which <see cref="Awake"/> a copy that has no partner waits for one, because it knows of others.</summary>
     private long? _seeksUntil;
@@ -98,7 +99,7 @@ internal sealed class MapPartners(MapState map)
     {
         if (Find(connection.Peer) is { } partner && partner.Dialogue?.Connection == connection)
         {
-            (partner.HasLeft, partner.Dialogue) = (connection.HasLeft, null);
+            partner.Dialogue = null;
         }
     }
 
@@ -169,7 +170,8 @@ internal sealed class MapPartners(MapState map)
             until = IsNeeded(partner) ? Math.Min(until, partner.LeaseUntil) : until;
         }
 
-        if (!TakesPart || (until == long.MaxValue && Awake < _seeksUntil) || (IsDraining && IsStranded()))
+        _isStranded = _isStranded || (IsDraining && IsStranded());
+        if (!TakesPart || _isStranded || (until == long.MaxValue && Awake < _seeksUntil))
         {
             until = 0;
         }
@@ -199,9 +201,9 @@ internal sealed class MapPartners(MapState map)
 
     private bool IsNeeded(MapPartner partner) => partner.IsInStep || (IsCatchingUp && !partner.IsGivenUp);
 
-    /// <summary>A member that has left hears of newer ones only through a partner that has not left.</summary>
+    /// <summary>A member that has left hears of newer ones only through a partner that has not left. Without one, it is behind for good.</summary>
     private bool IsStranded() =>
-        !_all.Exists(partner => partner is { IsInStep: true, HasLeft: false })
+        !_all.Exists(partner => partner is { IsInStep: true, Dialogue.Connection.HasLeft: false })
         && _all.SelectMany(partner => partner.Partners).Any(other =>
             other != map.Self && !_all.Exists(known => known.Peer.Instance == other && (known.IsInStep || known.Peer.End is PeerEnd.Goodbye or PeerEnd.Crashed)));
 

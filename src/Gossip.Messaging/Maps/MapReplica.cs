@@ -24,6 +24,7 @@ internal sealed class MapReplica
     private readonly MapPartners _partners;
     private readonly MapLeases _leases;
     private readonly MapConfirmations _confirmations;
+    private bool _mayTakePart;
     private bool _isClosed;
     private volatile bool _hasEnded;
 
@@ -212,8 +213,8 @@ internal sealed class MapReplica
         CaughtUp.Announce();
     }
 
-    /// <inheritdoc cref="MapPartners.TakesPart"/>
-    public void TakePart() => Change(() => _partners.TakesPart = true);
+    /// <summary>Begins to ask for leases and to grant them, once the first member has sent its entries. An earlier comparison would fetch them again.</summary>
+    public void TakePart() => Change(() => _mayTakePart = true);
 
     /// <inheritdoc cref="MapPartners.IsDraining"/>
     public void Drain() => Change(() => _partners.IsDraining = true);
@@ -277,6 +278,8 @@ internal sealed class MapReplica
                 // It may have failed in the middle of a write that only some have received.
                 _comparison.AsksAll = true;
             }
+
+            Pump();
         }
     }
 
@@ -364,6 +367,7 @@ internal sealed class MapReplica
         if (Options.ConfirmWrites)
         {
             long now = Clock.Age;
+            _partners.TakesPart |= _mayTakePart && !_loading.HasFirst;
             _partners.NoticePause(now);
             _leases.Pump(now);
             _partners.Update(now);

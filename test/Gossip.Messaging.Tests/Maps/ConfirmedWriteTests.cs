@@ -159,9 +159,10 @@ public sealed class ConfirmedWriteTests
         using var maps = new MapCluster(1, Confirmed);
         maps.SetMany(0, "key", count: 200, length: 100_000);
         maps.Cluster.Nodes[0].Transport.BytesPerSecond = 2_500_000;
-        TimeSpan start = maps.Cluster.Elapsed;
+        (TimeSpan start, long bytes) = (maps.Cluster.Elapsed, maps.Cluster.Network.Statistics.StreamBytesSent);
 
         Assert.That(maps.Add(), Has.Count.EqualTo(200));
+        Assert.That(maps.Cluster.Network.Statistics.StreamBytesSent - bytes, Is.LessThan(21_000_000), "each entry is sent once");
         Assert.That(maps.Cluster.Elapsed - start, Is.GreaterThan(new MessengerOptions().StartTimeout));
     }
 

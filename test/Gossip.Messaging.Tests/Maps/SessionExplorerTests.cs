@@ -13,6 +13,11 @@ public sealed class SessionExplorerTests
     [Category("Long")]
     public void No_visitor_reads_a_wrong_count_in_more_runs() => Explore(first: 100, runs: 15);
 
+    /// <summary>An instance that has left loses the last one through which it hears of newer ones.</summary>
+    [Test]
+    [Category("Long")]
+    public void No_visitor_reads_a_wrong_count_on_a_stranded_instance([Values(1034, 1068)] int seed) => Explore(seed, runs: 1);
+
     [Test]
     [Category("Exhaustive")]
     public void No_visitor_reads_a_wrong_count_in_many_runs() => Explore(Number(FirstSeed) ?? Environment.TickCount & 0xffffff, Number(Runs) ?? 1000);
