@@ -52,6 +52,12 @@ internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagn
             }
 
             int count = reader.ReadCount(MapLink.StampLength);
+            if (count == 0 && link.Told == 0)
+            {
+                link.OfferBucket(bucket);
+                continue;
+            }
+
             var theirs = new Dictionary<ulong, (long Time, int Writer)>(count);
             for (int i = 0; i < count; i++)
             {

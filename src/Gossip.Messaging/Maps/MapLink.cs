@@ -118,7 +118,7 @@ internal sealed class MapLink(Connection connection, MapState map)
     /// <summary>Sends all entries of a bucket.</summary>
     public void OfferBucket(int bucket)
     {
-        if (_contents.Shared.Hashes[bucket] != 0)
+        if (_contents.Shared.Hashes[bucket] != 0 && !_missing.Contains(bucket))
         {
             _missing.Enqueue(bucket);
         }

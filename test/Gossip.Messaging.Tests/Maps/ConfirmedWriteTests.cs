@@ -162,7 +162,7 @@ public sealed class ConfirmedWriteTests
         (TimeSpan start, long bytes) = (maps.Cluster.Elapsed, maps.Cluster.Network.Statistics.StreamBytesSent);
 
         Assert.That(maps.Add(), Has.Count.EqualTo(200));
-        Assert.That(maps.Cluster.Network.Statistics.StreamBytesSent - bytes, Is.LessThan(21_000_000), "each entry is sent once");
+        Assert.That(maps.Cluster.Network.Statistics.StreamBytesSent - bytes, Is.LessThan(23_000_000), "20 MB once, and what was on its way when both sides compared");
         Assert.That(maps.Cluster.Elapsed - start, Is.GreaterThan(new MessengerOptions().StartTimeout));
     }
 
