@@ -29,14 +29,6 @@ internal sealed partial class ShopProcess : IAsyncDisposable
         shop._front.Start();
         shop._front.BeginOutputReadLine();
         await shop._open.Task.WaitAsync(Patience.Limit);
-
-        // The proxy learns of the instances a moment after the front has printed its address.
-        using var client = new HttpClient();
-        await Eventually.Async(async () =>
-        {
-            using HttpResponseMessage page = await client.GetAsync(address);
-            return page.IsSuccessStatusCode;
-        });
         return shop;
     }
 
