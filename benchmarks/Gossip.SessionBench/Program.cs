@@ -46,9 +46,9 @@ root.SetAction(async parsed =>
             gossip = Math.Round(Median(results[(gossip, figure)]), 2),
             redis = Math.Round(Median(results[(redis, figure)]), 2),
             garnet = Math.Round(Median(results[(garnet, figure)]), 2),
-            gossip_to_redis = Math.Round(Median(ratios), 4),
-            lowest_ratio = Math.Round(ratios[0], 4),
-            highest_ratio = Math.Round(ratios[^1], 4),
+            gossip_to_redis = Math.Round(Median(ratios), 6),
+            lowest_ratio = Math.Round(ratios[0], 6),
+            highest_ratio = Math.Round(ratios[^1], 6),
         }));
     }
 
