@@ -66,7 +66,9 @@ public static class GossipJobsExtensions
         {
             return namesake.Type == job.Type && namesake.Schedule?.Text == job.Schedule?.Text && (namesake.Options.Lock is null) == (job.Options.Lock is null)
                 ? services
-                : throw new ArgumentException($"Two different jobs are named '{name}': {namesake.Type} and {job.Type}. Set another Name in the options of one.");
+                : throw new ArgumentException(
+                    $"Two different jobs are named '{name}': {(namesake.Type == job.Type ? $"{job.Type} with two schedules or locks" : $"{namesake.Type} and {job.Type}")}. "
+                    + "Set another Name in the options of one.");
         }
 
         (cluster.Length == 0 ? services.AddGossip() : services.AddGossip(cluster)).AddMessaging();
