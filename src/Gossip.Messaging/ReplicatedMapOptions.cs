@@ -53,7 +53,8 @@ public sealed class ReplicatedMapOptions
 
     /// <summary>
     /// Whether the <see cref="File"/> is written only when the messenger is disposed, for a map that is large or changes all the time. Default: no. The
-    /// file is deleted within 10 seconds of the first change, so a crash brings no old entries back. On Unix, only its owner can read it.
+    /// file is deleted when the messenger starts, or within 10 seconds of a later opening, so a crash brings no old entries back.
+    /// On Unix, only its owner can read it.
     /// </summary>
     public bool SaveOnlyAtStop { get; set; }
 

@@ -177,8 +177,8 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         {
             while (true)
             {
-                await timeProvider.DelayAsync(SaveInterval, cancellationToken);
                 Save();
+                await timeProvider.DelayAsync(SaveInterval, cancellationToken);
             }
         }
         finally
@@ -273,7 +273,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
                 }
                 else
                 {
-                    entry.File?.DeleteIfOutdated(entry.Replica);
+                    entry.File?.Delete();
                 }
             }
             catch (Exception exception)

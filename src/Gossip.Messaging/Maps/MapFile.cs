@@ -80,10 +80,10 @@ internal sealed class MapFile(string path, string map, MapClock clock)
         _saved = image.Hash;
     }
 
-    /// <summary>Deletes the file if the map has changed since it was read, so that a crash does not bring old entries back.</summary>
-    public void DeleteIfOutdated(MapReplica replica)
+    /// <summary>Deletes the file that was read, so that a crash does not bring old entries back.</summary>
+    public void Delete()
     {
-        if (_saved != 0 && replica.Hash != _saved)
+        if (_saved != 0)
         {
             File.Delete(_path);
             _saved = 0;

@@ -178,6 +178,36 @@ public sealed class ExpiryTests
     }
 
     [Test]
+    public async Task The_file_of_a_stop_is_gone_while_the_map_runs_and_back_afterwards()
+    {
+        string folder = Directory.CreateTempSubdirectory("gossip-map").FullName;
+        var options = new ReplicatedMapOptions { File = Path.Combine(folder, "map"), SaveOnlyAtStop = true };
+        try
+        {
+            await using (Messenger writer = await Messenger.StartAloneAsync(timeProvider: new FakeTimeProvider()))
+            {
+                await writer.Map<int>("map", options).SetAsync("key", 1);
+            }
+
+            var reader = new FakeMember(new FakeNetwork(), "reader", options);
+            reader.Start();
+            Assert.That(reader.Map.Keys, Is.EqualTo(["key"]));
+            using var stop = new CancellationTokenSource();
+
+            Task saving = reader.Exchange.SaveAsync(stop.Token);
+            Assert.That(options.File, Does.Not.Exist);
+
+            await stop.CancelAsync();
+            await saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Assert.That(options.File, Does.Exist);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    [Test]
     public async Task A_file_keeps_the_time_that_is_left_and_only_after_an_orderly_stop()
     {
         string folder = Directory.CreateTempSubdirectory("gossip-map").FullName;
