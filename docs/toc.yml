@@ -42,6 +42,7 @@
 - name: Measurements
   items:
   - href: measurements/benchmarks.md
+  - href: measurements/signalr.md
   - href: measurements/sessions.md
   - href: measurements/performance.md
   - href: measurements/rate-limits.md

@@ -72,7 +72,7 @@ internal sealed partial class BlazorTests : HubClusterTests
         string root = address.GetLeftPart(UriPartial.Path);
         string? circuit = await browser.InvokeAsync<string?>("StartCircuit", root, root, $"[{component}]", "").WaitAsync(Patience.Limit);
         Assert.That(circuit, Is.Not.Null, component);
-        return circuit;
+        return circuit!;
     }
 
     [GeneratedRegex("<!--Blazor:(.+?)-->")]

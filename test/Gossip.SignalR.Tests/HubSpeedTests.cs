@@ -30,8 +30,8 @@ internal sealed class HubSpeedTests
             await side.StartAsync();
         }
 
-        List<double>[] times = await TakeTurnsAsync(20, side => side.MeasureLatenciesAsync());
-        List<double>[] rates = await TakeTurnsAsync(5, side => side.MeasureRateAsync());
+        List<double>[] times = await TakeTurnsAsync(60, side => side.MeasureLatenciesAsync());
+        List<double>[] rates = await TakeTurnsAsync(3, side => side.MeasureRateAsync());
         foreach ((int index, Side side) in _sides.Index())
         {
             await TestContext.Out.WriteLineAsync(
@@ -42,16 +42,16 @@ internal sealed class HubSpeedTests
 
     private static double Quantile(List<double> values, double share) => values.Order().ElementAt((int)(values.Count * share));
 
-    /// <summary>Collects the values of each side. One more turn comes first, to warm up.</summary>
+    /// <summary>Collects the values of each side. As many turns come first, until the code is optimised.</summary>
     private async Task<List<double>[]> TakeTurnsAsync(int turns, Func<Side, Task<double[]>> measure)
     {
         List<double>[] values = [.. _sides.Select(_ => new List<double>())];
-        for (int turn = 0; turn <= turns; turn++)
+        for (int turn = -turns; turn < turns; turn++)
         {
             foreach ((int index, Side side) in _sides.Index())
             {
                 double[] measured = await measure(side);
-                values[index].AddRange(turn > 0 ? measured : []);
+                values[index].AddRange(turn >= 0 ? measured : []);
             }
         }
 
