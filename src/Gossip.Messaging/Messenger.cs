@@ -143,10 +143,11 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <exception cref="InvalidOperationException">This process uses 256 other groups already.</exception>
     public Shards Shards(string name, int count) => _parts.Shards.Open(name, count);
 
-    /// <inheritdoc cref="Shards(string, int)"/>
+    /// <summary>Like <see cref="Shards(string, int)"/>, with options.</summary>
     /// <param name="name">The name of the group, 1 to 255 bytes as UTF-8.</param>
     /// <param name="count">The number of shards, 1 to 4,096.</param>
     /// <param name="options">The options; used by the first call only.</param>
+    /// <returns>The shards. This node takes part in the work while it watches them.</returns>
     public Shards Shards(string name, int count, ShardOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -159,7 +159,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <param name="expiry">When it expires.</param>
     /// <param name="cancellationToken">Checked before the write. Stops waiting for the other members, but does not take the write back.</param>
     /// <exception cref="ArgumentOutOfRangeException">The expiry is not in the future.</exception>
-    /// <inheritdoc cref="SetAsync"/>
+    /// <returns>A task that completes, or fails, as that of <see cref="SetAsync"/> does.</returns>
     public ValueTask SetExpiringAsync(string key, T value, MapExpiry expiry, CancellationToken cancellationToken = default) =>
         Set(key, value, isOwned: false, Lifetime.Of(expiry, _replica.Clock), cancellationToken);
 
