@@ -22,6 +22,7 @@ internal sealed class TopicTests : ClusterTest
     }
 
     [Test]
+    [NonParallelizable] // memberlist logs an error if an agent is slow, as it is while dozens start
     [RequiresPeer("serf")]
     public async Task Serf_and_memberlist_peers_get_nothing_of_topics_and_maps()
     {
