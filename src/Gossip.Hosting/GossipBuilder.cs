@@ -1,5 +1,7 @@
+using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Hosting.Handlers;
+using Gossip.Hosting.Registry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -41,6 +43,22 @@ public sealed class GossipBuilder
         ArgumentNullException.ThrowIfNull(configure);
         Services.Configure(Name, configure);
         return this;
+    }
+
+    /// <summary>
+    /// Lets the instances find each other through a table in a database: PostgreSQL, SQL Server, MySQL, MariaDB or SQLite. Sets
+    /// <see cref="GossipHostingOptions.Registry"/> to <c>database</c>.
+    /// </summary>
+    /// <param name="dataSource">
+    /// Returns the data source, for example from <see cref="DbProviderFactory.CreateDataSource"/>. Called once, when the host starts. Gossip does not
+    /// dispose the result.
+    /// </param>
+    /// <returns>This builder.</returns>
+    public GossipBuilder UseRegistry(Func<IServiceProvider, DbDataSource> dataSource)
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        Services.AddKeyedSingleton(Name, new DataSourceChoice(dataSource));
+        return ConfigureHosting(options => options.Registry = RegistrySetting.Database);
     }
 
     /// <summary>

@@ -49,6 +49,14 @@ public sealed class GossipHostingOptions
     /// </summary>
     public string? PeerFile { get; set; }
 
+    /// <summary>
+    /// Where the instances register to find each other: the path of a folder that they share, or <c>database</c> for a table in the
+    /// <see cref="System.Data.Common.DbDataSource"/> of the services (see also <see cref="GossipBuilder.UseRegistry"/>). The folder or table is
+    /// created if it is missing. An instance that has never joined is not ready while it cannot use the registry, or while an instance that
+    /// registered before it is alive, unless <see cref="AloneStatus"/> is healthy. The default is none.
+    /// </summary>
+    public string? Registry { get; set; }
+
     /// <summary>What the host does when a part of the node fails. The default is that the host stops.</summary>
     public ClusterFaultBehavior OnFault { get; set; }
 

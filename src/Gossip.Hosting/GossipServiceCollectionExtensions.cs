@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Configuration;
+using Gossip.Hosting.Registry;
 using Gossip.Hosting.Running;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -149,6 +150,7 @@ public static class GossipServiceCollectionExtensions
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
         services.AddKeyedSingleton(name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredKeyedService<ClusterHost>(name)));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<ClusterHost>(name));
+        RegistryHost.Add(services, name);
         AddInjectable<IClusterAccessor>(services, name, accessor => accessor);
         AddInjectable<IClusterView>(services, name, accessor => accessor);
         AddInjectable(services, name, accessor => accessor.Required);

@@ -24,6 +24,8 @@ internal static class HostingConfiguration
             reader.Value<string>(Parsers.Text, "a path", value => options.SeedFile = value),
         [nameof(GossipHostingOptions.PeerFile)] = (options, reader) =>
             reader.Value<string>(Parsers.Text, "a path", value => options.PeerFile = value),
+        [nameof(GossipHostingOptions.Registry)] = (options, reader) =>
+            reader.Value<string>(Parsers.Text, "a path, or database", value => options.Registry = Registry.RegistrySetting.Parse(value)),
         [nameof(GossipHostingOptions.OnFault)] = (options, reader) => Name<ClusterFaultBehavior>(reader, value => options.OnFault = value),
         [nameof(GossipHostingOptions.DrainTime)] = (options, reader) =>
             reader.Value<TimeSpan>(Parsers.Time, "a time such as 00:00:01", value => options.DrainTime = value),

@@ -1,5 +1,6 @@
 using Gossip.Hosting.Configuration;
 using Gossip.Hosting.Handlers;
+using Gossip.Hosting.Registry;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -18,6 +19,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     private readonly IServiceProvider _services;
     private readonly string _name;
     private readonly ClusterAccessor _accessor;
+    private readonly RegistryHost _registry;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly HostingLog _log;
     private readonly Lock _gate = new();
@@ -43,6 +45,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         _services = services;
         _lifetime = lifetime;
         _accessor = services.GetRequiredKeyedService<ClusterAccessor>(name);
+        _registry = services.GetRequiredKeyedService<RegistryHost>(name);
         _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category));
     }
 
@@ -75,6 +78,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             Cluster cluster = await StartNodeAsync(cancellationToken).ConfigureAwait(false);
             _supervision = SuperviseAsync(cluster);
             _accessor.Started(cluster);
+            _registry.Start(cluster, _options);
             HaveItselfDisposedFirst();
         }
         catch (Exception exception)
@@ -128,6 +132,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
         _isStopping = true;
+        _registry.BeginStop();
         if (_accessor is not { Current: { } cluster, IsRunning: true })
         {
             return;
@@ -283,6 +288,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             await cluster.ShutdownAsync().ConfigureAwait(false);
         }
 
+        await _registry.StopAsync().ConfigureAwait(false);
         await _supervision.ConfigureAwait(false);
         await _handlers.ConfigureAwait(false);
     }

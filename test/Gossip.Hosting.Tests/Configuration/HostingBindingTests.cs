@@ -17,6 +17,7 @@ public sealed class HostingBindingTests
         [nameof(GossipHostingOptions.Keys)] = "env:A, file:/b",
         [nameof(GossipHostingOptions.SeedFile)] = "/etc/seeds",
         [nameof(GossipHostingOptions.PeerFile)] = "/var/peers",
+        [nameof(GossipHostingOptions.Registry)] = "/mnt/registry",
         [nameof(GossipHostingOptions.OnFault)] = "Report",
         [nameof(GossipHostingOptions.DrainTime)] = "00:00:02",
         [nameof(GossipHostingOptions.DegradedHealthScore)] = "6",

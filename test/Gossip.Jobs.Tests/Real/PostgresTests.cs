@@ -2,6 +2,7 @@ using Gossip.Jobs.Tests.Samples;
 using Medallion.Threading.Postgres;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Npgsql;
 
 namespace Gossip.Jobs.Tests.Real;
 
@@ -22,7 +23,7 @@ public sealed class PostgresTests
         await StartAsync(hosts, "b", database, first);
 
         hosts.CutOff(first.Cluster());
-        await Eventually.Async(async () => _unguarded.Active == 2 && await database.CountAsync("select count(*) from pg_locks where not granted") == 2);
+        await Eventually.Async(async () => _unguarded.Active == 2 && await CountAsync(database, "select count(*) from pg_locks where not granted") == 2);
         int runs = _runs.Begun;
         await Eventually.Async(() => _runs.Begun >= runs + 2);
         await first.StopAsync();
@@ -45,11 +46,19 @@ public sealed class PostgresTests
         });
         await Eventually.Async(() => _services.Active == 1);
 
-        Assert.That(await database.CountAsync("select count(pg_terminate_backend(pid)) from pg_locks where locktype = 'advisory'"), Is.EqualTo(1));
+        Assert.That(await CountAsync(database, "select count(pg_terminate_backend(pid)) from pg_locks where locktype = 'advisory'"), Is.EqualTo(1));
 
         await Eventually.Async(() => _services.Begun == 2);
         Assert.That(_services.Overlaps, Is.Zero);
         Assert.That(hosts.Log.Entries.Count(entry => entry.Id == 312), Is.EqualTo(1));
+    }
+
+    private static async Task<long> CountAsync(PostgresServer database, string query)
+    {
+        await using var connection = new NpgsqlConnection(database.ConnectionString);
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand(query, connection);
+        return (long)(await command.ExecuteScalarAsync())!;
     }
 
     private Task<IHost> StartAsync(HostFixture hosts, string name, PostgresServer database, IHost? seed = null) => hosts.StartAsync(services =>

@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Npgsql;
 
-namespace Gossip.Jobs.Tests.Real;
+namespace Gossip.TestSupport.Processes;
 
 /// <summary>Debian's PostgreSQL on a loopback port, with its data in a temporary folder.</summary>
 internal sealed class PostgresServer(ChildProcess process, DirectoryInfo folder, int port) : IAsyncDisposable
@@ -33,15 +32,6 @@ internal sealed class PostgresServer(ChildProcess process, DirectoryInfo folder,
             (int exitCode, _, string errors) = await ChildProcess.RunAsync(Command(words), Patience.Limit);
             Assert.That(exitCode, Is.Zero, errors);
         }
-    }
-
-    /// <summary>Runs a query whose result is a count.</summary>
-    public async Task<long> CountAsync(string query)
-    {
-        await using var connection = new NpgsqlConnection(ConnectionString);
-        await connection.OpenAsync();
-        await using var command = new NpgsqlCommand(query, connection);
-        return (long)(await command.ExecuteScalarAsync())!;
     }
 
     public async ValueTask DisposeAsync()

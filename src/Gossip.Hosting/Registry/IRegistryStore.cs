@@ -1,0 +1,20 @@
+namespace Gossip.Hosting.Registry;
+
+/// <summary>Keeps the entries of one cluster. A call may block, and may ignore its token.</summary>
+internal interface IRegistryStore
+{
+    /// <summary>The maximum number of rows that a read returns. A node takes no more seeds from its providers.</summary>
+    const int MaximumRows = 1024;
+
+    /// <summary>Where the entries are, for messages. Contains no secret.</summary>
+    string Description { get; }
+
+    /// <summary>Adds or renews an entry. Creates the folder or table if it is missing.</summary>
+    Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken);
+
+    /// <summary>Returns the rows that were renewed last.</summary>
+    Task<IReadOnlyList<RegistryRow>> ReadAsync(CancellationToken cancellationToken);
+
+    /// <summary>Deletes a row, if it exists.</summary>
+    Task RemoveAsync(string id, CancellationToken cancellationToken);
+}

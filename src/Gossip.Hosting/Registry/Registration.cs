@@ -1,0 +1,98 @@
+namespace Gossip.Hosting.Registry;
+
+/// <summary>Keeps one instance in the registry while its node runs. Each round writes first and then reads, so two that start together cannot both miss the other.</summary>
+internal sealed class Registration(IRegistryStore store, RegistryView view, RegistryReport report, TimeProvider time)
+{
+    /// <summary>How long a stopping instance waits for the removal of its entry. One that stays behind expires.</summary>
+    public static readonly TimeSpan RemovalLimit = TimeSpan.FromSeconds(2);
+
+    private const int MostDeletionsPerRound = 32;
+
+    private readonly string _id = Guid.NewGuid().ToString("N");
+    private readonly RegistryCalls _calls = new(time);
+    private int _rounds;
+    private bool _isFailing;
+
+    /// <summary>The number of rounds that have ended.</summary>
+    public int Rounds => Volatile.Read(ref _rounds);
+
+    /// <summary>Runs until the token is cancelled or the node has ended, and then removes the entry.</summary>
+    public async Task RunAsync(Cluster cluster, CancellationToken stopping)
+    {
+        var sightings = new Sightings(_id, entry => LeftOvers.Contains(entry, EntryOf(cluster)));
+        using var timer = new PeriodicTimer(Sightings.Interval, time);
+        try
+        {
+            do
+            {
+                await RoundAsync(cluster, sightings, stopping);
+                Interlocked.Increment(ref _rounds);
+            }
+            while (await timer.WaitForNextTickAsync(stopping) && !cluster.Completion.IsCompleted && cluster.LocalMember.State != MemberState.Left);
+        }
+        catch (OperationCanceledException)
+        {
+            // The host stops.
+        }
+
+        await RemoveAsync();
+    }
+
+    private static RegistryEntry EntryOf(Cluster cluster) => new(cluster.LocalMember.Name, cluster.LocalMember.EndPoint, Environment.MachineName);
+
+    private async Task RoundAsync(Cluster cluster, Sightings sightings, CancellationToken stopping)
+    {
+        bool isAlone = cluster.Members.Count == 1;
+        RegistryEntry own = EntryOf(cluster);
+        Exception? notWritten = await _calls.TryAsync(token => store.WriteAsync(_id, own, token), stopping);
+        _isFailing = notWritten is not null;
+
+        // A registry that is full or read-only still tells where the others are.
+        IReadOnlyList<RegistryRow> rows = [];
+        Exception? notRead = notWritten as TimeoutException ?? await _calls.TryAsync(async token => rows = await store.ReadAsync(token), stopping);
+        if (notRead is null)
+        {
+            sightings.Record(rows, isWritten: notWritten is null);
+        }
+        else
+        {
+            sightings.Missed();
+        }
+
+        Exception? failure = notWritten ?? notRead;
+        Sighting[] alive = [.. sightings.All.Where(other => other.IsAlive)];
+        view.Publish(cluster, alive, sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
+        if (notRead is null)
+        {
+            report.Read(sightings.All, isAlone && cluster.Members.Count == 1, () => view.Explain(cluster, alive));
+        }
+
+        foreach (Sighting expired in sightings.All.Where(other => other.IsExpired).Take(MostDeletionsPerRound))
+        {
+            failure ??= await _calls.TryAsync(token => store.RemoveAsync(expired.Row.Id, token), stopping);
+        }
+
+        report.Ended(failure, isNeeded: !sightings.IsComplete);
+    }
+
+    private async Task RemoveAsync()
+    {
+        if (_isFailing)
+        {
+            return;
+        }
+
+        using var deadline = new CancellationTokenSource(RemovalLimit, time);
+        try
+        {
+            if (await _calls.TryAsync(token => store.RemoveAsync(_id, token), deadline.Token) is { } failure)
+            {
+                report.NotRemoved(failure.Message);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            report.NotRemoved("It did not answer in time.");
+        }
+    }
+}

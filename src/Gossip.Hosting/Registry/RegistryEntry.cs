@@ -1,0 +1,26 @@
+using System.Net;
+
+namespace Gossip.Hosting.Registry;
+
+/// <summary>What an instance says about itself in the registry. Nothing in it is secret.</summary>
+/// <param name="Name">The name of its node.</param>
+/// <param name="EndPoint">The address that it advertises.</param>
+/// <param name="Machine">The name of its machine or container.</param>
+internal sealed record RegistryEntry(string Name, IPEndPoint EndPoint, string Machine)
+{
+    /// <summary>The version of the stored form. More fields do not change it; readers skip entries of any other version.</summary>
+    public const int Format = 1;
+
+    /// <summary>Returns the entry that stored fields describe, or <see langword="null"/> if they are damaged or of another format.</summary>
+    public static RegistryEntry? From(long? format, string? name, string? address, string? machine) =>
+        format == Format && !string.IsNullOrEmpty(name) && machine is not null
+        && IPEndPoint.TryParse(address ?? "", out IPEndPoint? endPoint) && endPoint.Port > 0
+            ? new RegistryEntry(name, endPoint, machine)
+            : null;
+}
+
+/// <summary>A file or row of the registry.</summary>
+/// <param name="Id">Identifies one run of an instance. Names and addresses cannot: two instances may have the same by mistake.</param>
+/// <param name="Renewed">When it was last written, in milliseconds since 1970 by the clock of the registry.</param>
+/// <param name="Entry">Its content, or <see langword="null"/> if that cannot be read.</param>
+internal sealed record RegistryRow(string Id, long Renewed, RegistryEntry? Entry);

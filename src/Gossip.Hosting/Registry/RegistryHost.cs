@@ -1,0 +1,60 @@
+using System.Diagnostics.CodeAnalysis;
+using Gossip.Hosting.Running;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace Gossip.Hosting.Registry;
+
+/// <summary>Runs the <see cref="Registry.Registration"/> of a cluster that has a registry, from the start of its node until the host begins to stop.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and a second stop may still cancel it.")]
+internal sealed class RegistryHost(string name, IServiceProvider services)
+{
+    private readonly CancellationTokenSource _stopping = new();
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>The registration, once the node has started.</summary>
+    public Registration? Registration { get; private set; }
+
+    /// <summary>Adds the services for the registry of a cluster. They do nothing unless the options name one.</summary>
+    public static void Add(IServiceCollection services, string name)
+    {
+        services.AddKeyedSingleton(name, (provider, _) => new RegistryHost(name, provider));
+        services.AddKeyedSingleton(name, (provider, _) => new RegistryView(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredKeyedService<RegistryView>(name));
+        services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
+        services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
+    }
+
+    /// <summary>Begins the rounds, if the node takes its seeds from a registry.</summary>
+    public void Start(Cluster cluster, GossipOptions options)
+    {
+        RegistryView view = services.GetRequiredKeyedService<RegistryView>(name);
+        if (view.IsUsed)
+        {
+            _running = RunAsync(cluster, options, new RegistrySetting(name, services).CreateStore(options), view);
+        }
+    }
+
+    /// <summary>Begins to remove the entry, without waiting for that.</summary>
+    public void BeginStop() => _stopping.Cancel();
+
+    /// <summary>Removes the entry, and waits for at most <see cref="Registration.RemovalLimit"/>.</summary>
+    public Task StopAsync()
+    {
+        BeginStop();
+        return _running;
+    }
+
+    private async Task RunAsync(Cluster cluster, GossipOptions options, IRegistryStore store, RegistryView view)
+    {
+        ILogger logger = (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category);
+        // Tests step the rounds while the node runs in real time.
+        TimeProvider time = services.GetKeyedService<TimeProvider>(typeof(RegistryHost)) ?? options.TimeProvider;
+        using var report = new RegistryReport(logger, store.Description, options);
+        var registration = new Registration(store, view, report, time);
+        Registration = registration;
+        await Task.Run(() => registration.RunAsync(cluster, _stopping.Token)).ConfigureAwait(false);
+    }
+}

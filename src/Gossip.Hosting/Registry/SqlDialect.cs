@@ -1,0 +1,69 @@
+using System.Data.Common;
+
+namespace Gossip.Hosting.Registry;
+
+/// <summary>The statements for one kind of database. They are constants; every value is a parameter. Times come from the database's clock.</summary>
+/// <param name="Name">The name of the database product.</param>
+/// <param name="Create">Creates the table unless it exists.</param>
+/// <param name="Write">Adds or renews a row.</param>
+/// <param name="Read">Selects the latest rows of a cluster.</param>
+internal sealed record SqlDialect(string Name, string Create, string Write, string Read)
+{
+    public const string Table = "gossip_instances";
+    public const string Remove = $"DELETE FROM {Table} WHERE id = @id";
+
+    private const string Columns = "id, cluster_name, entry_format, node_name, address, machine, renewed_ms";
+    private const string Insert = $"INSERT INTO {Table} ({Columns}) VALUES (@id, @cluster, @format, @name, @address, @machine, ";
+    private const string Renewal = "address = @address, renewed_ms = ";
+    private const string OfCluster = $"{Columns} FROM {Table} WHERE cluster_name = @cluster ORDER BY renewed_ms DESC";
+
+    private static readonly string s_readWithLimit = $"SELECT {OfCluster} LIMIT {IRegistryStore.MaximumRows}";
+
+    public static SqlDialect PostgreSql { get; } = WithOnConflict("PostgreSQL", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS bigint)");
+
+    public static SqlDialect Sqlite { get; } = WithOnConflict("SQLite", "CAST((julianday('now') - 2440587.5) * 86400000 AS integer)");
+
+    public static SqlDialect MySql { get; } = ForMySql("TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000");
+
+    public static SqlDialect SqlServer { get; } = ForSqlServer("DATEDIFF_BIG(millisecond, '19700101', SYSUTCDATETIME())");
+
+    /// <summary>Recognises the database by the type of its connections, without opening one.</summary>
+    /// <exception cref="NotSupportedException">The type is not known.</exception>
+    public static SqlDialect Of(DbDataSource source)
+    {
+        using DbConnection connection = source.CreateConnection();
+        return connection.GetType().Name.ToUpperInvariant() switch
+        {
+            "NPGSQLCONNECTION" => PostgreSql,
+            "SQLITECONNECTION" => Sqlite,
+            "MYSQLCONNECTION" => MySql,
+            "SQLCONNECTION" => SqlServer,
+            _ => throw new NotSupportedException(
+                $"Registry is 'database', but its DbDataSource creates a {connection.GetType().FullName}. Pass a data source of PostgreSQL, SQL Server, "
+                + "MySQL, MariaDB or SQLite to UseRegistry, without a wrapper, or set Registry to a shared folder."),
+        };
+    }
+
+    private static SqlDialect WithOnConflict(string name, string now) => new(
+        name,
+        $"CREATE TABLE IF NOT EXISTS {Definition("varchar", "text")}",
+        $"{Insert}{now}) ON CONFLICT (id) DO UPDATE SET {Renewal}{now}",
+        s_readWithLimit);
+
+    private static SqlDialect ForMySql(string now) => new(
+        "MySQL",
+        $"CREATE TABLE IF NOT EXISTS {Definition("varchar", "text")} CHARACTER SET utf8mb4",
+        $"{Insert}{now}) ON DUPLICATE KEY UPDATE {Renewal}{now}",
+        s_readWithLimit);
+
+    /// <summary>Only its own instance writes a row, so no other can insert it between the two statements.</summary>
+    private static SqlDialect ForSqlServer(string now) => new(
+        "SQL Server",
+        $"IF OBJECT_ID(N'{Table}', N'U') IS NULL CREATE TABLE {Definition("nvarchar", "nvarchar(max)")}",
+        $"UPDATE {Table} SET {Renewal}{now} WHERE id = @id; IF @@ROWCOUNT = 0 {Insert}{now})",
+        $"SELECT TOP ({IRegistryStore.MaximumRows}) {OfCluster}");
+
+    private static string Definition(string shortText, string longText) =>
+        $"{Table} (id {shortText}(32) NOT NULL PRIMARY KEY, cluster_name {shortText}(255) NOT NULL, entry_format int NOT NULL, "
+        + $"node_name {longText} NOT NULL, address {shortText}(80) NOT NULL, machine {shortText}(255) NOT NULL, renewed_ms bigint NOT NULL)";
+}

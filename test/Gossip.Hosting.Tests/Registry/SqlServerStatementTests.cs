@@ -1,0 +1,24 @@
+using Gossip.Hosting.Registry;
+using Microsoft.SqlServer.TransactSql.ScriptDom;
+
+namespace Gossip.Hosting.Tests.Registry;
+
+/// <summary>No SQL Server runs in the tests. Microsoft's parser checks the syntax of the statements, and nothing more.</summary>
+public sealed class SqlServerStatementTests
+{
+    [Test]
+    public void The_parser_of_SQL_Server_2016_accepts_every_statement()
+    {
+        SqlDialect sql = SqlDialect.SqlServer;
+
+        Assert.That(new[] { sql.Create, sql.Write, sql.Read, SqlDialect.Remove }.SelectMany(Errors), Is.Empty);
+        Assert.That(Errors(SqlDialect.PostgreSql.Write), Is.Not.Empty, "the parser tells dialects apart");
+    }
+
+    private static IEnumerable<string> Errors(string statement)
+    {
+        using var text = new StringReader(statement);
+        new TSql130Parser(initialQuotedIdentifiers: true).Parse(text, out IList<ParseError> errors);
+        return errors.Select(error => $"{error.Message} {statement}");
+    }
+}
