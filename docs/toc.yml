@@ -3,6 +3,7 @@
   - href: getting-started.md
 - name: Use it
   items:
+  - href: web-applications.md
   - href: hosting.md
   - href: service-discovery.md
   - href: signalr.md

@@ -58,11 +58,11 @@ public static class GossipHybridCacheExtensions
     }
 
     /// <summary>Only the framework's cache is known to keep its entries in the <see cref="IMemoryCache"/>. A key has to be known before the start.</summary>
-    private static bool CanConnect(ServiceDescriptor cache) =>
+    internal static bool CanConnect(ServiceDescriptor cache) =>
         (cache.IsKeyedService ? cache.KeyedImplementationFactory?.Target?.GetType() : cache.ImplementationType)?.Assembly == typeof(HybridCacheOptions).Assembly
         && cache.ServiceKey != KeyedService.AnyKey;
 
-    private static void Connect(IServiceCollection services, ServiceDescriptor cache, bool includeSet, string cluster)
+    internal static void Connect(IServiceCollection services, ServiceDescriptor cache, bool includeSet, string cluster)
     {
         // The framework's cache and its wrapper are registered under a key that only this method has.
         object own = new();

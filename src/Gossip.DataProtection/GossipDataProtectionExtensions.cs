@@ -35,19 +35,20 @@ public static class GossipDataProtectionExtensions
         IServiceCollection services = builder.Services;
         if (!services.Any(service => service.ServiceType == typeof(KeyRepository)))
         {
-            AddKeys(services, folder);
+            AddKeys(services, _ => folder, isInUse: _ => true);
         }
 
         services.AddOptions<KeyManagementOptions>().Configure<KeyRepository>((options, keys) => options.XmlRepository = keys);
         return builder;
     }
 
-    private static void AddKeys(IServiceCollection services, string folder)
+    /// <summary>Adds the repository and what keeps it current. These stay idle unless the repository is in use.</summary>
+    internal static void AddKeys(IServiceCollection services, Func<IServiceProvider, string> folder, Func<IServiceProvider, bool> isInUse)
     {
         services.AddSingleton(provider => new KeyLog(provider.GetRequiredService<ILoggerFactory>()));
         services.AddSingleton(provider => provider.GetService<IMessengerAccessor>() is null
             ? throw new InvalidOperationException("PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging().")
-            : new KeyRepository(KeyFolder.Open(folder, provider.GetRequiredService<ILoggerFactory>()), provider.GetRequiredService<KeyLog>()));
+            : new KeyRepository(KeyFolder.Open(folder(provider), provider.GetRequiredService<ILoggerFactory>()), provider.GetRequiredService<KeyLog>()));
         services.AddSingleton(provider => new KeyExchange(
             provider.GetRequiredService<KeyRepository>(),
             provider.GetRequiredService<IKeyManager>(),
@@ -55,16 +56,25 @@ public static class GossipDataProtectionExtensions
             provider.GetRequiredService<Messenger>(),
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider,
             provider.GetRequiredService<KeyLog>()));
-        services.OpenWithMessenger((provider, _) => provider.GetRequiredService<KeyExchange>().Open(provider.GetRequiredService<Cluster>()));
+        services.OpenWithMessenger((provider, _) =>
+        {
+            if (isInUse(provider))
+            {
+                provider.GetRequiredService<KeyExchange>().Open(provider.GetRequiredService<Cluster>());
+            }
+        });
 
         // A provider of the application's own stays as it is.
         ServiceDescriptor? ring = services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider) && !service.IsKeyedService);
         if (ring?.ImplementationType?.Assembly == typeof(IKeyRingProvider).Assembly)
         {
-            services[services.IndexOf(ring)] = ServiceDescriptor.Singleton<IKeyRingProvider>(provider => new CurrentKeyRing(
-                provider.GetRequiredService<KeyRepository>(),
-                provider.GetRequiredService<IKeyManager>(),
-                manager => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, manager)));
+            services[services.IndexOf(ring)] = ServiceDescriptor.Singleton<IKeyRingProvider>(provider =>
+            {
+                IKeyManager keys = provider.GetRequiredService<IKeyManager>();
+                return isInUse(provider) ? new CurrentKeyRing(provider.GetRequiredService<KeyRepository>(), keys, Create) : Create(keys);
+
+                IKeyRingProvider Create(IKeyManager manager) => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, manager);
+            });
         }
     }
 }

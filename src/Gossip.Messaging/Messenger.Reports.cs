@@ -12,8 +12,16 @@ public sealed partial class Messenger
 
     /// <summary>Returns the other members that messages can be exchanged with now.</summary>
     /// <returns>The members, in no particular order.</returns>
-    public IReadOnlyList<Member> GetLinkedMembers() =>
-        [.. _parts.Peers.Connections.Where(connection => connection.IsSettled).Select(connection => connection.Member)];
+    public IReadOnlyList<Member> GetLinkedMembers() => GetLinkedMembers(MessageScope.Cluster);
+
+    /// <summary>Returns the other members of the cluster, or of this application, that messages can be exchanged with now.</summary>
+    /// <param name="scope">Which members count.</param>
+    /// <returns>The members, in no particular order.</returns>
+    public IReadOnlyList<Member> GetLinkedMembers(MessageScope scope)
+    {
+        CheckScope(scope);
+        return [.. _parts.Peers.Connections.Where(connection => connection.IsSettled && connection.Peer.IsIn(scope)).Select(connection => connection.Member)];
+    }
 
     /// <summary>Returns what this messenger has done since its start, and what it holds.</summary>
     /// <returns>The numbers at this moment.</returns>

@@ -15,7 +15,7 @@ public sealed class PackageContentTests
         "Gossip.Caching.Hybrid", "Gossip.Caching.Output",
         "Gossip", "Gossip.Caching", "Gossip.Dashboard", "Gossip.DataProtection", "Gossip.Hosting", "Gossip.Jobs", "Gossip.Messaging", "Gossip.ServiceDiscovery",
         "Gossip.RateLimiting", "Gossip.SignalR", "Gossip.Simulation", "Gossip.Tls", "Gossip.TransportConformance",
-        "Gossip.Caching.Distributed",
+        "Gossip.AspNetCore", "Gossip.Caching.Distributed",
     ];
 
     /// <summary>What the packages below them bring; listed too, since this tree pins their versions.</summary>
@@ -74,6 +74,10 @@ public sealed class PackageContentTests
     [TestCase("Gossip.Caching.Output", "Gossip.Caching.Hybrid Gossip.Messaging Microsoft.Extensions.Caching.Hybrid")]
     [TestCase("Gossip.Caching", "Gossip.Caching.Hybrid Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
     [TestCase("Gossip.Dashboard", "Cronos DistributedLock.Core Gossip.Jobs Gossip.Messaging")]
+    [TestCase(
+        "Gossip.AspNetCore",
+        "Cronos DistributedLock.Core Gossip.Caching.Distributed Gossip.Caching.Hybrid Gossip.Caching.Output Gossip.Dashboard Gossip.DataProtection Gossip.Jobs "
+        + "Gossip.RateLimiting Gossip.SignalR Microsoft.Extensions.Caching.Hybrid")]
     [TestCase("Gossip.Jobs", "Cronos DistributedLock.Core Gossip.Messaging")]
     [TestCase("Gossip.ServiceDiscovery", "Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
     public async Task A_library_package_has_only_the_expected_dependencies(string id, string known)

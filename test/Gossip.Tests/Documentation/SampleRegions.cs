@@ -13,6 +13,7 @@ internal static partial class SampleRegions
         "test/Gossip.Messaging.Tests/Samples", "test/Gossip.SignalR.Tests/Samples",
         "test/Gossip.RateLimiting.Tests/Samples",
         "docs/samples/Console",
+        "test/Gossip.AspNetCore.Tests/Samples",
         "test/Gossip.Jobs.Tests/Samples",
     ];
 

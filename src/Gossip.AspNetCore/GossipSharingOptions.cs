@@ -1,0 +1,20 @@
+namespace Gossip.AspNetCore;
+
+/// <summary>The parts that <c>builder.AddGossip()</c> shares. Each is on by default. Switching one off does not undo a call that adds it explicitly.</summary>
+public sealed class GossipSharingOptions
+{
+    /// <summary>Whether the keys of data protection are shared, unless the application stores them itself.</summary>
+    public bool LoginKeys { get; set; } = true;
+
+    /// <summary>Whether a shared cache takes the place of the in-memory <c>IDistributedCache</c>, which holds sessions.</summary>
+    public bool Sessions { get; set; } = true;
+
+    /// <summary>Whether hubs reach the clients of all instances, unless the application has a backplane.</summary>
+    public bool SignalR { get; set; } = true;
+
+    /// <summary>Whether what is set or removed in the framework's <c>HybridCache</c> leaves the memory of the other instances.</summary>
+    public bool HybridCache { get; set; } = true;
+
+    /// <summary>Whether evictions from the in-memory output cache reach all instances.</summary>
+    public bool OutputCache { get; set; } = true;
+}

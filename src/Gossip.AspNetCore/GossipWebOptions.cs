@@ -1,0 +1,17 @@
+namespace Gossip.AspNetCore;
+
+/// <summary>The options of <c>builder.AddGossip()</c>. In configuration they are in the section "Gossip", beside those of the node.</summary>
+public sealed class GossipWebOptions
+{
+    /// <summary>What the instances share, if the application uses it. By default everything.</summary>
+    public GossipSharingOptions Share { get; } = new();
+
+    /// <summary>
+    /// The folder of this instance's login keys, absolute or relative to the content root. In Development it also has the cluster's key and registry.
+    /// The default is a subfolder of the framework's key folder, or a temporary one if that is not writable.
+    /// </summary>
+    public string? KeyFolder { get; set; }
+
+    /// <summary>Whether this is deliberately the only instance. It then needs no key, looks for no others, and listens on loopback only.</summary>
+    public bool Alone { get; set; }
+}

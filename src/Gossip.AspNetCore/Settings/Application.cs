@@ -1,0 +1,67 @@
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.CommandLine;
+using Microsoft.Extensions.Configuration.Memory;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.AspNetCore.Settings;
+
+/// <summary>What is known about an application when it is built.</summary>
+/// <param name="Environment">Its name and folder.</param>
+/// <param name="Configuration">Its configuration, without the settings that do not count in its place.</param>
+/// <param name="Place">Where it runs.</param>
+/// <param name="Options">Its options.</param>
+/// <param name="Faults">A sentence for each option that cannot be read.</param>
+internal sealed record Application(IHostEnvironment Environment, IConfiguration Configuration, Place Place, GossipWebOptions Options, IReadOnlyList<string> Faults)
+{
+    public const string SectionName = "Gossip";
+    public const string KeyVariable = "GOSSIP_KEY";
+
+    /// <summary>The settings that connect an instance with others.</summary>
+    private static readonly string[] Connecting = ["Seeds", "SeedFile", "PeerFile", "Registry", "Keys", "BindEndPoints", "AdvertiseEndPoint", "AdvertiseHost", "NodeName"];
+
+    public IConfigurationSection Section => Configuration.GetSection(SectionName);
+
+    /// <param name="builder">The application.</param>
+    /// <param name="changes">What its code does to the options.</param>
+    /// <param name="wasExtended">Whether services were added from outside during the build.</param>
+    public static Application Read(IHostApplicationBuilder builder, IEnumerable<Action<GossipWebOptions>> changes, bool wasExtended)
+    {
+        bool isTest = IsTest(builder, wasExtended);
+        IConfiguration configuration = isTest ? Without([.. Connecting, nameof(GossipWebOptions.KeyFolder)], builder.Configuration, SetByTest(builder)) : builder.Configuration;
+        List<string> faults = [];
+        GossipWebOptions options = WebConfiguration.Read(configuration.GetSection(SectionName), faults);
+        foreach (Action<GossipWebOptions> change in changes)
+        {
+            change(options);
+        }
+
+        Place place = isTest ? Place.Test : options.Alone ? Place.Alone : builder.Environment.IsDevelopment() ? Place.Development : Place.Production;
+        return new(builder.Environment, options.Alone ? Without(Connecting, configuration, kept: []) : configuration, place, options, faults);
+    }
+
+    /// <summary>A <c>WebApplicationFactory</c> with Kestrel shows only in that it adds services.</summary>
+    private static bool IsTest(IHostApplicationBuilder builder, bool wasExtended) =>
+        builder.Services.Find(typeof(IServer))?.Origin().Assembly.GetName().Name == "Microsoft.AspNetCore.TestHost"
+        || (wasExtended && AppDomain.CurrentDomain.GetAssemblies().Any(assembly => assembly.GetName().Name == "Microsoft.AspNetCore.Mvc.Testing"));
+
+    /// <summary><c>UseSetting</c> arrives as arguments. Files, secrets and variables were written for real instances.</summary>
+    private static IConfigurationProvider[] SetByTest(IHostApplicationBuilder builder) =>
+        [.. (builder.Configuration as IConfigurationRoot)?.Providers.Where(source => source is CommandLineConfigurationProvider or MemoryConfigurationProvider) ?? []];
+
+    /// <summary>Copies the section and the key. Some settings, and the key, come only from the sources that are kept.</summary>
+    private static IConfigurationRoot Without(string[] settings, IConfiguration configuration, IConfigurationProvider[] kept)
+    {
+        Dictionary<string, string?> copy = new(StringComparer.OrdinalIgnoreCase);
+        foreach ((string path, string? value) in configuration.GetSection(SectionName).AsEnumerable().Concat(configuration.GetSection(KeyVariable).AsEnumerable()))
+        {
+            bool isFiltered = path == KeyVariable || (path.Split(':') is [_, var setting, ..] && settings.Contains(setting, StringComparer.OrdinalIgnoreCase));
+            if ((isFiltered ? kept.Select(source => source.TryGet(path, out string? text) ? text : null).LastOrDefault(text => text is not null) : value) is { } found)
+            {
+                copy[path] = found;
+            }
+        }
+
+        return new ConfigurationBuilder().AddInMemoryCollection(copy).Build();
+    }
+}

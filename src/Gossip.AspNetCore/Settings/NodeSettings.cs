@@ -1,0 +1,131 @@
+using System.Net;
+using System.Security.Cryptography;
+using Gossip.Hosting;
+using Gossip.Security;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Gossip.AspNetCore.Settings;
+
+/// <summary>Gives the node what the application has not set. Its code comes before its configuration, and that before the defaults of its place.</summary>
+internal sealed class NodeSettings(Application application, LocalFolder folder, IOptionsMonitor<GossipHostingOptions> hosting)
+    : IConfigureOptions<GossipOptions>, IPostConfigureOptions<GossipOptions>, IValidateOptions<GossipOptions>
+{
+    /// <summary>One for the process, so that a test can connect its factories with nothing but a seed.</summary>
+    private static readonly byte[] ProcessKey = Keyring.GenerateKey();
+
+    public static void Add(IServiceCollection services, Application application)
+    {
+        services.AddSingleton(_ => new LocalFolder(application));
+        services.AddSingleton(provider => new NodeSettings(
+            application, provider.GetRequiredService<LocalFolder>(), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>()));
+        services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
+        services.AddSingleton<IValidateOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
+        if (FindsOthersInFolder(application))
+        {
+            services.AddOptions<GossipHostingOptions>().PostConfigure<LocalFolder>((options, folder) => options.Registry ??= folder.Registry);
+        }
+
+        int first = services.Count;
+        services.AddSingleton<IConfigureOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
+        services.AddGossip(new ConfigurationBuilder().AddInMemoryCollection(
+            from setting in Defaults(application)
+            where !application.Section.GetSection(setting.Key).Exists()
+            select KeyValuePair.Create($"{Application.SectionName}:{setting.Key}", setting.Value)).Build().GetSection(Application.SectionName));
+        if (application.Section.Exists())
+        {
+            services.AddGossip(application.Section);
+        }
+
+        // Options are configured in the order of their registration.
+        for (int index = first; index < services.Count; index++)
+        {
+            ServiceDescriptor added = services[index];
+            services.RemoveAt(index);
+            services.Insert(index - first, added);
+        }
+    }
+
+    /// <summary>An instance that no other machine has to reach takes a free port on loopback.</summary>
+    public void Configure(GossipOptions options)
+    {
+        if (application.Place is Place.Test or Place.Alone || FindsOthersInFolder(application))
+        {
+            options.BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)];
+        }
+    }
+
+    public void PostConfigure(string? name, GossipOptions options)
+    {
+        if (name != Options.DefaultName)
+        {
+            return;
+        }
+
+        // With another port, the machine may have other instances.
+        if (options is { Transport: null, BindEndPoints: [{ Port: not GossipOptions.DefaultPort and int port }, ..] }
+            && !Has(application, nameof(options.NodeName)) && options.NodeName == new GossipOptions().NodeName)
+        {
+            options.NodeName += port == 0 ? $"-{RandomNumberGenerator.GetHexString(6, lowercase: true)}" : $"-{port}";
+        }
+
+        if (options.Keyring is null && hosting.CurrentValue.Keys.Count == 0 && application.Place != Place.Production)
+        {
+            options.Keyring = new Keyring(application.Place == Place.Development ? folder.ReadOrCreateKey() : ProcessKey);
+        }
+    }
+
+    public ValidateOptionsResult Validate(string? name, GossipOptions options)
+    {
+        if (name != Options.DefaultName)
+        {
+            return ValidateOptionsResult.Skip;
+        }
+
+        string[] faults = [.. application.Faults, .. application.Place == Place.Production && FindMissing(options) is { } missing ? [missing] : Array.Empty<string>()];
+        return faults is [] ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(faults);
+    }
+
+    /// <summary>Settings of the section.</summary>
+    private static Dictionary<string, string?> Defaults(Application application)
+    {
+        Dictionary<string, string?> defaults = new(StringComparer.OrdinalIgnoreCase)
+        {
+            [nameof(GossipHostingOptions.ClusterName)] = application.Environment.ApplicationName,
+            [nameof(GossipHostingOptions.Application)] = application.Environment.ApplicationName,
+        };
+        if (!string.IsNullOrWhiteSpace(application.Configuration[Application.KeyVariable]))
+        {
+            defaults[nameof(GossipHostingOptions.Keys)] = $"config:{Application.KeyVariable}";
+        }
+
+        return defaults;
+    }
+
+    private static bool FindsOthersInFolder(Application application) =>
+        application.Place == Place.Development
+        && !Has(application, nameof(GossipOptions.Seeds)) && !Has(application, nameof(GossipHostingOptions.SeedFile)) && !Has(application, nameof(GossipHostingOptions.Registry));
+
+    private static bool Has(Application application, string setting) =>
+        application.Section.GetSection(setting).AsEnumerable().Any(entry => !string.IsNullOrWhiteSpace(entry.Value));
+
+    private string? FindMissing(GossipOptions options)
+    {
+        string line = Environment.NewLine;
+        string missing = "";
+        if (options is { Keyring: null, Transport: null } && hosting.CurrentValue.Keys.Count == 0)
+        {
+            missing += $"{line}- A key. Set the environment variable {Application.KeyVariable} to the same value on all instances; `openssl rand -base64 32` makes one.";
+        }
+
+        if (options is { Seeds.Count: 0, SeedProvider: null } && string.IsNullOrWhiteSpace(hosting.CurrentValue.Registry))
+        {
+            missing += $"{line}- A way to find the other instances. Set Gossip__Seeds to a DNS name or the addresses of the instances, or Gossip__Registry to a "
+                + "shared folder or to 'database'.";
+        }
+
+        return missing is "" ? null
+            : $"In the environment '{application.Environment.EnvironmentName}', Gossip needs:{missing}{line}If this is deliberately the only instance, set Gossip__Alone=true instead.";
+    }
+}

@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Configuration;
+
+namespace Gossip.AspNetCore.Settings;
+
+/// <summary>Reads <see cref="GossipWebOptions"/> without reflection.</summary>
+internal static class WebConfiguration
+{
+    private static readonly Dictionary<string, Action<GossipSharingOptions, bool>> Parts = new(StringComparer.OrdinalIgnoreCase)
+    {
+        [nameof(GossipSharingOptions.LoginKeys)] = (share, value) => share.LoginKeys = value,
+        [nameof(GossipSharingOptions.Sessions)] = (share, value) => share.Sessions = value,
+        [nameof(GossipSharingOptions.SignalR)] = (share, value) => share.SignalR = value,
+        [nameof(GossipSharingOptions.HybridCache)] = (share, value) => share.HybridCache = value,
+        [nameof(GossipSharingOptions.OutputCache)] = (share, value) => share.OutputCache = value,
+    };
+
+    /// <param name="section">The section of the cluster.</param>
+    /// <param name="faults">The list to which a sentence is added for each setting that cannot be read.</param>
+    public static GossipWebOptions Read(IConfigurationSection section, List<string> faults)
+    {
+        var options = new GossipWebOptions
+        {
+            KeyFolder = section[nameof(GossipWebOptions.KeyFolder)]?.Trim().Trim('"', '\''),
+            Alone = Flag(section.GetSection(nameof(GossipWebOptions.Alone)), faults) ?? false,
+        };
+        IConfigurationSection share = section.GetSection(nameof(options.Share));
+        if (!string.IsNullOrEmpty(share.Value))
+        {
+            faults.Add($"{share.Path} is '{share.Value}', allowed is a section, as in {share.Path}:{nameof(options.Share.Sessions)}=false");
+        }
+
+        foreach (IConfigurationSection part in share.GetChildren())
+        {
+            if (Parts.TryGetValue(part.Key, out Action<GossipSharingOptions, bool>? assign))
+            {
+                assign(options.Share, Flag(part, faults) ?? true);
+            }
+            else
+            {
+                faults.Add($"{part.Path} is not a part that can be shared, allowed are {string.Join(", ", Parts.Keys)}");
+            }
+        }
+
+        return options;
+    }
+
+    private static bool? Flag(IConfigurationSection setting, List<string> faults)
+    {
+        switch (setting.Value?.Trim().Trim('"', '\'').ToUpperInvariant())
+        {
+            case "TRUE" or "YES" or "ON" or "1":
+                return true;
+            case "FALSE" or "NO" or "OFF" or "0":
+                return false;
+            case null when !setting.Exists():
+                return null;
+            default:
+                faults.Add($"{setting.Path} is {(setting.Value is { } text ? $"'{text}'" : "a section")}, allowed is true or false");
+                return null;
+        }
+    }
+}

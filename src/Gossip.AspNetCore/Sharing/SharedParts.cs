@@ -1,0 +1,75 @@
+using Gossip.AspNetCore.Settings;
+using Gossip.Caching.Distributed;
+using Gossip.SignalR;
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.AspNetCore.Session;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Gossip.AspNetCore.Sharing;
+
+/// <summary>Shares each part that the application uses with the framework's default, which is local to an instance.</summary>
+internal static class SharedParts
+{
+    public static void Add(IServiceCollection services, Application application)
+    {
+        GossipSharingOptions share = application.Options.Share;
+        string[] local = [.. LocalParts.Find(services, application.Environment.ApplicationName)];
+        Func<IServiceProvider, Part>? keys = LoginKeys.Add(services, application);
+        Part?[] others =
+        [
+            Sessions(services, share.Sessions), Hubs(services, share.SignalR), .. HybridCaches(services, share.HybridCache), OutputCache(services, share.OutputCache),
+        ];
+        StartMessage.Add(services, provider => [.. others.Prepend(keys?.Invoke(provider)).OfType<Part>().Distinct()], local);
+    }
+
+    private static Part? Sessions(IServiceCollection services, bool isOn)
+    {
+        ServiceDescriptor? cache = services.Find(typeof(IDistributedCache));
+        bool hasSessions = services.Find(typeof(ISessionStore)) is not null;
+        return cache is null && !hasSessions ? null : new(hasSessions ? "sessions" : nameof(IDistributedCache), nameof(GossipSharingOptions.Sessions), Share(
+            isShared: cache?.IsFromAssemblyOf(typeof(GossipDistributedCacheOptions)) == true,
+            isDefault: cache is null || cache.ImplementationType == typeof(MemoryDistributedCache),
+            isOn,
+            () => EarlyCache.Add(services.AddGossipDistributedCache())));
+    }
+
+    private static Part? Hubs(IServiceCollection services, bool isOn) =>
+        services.Find(typeof(HubLifetimeManager<>)) is not { } manager ? null : new("SignalR", nameof(GossipSharingOptions.SignalR), Share(
+            isShared: manager.IsFromAssemblyOf(typeof(IPresence)),
+            isDefault: manager.ImplementationType == typeof(DefaultHubLifetimeManager<>),
+            isOn,
+            () => new SignalRBuilder(services).AddGossip()));
+
+    private static Part[] HybridCaches(IServiceCollection services, bool isOn) =>
+    [
+        .. from cache in services.Where(service => service.ServiceType == typeof(HybridCache)).Reverse().DistinctBy(service => service.ServiceKey).ToArray()
+           select new Part(nameof(HybridCache), nameof(GossipSharingOptions.HybridCache), Share(
+               isShared: cache.IsFromAssemblyOf(typeof(GossipHybridCacheExtensions)),
+               isDefault: GossipHybridCacheExtensions.CanConnect(cache),
+               isOn,
+               () => GossipHybridCacheExtensions.Connect(services, cache, includeSet: true, cluster: ""))),
+    ];
+
+    private static Part? OutputCache(IServiceCollection services, bool isOn) =>
+        services.Find(typeof(IOutputCacheStore)) is not { } store ? null : new("the output cache", nameof(GossipSharingOptions.OutputCache), Share(
+            isShared: store.IsFromAssemblyOf(typeof(GossipOutputCacheExtensions)),
+            isDefault: store.IsFromAssemblyOf(typeof(IOutputCacheStore)),
+            isOn,
+            () => services.AddGossipOutputCache()));
+
+    private static PartState Share(bool isShared, bool isDefault, bool isOn, Action share)
+    {
+        if (isDefault && isOn)
+        {
+            share();
+            return PartState.Shared;
+        }
+
+        return isShared ? PartState.Shared : isDefault ? PartState.SwitchedOff : PartState.Chosen;
+    }
+
+    private sealed record SignalRBuilder(IServiceCollection Services) : ISignalRServerBuilder;
+}

@@ -1,0 +1,54 @@
+using Gossip.AspNetCore.Settings;
+using Gossip.Hosting;
+using Gossip.Messaging;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.AspNetCore.Sharing;
+
+/// <summary>Logs once what the instances share, and what they do not.</summary>
+internal sealed partial class StartMessage(IServiceProvider services, ILoggerFactory loggers) : IHostedService
+{
+    private readonly ILogger _logger = loggers.CreateLogger("Gossip.AspNetCore");
+
+    /// <param name="services">The services.</param>
+    /// <param name="parts">Returns the parts that Gossip can share.</param>
+    /// <param name="local">The sentences about other parts.</param>
+    public static void Add(IServiceCollection services, Func<IServiceProvider, Part[]> parts, string[] local)
+    {
+        services.AddSingleton(provider => Summarize(parts(provider), local, provider));
+        services.AddHostedService<StartMessage>();
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_logger.IsEnabled(LogLevel.Information))
+        {
+            int instances = 1 + services.GetRequiredService<Messenger>().GetLinkedMembers(MessageScope.Application).Count;
+            string summary = string.Join(Environment.NewLine, services.GetRequiredService<SharingSummary>().Describe(instances));
+            Started(summary);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static SharingSummary Summarize(Part[] parts, string[] local, IServiceProvider services) => new(
+        shared: parts.Where(part => part.State == PartState.Shared).Select(part => part.Name),
+        chosen: parts.Where(part => part.State == PartState.Chosen).Select(part => part.Name),
+        local:
+        [
+            .. from part in parts
+               where part.State == PartState.SwitchedOff
+               select $"{char.ToUpperInvariant(part.Name[0])}{part.Name[1..]}: switched off. To share, set Gossip:Share:{part.Switch} to true.",
+            .. services.GetService<LoginKeys>() is { IsInUse: true } && services.GetRequiredService<LocalFolder>().IsTemporary
+                ? ["The folder of the login keys is temporary, so logins end when all instances stop. To keep them, set Gossip:KeyFolder."]
+                : Array.Empty<string>(),
+            .. local,
+        ]);
+
+    [LoggerMessage(1, LogLevel.Information, "{Summary}")]
+    private partial void Started(string summary);
+}

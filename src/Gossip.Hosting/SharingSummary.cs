@@ -1,0 +1,35 @@
+namespace Gossip.Hosting;
+
+/// <summary>What the instances of an application share, and what they do not. <c>builder.AddGossip()</c> registers it as a service.</summary>
+/// <param name="shared">The <see cref="Shared"/> parts.</param>
+/// <param name="chosen">The <see cref="Chosen"/> parts.</param>
+/// <param name="local">The <see cref="Local"/> parts.</param>
+public sealed class SharingSummary(IEnumerable<string> shared, IEnumerable<string> chosen, IEnumerable<string> local)
+{
+    /// <summary>The names of the parts that Gossip shares, such as "sessions".</summary>
+    public IReadOnlyList<string> Shared { get; } = [.. shared];
+
+    /// <summary>The names of the parts for which the application has chosen a store or backplane.</summary>
+    public IReadOnlyList<string> Chosen { get; } = [.. chosen];
+
+    /// <summary>What is local to each instance, each with what changes that. Only what shows in the application's services is here.</summary>
+    public IReadOnlyList<string> Local { get; } = [.. local];
+
+    /// <summary>Returns the summary for people.</summary>
+    /// <param name="instances">The number of instances, with this one.</param>
+    /// <returns>The lines.</returns>
+    public IReadOnlyList<string> Describe(int instances)
+    {
+        List<string> lines =
+        [
+            $"Gossip shares {(Shared.Count == 0 ? "none of the framework's parts" : string.Join(", ", Shared))}. "
+                + (instances == 1 ? "This is the only instance so far." : $"There are {instances} instances."),
+        ];
+        if (Chosen.Count > 0)
+        {
+            lines.Add($"Left as the application has set them up: {string.Join(", ", Chosen)}.");
+        }
+
+        return Local.Count == 0 ? lines : [.. lines, "Local to each instance:", .. Local.Select(part => $"- {part}")];
+    }
+}
