@@ -37,7 +37,10 @@ public static class GossipEndpointRouteBuilderExtensions
             cluster,
             services.GetRequiredKeyedService<IClusterView>(clusterName),
             services.GetKeyedService<IMessengerAccessor>(clusterName),
-            services.GetKeyedService<IJobMonitor>(clusterName)));
+            services.GetKeyedService<IJobMonitor>(clusterName))
+        {
+            Summary = clusterName.Length == 0 ? services.GetService<SharingSummary>() : null,
+        });
     }
 
     /// <summary>Adds a page that shows what a node knows.</summary>

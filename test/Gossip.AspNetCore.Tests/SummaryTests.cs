@@ -19,8 +19,8 @@ public sealed class SummaryTests
     {
         await using var apps = new Applications();
         WebApplication first = await apps.StartAsync(WithSessions, apps.Production());
-        WebApplication second = apps.Build(WithSessions, apps.Production(first));
-        second.MapGossip().AllowAnonymous();
+        WebApplication second = apps.Build(WithSessions, [.. apps.Production(first), "environment=Development"]);
+        second.MapGossip();
         await second.StartAsync().WaitAsync(Patience.Limit);
 
         apps.Browser.DefaultRequestHeaders.Accept.ParseAdd("application/json");

@@ -154,6 +154,7 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
             Board.Publish([(new PartKey("status"), PageJson.Status(self, number, node.IsRunning, time.GetUtcNow(), _counts, node.Messages))]);
             PublishReports([(self, node.Report())]);
             Board.Publish(node.Jobs is [_, ..] jobs ? [(new PartKey("jobs"), JobsJson.Write(jobs))] : []);
+            Board.Publish(node.Sharing is [_, ..] lines ? [(new PartKey("sharing"), SharingJson.Write(lines))] : []);
         }
     }
 

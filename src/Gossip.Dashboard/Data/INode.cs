@@ -18,6 +18,9 @@ internal interface INode
     /// <summary>The jobs that its application has registered.</summary>
     IReadOnlyList<JobStatus> Jobs { get; }
 
+    /// <summary>What the instances of its application share, as lines for people; empty if that is unknown.</summary>
+    IReadOnlyList<string> Sharing => [];
+
     /// <summary>The members that can be asked for their reports.</summary>
     IReadOnlyList<Member> Neighbours { get; }
 

@@ -15,6 +15,10 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
 
     public IReadOnlyList<JobStatus> Jobs => jobs?.GetJobs() ?? [];
 
+    public SharingSummary? Summary { get; init; }
+
+    public IReadOnlyList<string> Sharing => Summary?.Describe(1 + (messenger?.Current?.GetLinkedMembers(MessageScope.Application).Count ?? 0)) ?? [];
+
     public IReadOnlyList<Member> Neighbours => messenger?.Current?.GetLinkedMembers() ?? [];
 
     public string? Messages => messenger?.Current?.GetStatistics() is { } all

@@ -19,6 +19,6 @@ internal sealed record Part(PartKey Key, ReadOnlyMemory<byte> Json, long Version
 }
 
 /// <summary>What a part is about.</summary>
-/// <param name="Kind">The name of the event: <c>status</c>, <c>members</c>, <c>events</c>, <c>jobs</c> or <c>report</c>.</param>
+/// <param name="Kind">The name of the event: <c>status</c>, <c>members</c>, <c>events</c>, <c>jobs</c>, <c>sharing</c> or <c>report</c>.</param>
 /// <param name="Member">The number of the member that a report is from.</param>
 internal readonly record struct PartKey(string Kind, int Member = -1);

@@ -35,7 +35,7 @@ internal sealed class Site
         app.UseSession();
         app.UseOutputCache();
         app.MapHealthChecks("/health");
-        app.MapGossip().AllowAnonymous();
+        app.MapGossip();
         app.MapHub<News>("/news");
         app.MapGet("/count", async (HttpContext context) =>
         {
