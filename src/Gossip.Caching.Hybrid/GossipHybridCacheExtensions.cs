@@ -76,8 +76,9 @@ public static class GossipHybridCacheExtensions
             cache.ServiceKey,
             includeSet,
             provider.GetRequiredService<ILogger<GossipHybridCache>>()));
-        services[services.IndexOf(cache)] =
-            ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own));
+        services[services.IndexOf(cache)] = cache.IsKeyedService
+            ? ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own))
+            : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredKeyedService<GossipHybridCache>(own));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own), cluster);
     }
 }

@@ -81,6 +81,17 @@ public sealed class PlaceTests
         await Eventually.Async(() => second.OtherInstances() == 1);
     }
 
+    [Test]
+    public async Task In_Development_settings_that_are_taken_back_count_as_none()
+    {
+        await using var apps = new Applications();
+        string[] settings = [.. Development(TemporaryFolder.Create("home"), TemporaryFolder.Create("content")), "Gossip:Seeds=", "Gossip:Registry=none"];
+
+        WebApplication[] both = [await apps.StartAsync(settings), await apps.StartAsync(settings)];
+
+        await Eventually.Async(() => both.All(app => app.OtherInstances() == 1));
+    }
+
     [TestCase(false, false)]
     [TestCase(true, false)]
     [TestCase(false, true)]
@@ -102,9 +113,12 @@ public sealed class PlaceTests
         await using var apps = new Applications();
         WebApplication first = await apps.StartAsync(apps.Production());
 
-        WebApplication alone = await apps.StartAsync([.. apps.Production(first), "Gossip:Keys=env:GOSSIP_TEST_UNSET", "Gossip:Alone=yes"]);
+        WebApplication alone = await apps.StartAsync(
+            builder => builder.AddGossip().UseRegistry(_ => throw new AssertionException("The registry was used.")),
+            [.. apps.Production(first), "Gossip:Keys=env:GOSSIP_TEST_UNSET", "Gossip:Alone=yes"]);
 
         Assert.That(alone.Options().Seeds, Is.Empty);
+        Assert.That(alone.Options().SeedProvider, Is.Null);
         Assert.That(alone.Cluster().LocalMember.EndPoint.Address, Is.EqualTo(IPAddress.Loopback));
         Assert.That((await alone.Get<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains("ready"))).Entries["gossip"].Status, Is.EqualTo(HealthStatus.Healthy));
     }

@@ -49,13 +49,14 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
     private static IConfigurationProvider[] SetByTest(IHostApplicationBuilder builder) =>
         [.. (builder.Configuration as IConfigurationRoot)?.Providers.Where(source => source is CommandLineConfigurationProvider or MemoryConfigurationProvider) ?? []];
 
-    /// <summary>Copies the section and the key. Some settings, and the key, come only from the sources that are kept.</summary>
+    /// <summary>Copies a configuration. Some settings of the section, and the key, come only from the sources that are kept.</summary>
     private static IConfigurationRoot Without(string[] settings, IConfiguration configuration, IConfigurationProvider[] kept)
     {
+        HashSet<string> filtered = new([KeyVariable, .. settings.Select(setting => $"{SectionName}:{setting}")], StringComparer.OrdinalIgnoreCase);
         Dictionary<string, string?> copy = new(StringComparer.OrdinalIgnoreCase);
-        foreach ((string path, string? value) in configuration.GetSection(SectionName).AsEnumerable().Concat(configuration.GetSection(KeyVariable).AsEnumerable()))
+        foreach ((string path, string? value) in configuration.AsEnumerable())
         {
-            bool isFiltered = path == KeyVariable || (path.Split(':') is [_, var setting, ..] && settings.Contains(setting, StringComparer.OrdinalIgnoreCase));
+            bool isFiltered = filtered.Contains(string.Join(':', path.Split(':').Take(2)));
             if ((isFiltered ? kept.Select(source => source.TryGet(path, out string? text) ? text : null).LastOrDefault(text => text is not null) : value) is { } found)
             {
                 copy[path] = found;

@@ -22,10 +22,7 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
             application, provider.GetRequiredService<LocalFolder>(), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>()));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
-        if (FindsOthersInFolder(application))
-        {
-            services.AddOptions<GossipHostingOptions>().PostConfigure<LocalFolder>((options, folder) => options.Registry ??= folder.Registry);
-        }
+        services.AddOptions<GossipHostingOptions>().PostConfigure<LocalFolder>((options, folder) => options.Registry = RegistryOf(application, options, folder));
 
         int first = services.Count;
         services.AddSingleton<IConfigureOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
@@ -61,6 +58,11 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
         if (name != Options.DefaultName)
         {
             return;
+        }
+
+        if (application.Options.Alone)
+        {
+            (options.Seeds, options.SeedProvider, options.PeerStore) = ([], null, null);
         }
 
         // With another port, the machine may have other instances.
@@ -103,12 +105,19 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
         return defaults;
     }
 
+    /// <summary>A registry that is set in code is meant for real instances, like one in a file.</summary>
+    private static string? RegistryOf(Application application, GossipHostingOptions options, LocalFolder folder) =>
+        application.Place is Place.Test or Place.Alone && !Has(application, nameof(options.Registry)) ? null
+        : FindsOthersInFolder(application) && string.IsNullOrWhiteSpace(options.Registry) ? folder.Registry
+        : options.Registry;
+
     private static bool FindsOthersInFolder(Application application) =>
         application.Place == Place.Development
         && !Has(application, nameof(GossipOptions.Seeds)) && !Has(application, nameof(GossipHostingOptions.SeedFile)) && !Has(application, nameof(GossipHostingOptions.Registry));
 
+    /// <summary>An empty text, or "none", takes back what an earlier source has set.</summary>
     private static bool Has(Application application, string setting) =>
-        application.Section.GetSection(setting).AsEnumerable().Any(entry => !string.IsNullOrWhiteSpace(entry.Value));
+        application.Section[setting]?.Trim().ToUpperInvariant() is { } text ? text is not ("" or "NONE") : application.Section.GetSection(setting).Exists();
 
     private string? FindMissing(GossipOptions options)
     {

@@ -67,5 +67,5 @@ internal sealed class LoginKeys(IServiceProvider services)
         }
     }
 
-    private IDataProtectionProvider KeepFormerData(IDataProtectionProvider current) => IsInUse ? new FormerKeys(current, _formerName, services) : current;
+    private IDataProtectionProvider KeepFormerData(IDataProtectionProvider current) => IsInUse ? new FormerLoginKeys(current, _formerName, services) : current;
 }

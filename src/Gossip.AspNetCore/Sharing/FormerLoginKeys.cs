@@ -13,7 +13,7 @@ namespace Gossip.AspNetCore.Sharing;
 /// <param name="current">The provider of the shared keys.</param>
 /// <param name="name">The application's name in the default store.</param>
 /// <param name="services">The services of the application.</param>
-internal sealed class FormerKeys(IDataProtectionProvider current, string? name, IServiceProvider services) : IDataProtectionProvider, IDisposable
+internal sealed class FormerLoginKeys(IDataProtectionProvider current, string? name, IServiceProvider services) : IDataProtectionProvider, IDisposable
 {
     private readonly Lazy<ServiceProvider> _former = new(() => new ServiceCollection()
         .AddSingleton(services.GetRequiredService<IActivator>()) // it decrypts keys with the application's certificates
@@ -45,7 +45,7 @@ internal sealed class FormerKeys(IDataProtectionProvider current, string? name, 
 
     private sealed record Revocations(bool Exist, CancellationToken Expiration);
 
-    private sealed class Protector(FormerKeys keys, IDataProtector current, Func<IDataProtector> former) : IPersistedDataProtector
+    private sealed class Protector(FormerLoginKeys keys, IDataProtector current, Func<IDataProtector> former) : IPersistedDataProtector
     {
         public IDataProtector CreateProtector(string purpose) => new Protector(keys, current.CreateProtector(purpose), () => former().CreateProtector(purpose));
 
