@@ -40,6 +40,7 @@ internal sealed class Node
         Messages = new MessageParts(Context, Network);
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
         Detection.Crashes.Restarted += Joining.Syncer.ExchangeSoon;
+        Network.Detours.Blocked += Joining.Syncer.ExchangeSoon;
         Detection.Suspects.AskStateAsync = Joining.PushPull.AskAboutItselfAsync;
 
         StartDiagnostics(Context.Diagnostics);

@@ -26,6 +26,7 @@ internal sealed class NetworkParts
     public readonly Pinger Pinger;
     public readonly Instances Instances;
     public readonly MemberLinks Links;
+    public readonly PacketDetours Detours;
 
     public NetworkParts(NodeContext node, ITransport transport, MembershipMailbox mailbox, Errands errands)
     {
@@ -43,6 +44,8 @@ internal sealed class NetworkParts
         Pinger = new Pinger(node, pending, Sender, new ProbeRelays(node, Sender, node.NewRandom()), new StreamPinger(node, transport, Codec));
         Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time);
         Links = new MemberLinks(node, new LinkHandshake(node, Pinger, Codec, Instances), mailbox);
+        Detours = new PacketDetours(node, Links, Pinger, errands);
+        Sender.FindDetour = address => Links.Find(address) is { CarriesPackets: true } link ? link : null;
     }
 }
 
@@ -76,6 +79,7 @@ internal sealed class DetectionParts
         Prober = new Prober(node, Order, network.Pinger, results, network.AddressWatch, mailbox)
         {
             Watches = Watches,
+            Detours = network.Detours,
 
             // The thread of the sockets is awake for the answer anyway. It can only wait for the system's clock, not for another one.
             Timers = network.Transport is SocketTransport sockets && node.Time == TimeProvider.System ? sockets.ReceiverTime : node.Time,
@@ -129,7 +133,7 @@ internal sealed class JoiningParts
         PushPull = new PushPullExchange(node, network.Transport, network.Codec, network.AddressWatch, introductions, members);
         Syncer = new PushPullSyncer(node, PushPull, new MissingMembers(node, network.Pause, network.Pinger, mailbox), node.NewRandom());
         Joiner = new Joiner(node, PushPull, seeds, new OwnAddresses(node.Local, () => network.Transport.LocalEndPoints), network.Pinger);
-        LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, node.NewRandom());
+        LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, network.Links, node.NewRandom());
         PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
         Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
     }
@@ -179,6 +183,7 @@ internal sealed class ReceptionParts
             Links = network.Links,
         };
         PacketReceiver = new PacketReceiver(node, network.Transport.Packets, pings, membership.Admission, messages.Receiver, network.Instances);
+        network.Links.ReceivePacket = PacketReceiver.ReceiveFromLink;
         StreamListener = new StreamListener(node, network.Transport.Connections, conversation, Streams);
     }
 }

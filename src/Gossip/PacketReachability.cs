@@ -2,8 +2,8 @@ namespace Gossip;
 
 /// <summary>
 /// Whether this node's packets reach the other members and the answers come back, judged by its latest probes: as many as there are other
-/// members, at least 4 and at most 32. Members that answer only over streams stay alive, so there may be no other sign that a firewall
-/// blocks UDP.
+/// members, at least 4 and at most 32. Where UDP is blocked, nodes of this library send their packets over TCP after a few seconds, and
+/// are reachable again. Other members then answer only over streams, and stay alive.
 /// </summary>
 public enum PacketReachability
 {

@@ -170,11 +170,11 @@ public sealed class HealthCheckTests
     }
 
     [Test]
-    public async Task A_node_whose_packets_are_blocked_is_degraded()
+    public async Task A_node_whose_packets_have_no_way_is_degraded()
     {
         _hosts.DetectsSilence = true;
         Cluster peer = await _hosts.StartPeerAsync("peer");
-        IHost host = await _hosts.StartAsync(services => Add(services, options => options.Seeds = [$"{peer.LocalMember.EndPoint}"]));
+        IHost host = await _hosts.StartAsync(services => Add(services, options => options.WithoutDetours().Seeds = [$"{peer.LocalMember.EndPoint}"]));
         await host.Cluster().WaitForJoinAsync().WaitAsync(HostFixture.Enough);
 
         _hosts.Network.Conditions = _hosts.Network.Conditions with { PacketLoss = 1 };

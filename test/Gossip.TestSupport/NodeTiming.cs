@@ -29,4 +29,12 @@ internal static class NodeTiming
         options.GossipInterval = TimeSpan.FromMilliseconds(10);
         return options;
     }
+
+    /// <summary>Like a node of an earlier version, this one never sends packets over links.</summary>
+    /// <returns>The same options, changed.</returns>
+    public static GossipOptions WithoutDetours(this GossipOptions options)
+    {
+        options.Rules = options.Rules with { DetourPackets = false };
+        return options;
+    }
 }

@@ -86,6 +86,22 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         },
         cancellationToken);
 
+    /// <summary>Whether a node answers one of three pings that are sent as datagrams, even if its packets take a detour.</summary>
+    public Task<bool> AnswersDatagramsAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
+        address,
+        async probe =>
+        {
+            const int Pings = 3;
+            for (int i = 0; i < Pings && !probe.IsAcknowledged; i++)
+            {
+                Send(address, probe, asDatagram: true);
+                await probe.WaitAsync(node.Options.ProbeTimeout / Pings);
+            }
+
+            return probe.IsAcknowledged;
+        },
+        cancellationToken);
+
     /// <summary>Says goodbye to a node.</summary>
     /// <returns>Whether the node has received it: an ack means that the packet arrived, and with it the goodbye.</returns>
     public Task<bool> SayGoodbyeAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
@@ -150,7 +166,7 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         return (await streamAnswer).IsAnswered || acknowledged;
     }
 
-    private bool Send(in NodeAddress address, PendingProbe probe, bool asksInstance = false, bool withGoodbye = false)
+    private bool Send(in NodeAddress address, PendingProbe probe, bool asksInstance = false, bool withGoodbye = false, bool asDatagram = false)
     {
         sender.Begin();
         if (withGoodbye)
@@ -161,6 +177,6 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
 
         LocalPing.Write(sender.Message, probe.SequenceNumber, address.Name, node.Local, asksInstance);
         sender.AddMessage();
-        return sender.Send(address, protocolMaximum: 0);
+        return sender.Send(address, protocolMaximum: 0, asDatagram);
     }
 }

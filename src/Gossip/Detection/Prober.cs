@@ -1,4 +1,5 @@
 using Gossip.Diagnostics;
+using Gossip.Links;
 using Gossip.Members;
 using Gossip.Scheduling;
 
@@ -16,6 +17,9 @@ internal sealed class Prober(
 
     /// <summary>The members that this node watches in addition to probing them. Chosen again in each period.</summary>
     public required MemberWatches Watches { get; init; }
+
+    /// <summary>Finds another way for packets to members that get no datagrams.</summary>
+    public PacketDetours? Detours { get; init; }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -100,6 +104,7 @@ internal sealed class Prober(
     {
         attempt.Record?.RoundTrip.BackOff();
         addressWatch.Look(attempt.Target.EndPoint);
+        Detours?.Missed(attempt.Target);
         await ProbeThroughOthersAsync(attempt, probe, cancellationToken);
         if (probe.IsAcknowledgedBy(attempt.Target.EndPoint))
         {
@@ -130,7 +135,7 @@ internal sealed class Prober(
         {
             results.Succeed(target, ProbeOutcome.PacketsBlocked, attempt.Started);
             addressWatch.Look(target.EndPoint, results.GetsNoPackets);
-            if (node.Diagnostics.Throttle.Allows(LogCause.PacketsBlocked, out LeftOut leftOut))
+            if (Detours?.TryStart(target) != true && node.Diagnostics.Throttle.Allows(LogCause.PacketsBlocked, out LeftOut leftOut))
             {
                 node.Diagnostics.Log.PacketsBlocked(target.Name, target.EndPoint, node.Local.EndPoint, leftOut);
             }

@@ -95,6 +95,9 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(32, LogLevel.Warning, "This node advertises {EndPoint}, which is not in its own AllowedNetworks: a node with these settings would refuse it")]
     public partial void ForbidsItself(IPEndPoint endPoint);
 
+    [LoggerMessage(60, LogLevel.Information, "UDP does not pass between this node and {Member} at {EndPoint}. This node uses TCP for all such members")]
+    public partial void PacketsUseLinks(string member, IPEndPoint endPoint);
+
     [LoggerMessage(36, LogLevel.Warning, "This node listens on IPv4 only, but other machines reach this one only over IPv6. It advertises {EndPoint}, where they do not find it. Set BindEndPoints to [::]:{Port}")]
     public partial void MissesIpv6(IPEndPoint endPoint, int port);
 

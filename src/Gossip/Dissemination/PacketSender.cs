@@ -28,6 +28,9 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     /// <summary>For a moment after a long pause, only news about this node itself is sent.</summary>
     public LongPause? Pause { get; init; }
 
+    /// <summary>Finds the way to a member that datagrams do not reach.</summary>
+    public Func<NodeAddress, IPacketDetour?>? FindDetour { get; set; }
+
     /// <summary>The buffer in which a message is written before it is added.</summary>
     public ArrayBufferWriter<byte> Message { get; } = new();
 
@@ -102,8 +105,11 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     /// Sends the packet, unless it is for a member that had this node's address before: the packet would come back. If a transport of the application
     /// throws, which it must not, the packet is lost.
     /// </summary>
+    /// <param name="destination">The node.</param>
+    /// <param name="protocolMaximum">The highest protocol version of the node; 0 if it is not known.</param>
+    /// <param name="asDatagram">Whether to use the transport even if there is a detour.</param>
     /// <returns>Whether the packet was passed to the network.</returns>
-    public bool Send(in NodeAddress destination, byte protocolMaximum)
+    public bool Send(in NodeAddress destination, byte protocolMaximum, bool asDatagram = false)
     {
         if (node.Local.HasTaken(destination))
         {
@@ -115,7 +121,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
         bool isSent = false;
         try
         {
-            isSent = transport.TrySendPacket(payload, destination);
+            isSent = !asDatagram && FindDetour?.Invoke(destination) is { } detour ? detour.TrySend(payload) : transport.TrySendPacket(payload, destination);
         }
         catch (Exception exception)
         {
@@ -125,4 +131,12 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
         node.Diagnostics.Metrics.PacketSent(kind, payload.Length, isSent);
         return isSent;
     }
+}
+
+/// <summary>Another way for the packets to one member.</summary>
+internal interface IPacketDetour
+{
+    /// <summary>Sends a packet without waiting. It may be lost.</summary>
+    /// <returns>Whether the packet was queued.</returns>
+    bool TrySend(ReadOnlySpan<byte> packet);
 }

@@ -1,4 +1,5 @@
 using Gossip.Detection;
+using Gossip.Links;
 using Gossip.Members;
 using Gossip.Synchronization;
 
@@ -6,9 +7,9 @@ namespace Gossip.Joining;
 
 /// <summary>
 /// Makes sure that a goodbye is received. Sends it directly to a few members, together with a ping. An ack means that the packet, and with
-/// it the goodbye, has arrived. Gossip spreads it from there.
+/// it the goodbye, has arrived. Gossip spreads it from there. Where no packet passes, it is enough that a member has read it on its link.
 /// </summary>
-internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductions, Pinger pinger, Random random)
+internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductions, Pinger pinger, MemberLinks links, Random random)
 {
     /// <summary>The number of members that are told in each further attempt. Many of them may be leaving too.</summary>
     private const int MostReceivers = 64;
@@ -26,7 +27,7 @@ internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductio
             }
 
             bool[] heard = await Task.WhenAll(receivers.Select(receiver => pinger.SayGoodbyeAsync(receiver, cancellationToken)));
-            if (heard.Contains(true))
+            if (heard.Contains(true) || await links.HasReadGoodbyeAsync(cancellationToken))
             {
                 return true;
             }

@@ -211,4 +211,10 @@ internal enum FrameKind : byte
 
     /// <summary>Answers <see cref="Attached"/>: the sender has no such protocol now, so there is nothing to wait for.</summary>
     Declined = 14,
+
+    /// <summary>1: datagrams do not reach the receiver, so both sides send their packets over the link. 0: they reach it again.</summary>
+    Detour = 15,
+
+    /// <summary>One packet, as it would be sent in a datagram.</summary>
+    Datagram = 16,
 }

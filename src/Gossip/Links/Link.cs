@@ -85,6 +85,15 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         _wake.Set();
     }
 
+    /// <summary>Queues a frame that may be lost, unless many wait. So it never ends the link.</summary>
+    /// <returns>Whether the frame was queued.</returns>
+    public bool TrySend(Frame frame)
+    {
+        bool isQueued = _waiting.Reader.Count < MostWaiting / 4 && _waiting.Writer.TryWrite((frame, null));
+        _wake.Set();
+        return isQueued;
+    }
+
     /// <summary>Carries a protocol until the link ends, as soon as the other side has attached it too. Only the first call counts.</summary>
     public void Attach(ILinkProtocol protocol)
     {

@@ -60,7 +60,8 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
 
     public Frame NewGreeting()
     {
-        byte[] payload = new byte[2 * sizeof(ulong)];
+        byte[] payload = new byte[(2 * sizeof(ulong)) + 1];
+        payload[^1] = node.Options.Rules.DetourPackets ? Greeting.TakesDatagramsBit : default;
         BinaryPrimitives.WriteUInt64BigEndian(payload, instances.Own);
         BinaryPrimitives.WriteUInt64BigEndian(payload.AsSpan(sizeof(ulong)), ++_greetings);
         return new Frame(FrameKind.Greeting, payload);
@@ -80,7 +81,10 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
                 null => null,
                 _ when frames.KeyRemoved.IsCancellationRequested => null,
                 { Kind: FrameKind.Greeting, Payload.Span: { Length: >= 2 * sizeof(ulong) } bytes } =>
-                    new Greeting(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..])),
+                    new Greeting(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..]))
+                    {
+                        TakesDatagrams = bytes[(2 * sizeof(ulong))..] is [var abilities, ..] && (abilities & Greeting.TakesDatagramsBit) != 0,
+                    },
                 _ => throw new WireException("The first frame of a link is not a greeting."),
             };
         }
@@ -108,5 +112,11 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
 /// <param name="Number">Rises with each greeting of that run.</param>
 internal readonly record struct Greeting(ulong Instance, ulong Number)
 {
+    /// <summary>In the byte of abilities that follows the number.</summary>
+    public const byte TakesDatagramsBit = 1;
+
+    /// <summary>Whether the node knows <see cref="FrameKind.Detour"/> and <see cref="FrameKind.Datagram"/>.</summary>
+    public bool TakesDatagrams { get; init; }
+
     public bool IsOlderThan(Greeting other) => Instance == other.Instance && Number < other.Number;
 }

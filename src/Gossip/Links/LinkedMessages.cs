@@ -48,7 +48,10 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
     }
 
     /// <summary>Asks a link that has been silent whether it still works. A firewall or the other machine may have forgotten it.</summary>
-    public TaskCompletionSource<bool?>? Check() => KeepsUp && !IsRecent(_answered) ? Send(default) : null;
+    public TaskCompletionSource<bool?>? Check() => IsRecent(_answered) ? null : Ask();
+
+    /// <summary>Asks for a receipt, which shows that the member has read all earlier frames. Does nothing if the link does not keep up.</summary>
+    public TaskCompletionSource<bool?>? Ask() => KeepsUp ? Send(default) : null;
 
     /// <exception cref="WireException">The receipt is malformed, or belongs to no message.</exception>
     public void Receive(ReadOnlySpan<byte> receipt)

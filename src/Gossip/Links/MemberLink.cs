@@ -1,11 +1,16 @@
 using System.Net;
+using Gossip.Dissemination;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Links;
 
 /// <summary>A link whose sides have greeted each other as members.</summary>
-internal sealed class MemberLink(NodeContext node, Member member, FrameStream frames, Greeting greeting) : Link(frames, ContextOf(node, member))
+internal sealed class MemberLink(NodeContext node, Member member, FrameStream frames, Greeting greeting)
+    : Link(frames, ContextOf(node, member)), IPacketDetour
 {
+    private bool _asksForPackets;
+
     /// <summary>The other side, as it was when the link began.</summary>
     public Member Member => member;
 
@@ -16,6 +21,30 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
     public IPEndPoint LocalEndPoint { get; } = node.Local.EndPoint;
 
     public LinkedMessages Messages => field ??= new LinkedMessages(node, this);
+
+    /// <summary>Whether the link can be a detour for packets. TLS has no datagrams, and chooses the links for its packets itself.</summary>
+    public bool CanCarryPackets { get; } = node.Options.Rules.DetourPackets && greeting.TakesDatagrams && frames.Stream is not ICertifiedStream;
+
+    /// <summary>Whether the other side has asked for packets over this link.</summary>
+    public bool MemberAsksForPackets { get; set; }
+
+    /// <summary>Whether the packets for the member go over this link.</summary>
+    public bool CarriesPackets => CanCarryPackets && (_asksForPackets || MemberAsksForPackets) && IsOpen;
+
+    /// <summary>Asks both sides to send their packets over this link, or takes that back.</summary>
+    /// <returns>Whether the link can carry packets.</returns>
+    public bool AskForPackets(bool isWanted)
+    {
+        if (CanCarryPackets)
+        {
+            _asksForPackets = isWanted;
+            Send(new Frame(FrameKind.Detour, new[] { Convert.ToByte(isWanted) }));
+        }
+
+        return CanCarryPackets;
+    }
+
+    public bool TrySend(ReadOnlySpan<byte> packet) => packet.Length <= FrameStream.LongestPayload && TrySend(new Frame(FrameKind.Datagram, packet.ToArray()));
 
     protected override void OnStart(Stream stream) => (stream as IPacketStream)?.Share(this);
 

@@ -25,13 +25,20 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
     private readonly HashSet<Task> _running = [];
+    private readonly List<MemberLink> _toldGoodbye = [];
     private bool _isClosed;
     private bool _hasMessenger;
 
     /// <summary>Receives a reliable message from a member, and returns whether there was room for it.</summary>
     public Func<ReadOnlyMemory<byte>, IPEndPoint, bool> TryReceive { get; set; } = (_, _) => false;
 
+    /// <summary>Receives a packet that came over a link. Its bytes are valid only during the call.</summary>
+    public Action<ReadOnlyMemory<byte>, IPEndPoint> ReceivePacket { get; set; } = (_, _) => { };
+
     public int Count { get; private set; }
+
+    /// <summary>Whether any link carries packets.</summary>
+    public bool CarryPackets => _partners.Values.Any(static partner => partner.Link is { CarriesPackets: true });
 
     /// <inheritdoc cref="IMessengerNode.SetHasMessenger"/>
     public bool SetHasMessenger(bool value) => Interlocked.Exchange(ref _hasMessenger, value);
@@ -131,6 +138,21 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             await write.Task;
         }
+    }
+
+    /// <summary>Returns whether a member that stays has read the goodbye on its link: it has closed the link since, or answers on it.</summary>
+    public async Task<bool> HasReadGoodbyeAsync(CancellationToken cancellationToken)
+    {
+        MemberLink[] told = [.. _toldGoodbye.Where(link => Live(link.Member.Name) is not null)];
+        TaskCompletionSource<bool?>[] receipts = [.. told.Select(link => link.Messages.Ask()).OfType<TaskCompletionSource<bool?>>()];
+        using var deadline = new Deadline(node.Options.ProbeTimeout, node.Time, cancellationToken, () => Array.ForEach(receipts, receipt => receipt.TrySetResult(null)));
+        bool hasRead = told.Any(link => link.HasMemberClosed);
+        foreach (TaskCompletionSource<bool?> receipt in receipts)
+        {
+            hasRead = hasRead || await receipt.Task is not null;
+        }
+
+        return hasRead;
     }
 
     /// <summary>Ends all links, and opens no more.</summary>
@@ -253,6 +275,12 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             case FrameKind.Attached when !Volatile.Read(ref _hasMessenger):
                 link.Send(new Frame(FrameKind.Declined));
                 break;
+            case FrameKind.Detour:
+                link.MemberAsksForPackets = frame.Payload.Span is [1];
+                break;
+            case FrameKind.Datagram when link.CanCarryPackets:
+                ReceivePacket(frame.Payload, link.Member.EndPoint);
+                break;
             case FrameKind.Receipt:
                 link.Messages.Receive(frame.Payload.Span);
                 break;
@@ -265,6 +293,11 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         BinaryPrimitives.WriteUInt32BigEndian(incarnation, node.Local.Incarnation);
         TaskCompletionSource written = Completions.New();
         link.Send(new Frame(FrameKind.Goodbye, incarnation), written);
+        if (_toldGoodbye.Count < Maximum)
+        {
+            _toldGoodbye.Add(link);
+        }
+
         return written;
     }
 

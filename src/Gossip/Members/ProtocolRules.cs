@@ -26,6 +26,7 @@ internal sealed record ProtocolRules
         VerdictOnNacks = false,
         DetectCrashes = false,
         AskSuspects = false,
+        DetourPackets = false,
     };
 
     /// <summary>A suspect that is pinged learns of the suspicion (Lifeguard §IV-C).</summary>
@@ -66,6 +67,9 @@ internal sealed record ProtocolRules
 
     /// <summary>Members are watched over open streams, and one whose machine refuses connections is declared failed without a suspicion timeout.</summary>
     public bool DetectCrashes { get; init; } = true;
+
+    /// <summary>Two members send their packets over their link while datagrams do not pass between them.</summary>
+    public bool DetourPackets { get; init; } = true;
 
     /// <summary>Suspects are pinged, and one that answers but stays suspect is asked for its state, which has its refutation.</summary>
     public bool AskSuspects { get; init; } = true;

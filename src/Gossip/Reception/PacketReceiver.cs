@@ -28,6 +28,7 @@ internal sealed class PacketReceiver(
     private IPEndPoint _source = new(IPAddress.None, 0);
     private long _receivedTimestamp;
     private TrafficKind _packetKind;
+    private bool _isDatagram;
     private bool _heardGoodbye;
     private int _pings;
     private ulong _broadcastNumber;
@@ -41,15 +42,7 @@ internal sealed class PacketReceiver(
             cancellationToken.ThrowIfCancellationRequested();
             for (int i = 0; i < PacketsOfOneTurn && packets.TryRead(out Packet packet); i++)
             {
-                try
-                {
-                    Receive(packet);
-                }
-                catch (Exception exception)
-                {
-                    node.Diagnostics.PartFailed("reading a packet", exception);
-                }
-
+                TryReceive(packet.Payload, packet.Source, packet.ReceivedTimestamp, isDatagram: true);
                 packet.Return();
             }
 
@@ -59,6 +52,9 @@ internal sealed class PacketReceiver(
             }
         }
     }
+
+    /// <summary>Receives a packet that a member has sent over its link.</summary>
+    public void ReceiveFromLink(ReadOnlyMemory<byte> payload, IPEndPoint member) => TryReceive(payload, member, node.Time.GetTimestamp(), isDatagram: false);
 
     public void Handle(MessageType type, ReadOnlyMemory<byte> body)
     {
@@ -75,7 +71,7 @@ internal sealed class PacketReceiver(
         DropReason? fault = type switch
         {
             MessageType.Ping when ++_pings > MaximumPingsOfOnePacket => DropReason.Overload,
-            MessageType.Ping => pings.OnPing(body, _source, _heardGoodbye),
+            MessageType.Ping => pings.OnPing(body, _source, _heardGoodbye, _isDatagram),
             MessageType.IndirectPing => pings.OnIndirectPing(body, _source),
             MessageType.Ack => pings.OnAck(body, _source, _receivedTimestamp),
             MessageType.Nack => pings.OnNack(body),
@@ -129,23 +125,34 @@ internal sealed class PacketReceiver(
         }
     }
 
-    private void Receive(in Packet packet)
+    private void TryReceive(ReadOnlyMemory<byte> payload, IPEndPoint source, long timestamp, bool isDatagram)
     {
-        _source = packet.Source;
-        _receivedTimestamp = packet.ReceivedTimestamp;
+        try
+        {
+            (_source, _receivedTimestamp, _isDatagram) = (source, timestamp, isDatagram);
+            Receive(payload);
+        }
+        catch (Exception exception)
+        {
+            node.Diagnostics.PartFailed("reading a packet", exception);
+        }
+    }
+
+    private void Receive(ReadOnlyMemory<byte> payload)
+    {
         _heardGoodbye = false;
         _pings = 0;
         _broadcastNumber = 0;
         _packetKind = TrafficKind.Unread;
         if (node.Networks.Allows(_source.Address))
         {
-            _reader.Read(packet.Payload, this);
+            _reader.Read(payload, this);
         }
         else
         {
             Drop(DropReason.ForbiddenNetwork);
         }
 
-        node.Diagnostics.Metrics.PacketReceived(_packetKind, packet.Payload.Length);
+        node.Diagnostics.Metrics.PacketReceived(_packetKind, payload.Length);
     }
 }

@@ -16,8 +16,11 @@ namespace Gossip.Reception;
 internal sealed class PingHandler(
     NodeContext node, PacketSender sender, IndirectPinger indirectPinger, PendingProbes pendingProbes, Instances instances, NewsReader news)
 {
-    /// <summary>Answers a ping. If the packet contained a goodbye before it, the ack means that the goodbye was received.</summary>
-    public DropReason? OnPing(ReadOnlyMemory<byte> body, IPEndPoint source, bool withGoodbye = false)
+    /// <summary>
+    /// Answers a ping. If the packet contained a goodbye before it, the ack means that the goodbye was received. A datagram is answered with a datagram,
+    /// so that the asker learns whether they pass.
+    /// </summary>
+    public DropReason? OnPing(ReadOnlyMemory<byte> body, IPEndPoint source, bool withGoodbye = false, bool isDatagram = true)
     {
         if (!PingMessage.TryRead(body, out PingMessage ping))
         {
@@ -49,7 +52,7 @@ internal sealed class PingHandler(
             sender.PiggybackOnAnswer();
         }
 
-        sender.Send(asker, member?.Versions.ProtocolMaximum ?? 0);
+        sender.Send(asker, member?.Versions.ProtocolMaximum ?? 0, asDatagram: isDatagram);
         if (member is not null && IsSeenElsewhere(member, source) && node.Diagnostics.Throttle.Allows(LogCause.SeenElsewhere, out LeftOut leftOut))
         {
             node.Diagnostics.Log.SeenElsewhere(member.Name, member.EndPoint, source, leftOut);

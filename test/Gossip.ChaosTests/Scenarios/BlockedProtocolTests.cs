@@ -8,7 +8,7 @@ namespace Gossip.ChaosTests.Scenarios;
 internal sealed class BlockedProtocolTests : ChaosTest
 {
     private const int Nodes = 5;
-    private const string PacketsBlocked = "Gossip[21]"; // the event id of the warning in the log
+    private const string PacketsUseLinks = "Gossip[60]"; // the event id in the log
 
     // All nodes have probed each other several times.
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(20);
@@ -16,16 +16,14 @@ internal sealed class BlockedProtocolTests : ChaosTest
     /// <summary>Pings over streams are answered: no member is called failed, and the log says what is wrong.</summary>
     [TestCase(1)]
     [TestCase(Nodes)]
-    public async Task Blocking_only_UDP_fails_no_member_and_logs_a_warning(int blocked)
+    public async Task Blocking_only_UDP_fails_no_member_and_is_logged(int blocked)
     {
         VirtualNetwork network = await CreateNetworkAsync(Nodes);
         AgentNode[] agents = await StartClusterAsync(network);
         Host[] hosts = [.. network.Hosts.Take(blocked)];
 
         await network.ApplyAsync(host => [hosts.Contains(host) ? Fault.Udp() : Fault.Udp(hosts)]);
-        await agents[1].Process.Errors.WaitForAsync(
-            line => line.Contains(blocked == 1 ? $"{PacketsBlocked} {agents[0].Name} at {agents[0].Address} " : $"{PacketsBlocked} ", StringComparison.Ordinal),
-            s_quiet, "the warning comes");
+        await Eventually.Async(() => agents.SelectMany(agent => agent.Process.Errors.ToList()).Any(line => line.Contains(PacketsUseLinks, StringComparison.Ordinal)));
         await Task.Delay(s_quiet);
         await network.HealAsync();
         TimeSpan agreed = await AgreeAsync(agents, Preset.For(Nodes).Agreement, "all agree");

@@ -75,7 +75,7 @@ public sealed class LifecycleTests
         using var cluster = VirtualCluster.Start(3, seed: 1);
         cluster.RunUntil(cluster.AllAgree, Enough);
         TimeSpan started = cluster.Elapsed;
-        cluster.Network.Conditions = LinkConditions.Default with { PacketLoss = 1 };
+        cluster.Network.Divide([cluster.Nodes[2].Transport]);
 
         bool heard = cluster.Run(() => cluster.Nodes[2].Cluster.LeaveAsync());
 

@@ -1,9 +1,10 @@
+using Gossip.Members;
 using Gossip.Simulation;
 using Gossip.SimulationTests.Exploration;
 
 namespace Gossip.SimulationTests.Diagnostics;
 
-/// <summary>All members stay alive behind a firewall that passes streams but no packets, and the node reports it.</summary>
+/// <summary>All members stay alive behind a firewall that passes streams but no packets. A node that cannot send them over links reports it.</summary>
 public sealed class BlockedPacketsTests
 {
     private static readonly TimeSpan Enough = TimeSpan.FromMinutes(1);
@@ -63,5 +64,9 @@ public sealed class BlockedPacketsTests
 
     /// <summary>A node none of whose packets goes out while the wall stands.</summary>
     private GossipOptions BehindTheWall(GossipOptions options) =>
-        options with { Transport = new TamperedTransport(options.Transport!, (_, packet) => _isWalled ? [] : [packet]) };
+        options with
+        {
+            Transport = new TamperedTransport(options.Transport!, (_, packet) => _isWalled ? [] : [packet]),
+            Rules = ProtocolRules.All with { DetourPackets = false },
+        };
 }

@@ -1,0 +1,123 @@
+using Gossip.Detection;
+using Gossip.Scheduling;
+
+namespace Gossip.Links;
+
+/// <summary>
+/// Sends the packets of two members over their link while datagrams do not pass between them. So probes, news and messages work where a network
+/// carries only TCP (protocol section 11).
+/// </summary>
+internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger pinger, Errands errands)
+{
+    /// <summary>The maximum number of members that this node keeps a link with for packets. Others stay alive through pings over streams.</summary>
+    private const int Maximum = 64;
+
+    /// <summary>Datagrams are tried again after this many probe intervals.</summary>
+    private const int ProbesBetweenTests = 10;
+
+    /// <summary>The members whose datagrams are missed, and since when.</summary>
+    private readonly Dictionary<NodeAddress, long> _underWay = [];
+    private bool _hasLogged;
+
+    /// <summary>Raised for a member that datagrams do not reach. News has been lost on the way, possibly that of this node itself.</summary>
+    public event Action<Member>? Blocked;
+
+    /// <summary>
+    /// Looks into a direct ping without an answer, if packets already use a link. Relays then answer for the member, and would hide that it gets no
+    /// datagrams either.
+    /// </summary>
+    public void Missed(Member member)
+    {
+        if (links.CarryPackets)
+        {
+            TryStart(member);
+        }
+    }
+
+    /// <summary>Starts a detour for a member, unless it answers a few more datagrams.</summary>
+    /// <returns>Whether packets reach the member over a link, or probably will soon.</returns>
+    public bool TryStart(Member member)
+    {
+        MemberLink? link = links.Find(member.Address);
+        if (link is { CarriesPackets: true })
+        {
+            link.Messages.Check(); // a firewall may have forgotten the connection
+            return true;
+        }
+
+        if (!node.Options.Rules.DetourPackets || link is { CanCarryPackets: false } || links.IsForeign(member))
+        {
+            return false;
+        }
+
+        if (_underWay.TryGetValue(member.Address, out long started))
+        {
+            return node.Time.GetElapsedTime(started) < ProbesBetweenTests * node.Options.ProbeInterval;
+        }
+
+        if (_underWay.Count == Maximum)
+        {
+            return false;
+        }
+
+        _underWay.Add(member.Address, node.Time.GetTimestamp());
+        errands.Start("sending packets over a link", stopping => RunAsync(member, stopping));
+        return true;
+    }
+
+    private async Task RunAsync(Member member, CancellationToken stopping)
+    {
+        try
+        {
+            if (await pinger.Streams.MayPingAsync(member) && await IsBlockedAsync(member, stopping))
+            {
+                Blocked?.Invoke(member);
+                await KeepWhileBlockedAsync(member, stopping);
+            }
+        }
+        finally
+        {
+            _underWay.Remove(member.Address);
+        }
+    }
+
+    private async Task<bool> IsBlockedAsync(Member member, CancellationToken stopping) =>
+        !await pinger.AnswersDatagramsAsync(member.Address, stopping) && !stopping.IsCancellationRequested && node.Table.Find(member.Address) is { IsLive: true };
+
+    private async Task KeepWhileBlockedAsync(Member member, CancellationToken stopping)
+    {
+        TimeSpan interval = ProbesBetweenTests * node.Options.ProbeInterval;
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var use = new LinkUse(link => CarryAsync(link, end.Token), FoundForeign: () => { }, node.Options.ProbeTimeout / 2, interval);
+        Task keeping = links.KeepAsync(member.Name, use, end.Token);
+        try
+        {
+            do
+            {
+                await node.Time.DelayAsync(interval, stopping);
+            }
+            while (await IsBlockedAsync(member, stopping));
+        }
+        finally
+        {
+            end.Cancel();
+            await keeping;
+        }
+    }
+
+    private async Task CarryAsync(MemberLink link, CancellationToken end)
+    {
+        if (link.AskForPackets(true))
+        {
+            Blocked?.Invoke(link.Member);
+            if (!_hasLogged)
+            {
+                _hasLogged = true;
+                node.Diagnostics.Log.PacketsUseLinks(link.Member.Name, link.Member.EndPoint);
+            }
+        }
+
+        await link.WaitForEndAsync(end);
+        link.AskForPackets(false);
+    }
+}
