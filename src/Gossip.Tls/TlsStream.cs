@@ -44,6 +44,8 @@ internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream, I
     /// <summary>Implements <see cref="Share"/>.</summary>
     public Action<MemberLink>? Shared { get; set; }
 
+    public NetworkStream Network => _bytes;
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;

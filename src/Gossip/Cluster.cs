@@ -257,6 +257,7 @@ public sealed partial class Cluster : IAsyncDisposable
         ITransport transport = options.Transport ?? new SocketTransport(new SocketTransportOptions
         {
             BindEndPoints = options.BindEndPoints,
+            SparePorts = options.SparePorts,
             RunsReaderInline = true,
             TimeProvider = options.TimeProvider,
             LoggerFactory = options.LoggerFactory,
@@ -269,6 +270,10 @@ public sealed partial class Cluster : IAsyncDisposable
             {
                 options.ResolveAdvertised = cancelled => AdvertisedHost.ResolveAsync(host, options.ResolveSeed, transport.LocalEndPoints, cancelled);
                 options.AdvertiseEndPoint = await options.ResolveAdvertised(cancellationToken);
+            }
+            else if (options.FollowsSeedsToIpv6)
+            {
+                options.ResolveSeed = Ipv6Seeds.ListenTowards(options.ResolveSeed, (SocketTransport)transport);
             }
 
             cluster = new Cluster(options, transport);

@@ -59,17 +59,33 @@ public sealed partial record GossipOptions
     };
 
     /// <summary>The name of this node, unique in the cluster. 1 to 255 bytes of UTF-8. The machine's name by default.</summary>
-    public string NodeName { get; set; } = Environment.MachineName;
+    public string NodeName { get; set; } = HostName.OfThisMachine();
 
     /// <summary>
     /// The addresses to listen on, for both packets and streams; at least one. Port 0 takes a free port, the same for both and for every
-    /// address. 0.0.0.0:7946 by default.
+    /// address. By default 0.0.0.0:7946 and, if a seed has only IPv6 addresses, also the address from which this node reaches it.
     /// </summary>
-    public IReadOnlyList<IPEndPoint> BindEndPoints { get; set; } = [new(IPAddress.Any, DefaultPort)];
+    public IReadOnlyList<IPEndPoint> BindEndPoints
+    {
+        get;
+        set => (field, HasOwnBindEndPoints) = (value, true);
+    } = [new(IPAddress.Any, DefaultPort)];
+
+    /// <summary>Whether the node may listen on an IPv6 address that its seeds lead to: it was told nothing about its addresses.</summary>
+    internal bool FollowsSeedsToIpv6 => !HasOwnBindEndPoints && AdvertiseEndPoint is null && Transport is null;
+
+    private bool HasOwnBindEndPoints { get; set; }
+
+    /// <summary>
+    /// The number of following ports that are tried if a port of <see cref="BindEndPoints"/> is in use, so that several nodes on one machine can have
+    /// the same options. Seeds without a port still mean the first port. 0 by default. Range 0 to 1,000.
+    /// </summary>
+    public int SparePorts { get; set; }
 
     /// <summary>
     /// The address at which the other members reach this node, if it differs from the one that this node listens on. Port 0 means the bound
-    /// port. By default the first bound address or, if that is any address, this machine's first private address. An
+    /// port. By default the first bound address or, if that is any address, the local address of this node's first connection with
+    /// another node; until then, this machine's first private address. An
     /// <see cref="IPEndPoint"/>, or a <see cref="DnsEndPoint"/>, which is resolved to an address of a family that this node listens on: when the
     /// node starts, and again when other members do not reach it.
     /// </summary>

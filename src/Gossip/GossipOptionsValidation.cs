@@ -46,6 +46,7 @@ internal static class GossipOptionsValidation
         Require(
             options.Transport is not null || options.BindEndPoints is { Count: > 0 } && !options.BindEndPoints.Contains(null!),
             nameof(options.BindEndPoints), "empty", "at least one endpoint", faults);
+        Require(options.SparePorts is >= 0 and <= 1000, nameof(options.SparePorts), $"{options.SparePorts}", "0 to 1,000", faults);
         if (options.Transport is ICertifiedTransport { CertifiedName: { } certifiedName })
         {
             // The other members would look for the node's name and be shown a certificate for another.

@@ -226,7 +226,8 @@ internal sealed class Node
             diagnostics.Log.ForbidsItself(Local.EndPoint);
         }
 
-        if (Context.Options.AdvertiseEndPoint is null && AdvertiseAddress.MissesIpv6(Local.EndPoint, Network.Transport.LocalEndPoints))
+        if (Context.Options is { AdvertiseEndPoint: null } and not { FollowsSeedsToIpv6: true, Seeds.Count: > 0 }
+            && AdvertiseAddress.MissesIpv6(Local.EndPoint, Network.Transport.LocalEndPoints))
         {
             diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
         }

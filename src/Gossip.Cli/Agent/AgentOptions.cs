@@ -9,7 +9,7 @@ namespace Gossip.Cli.Agent;
 internal sealed record AgentOptions
 {
     /// <summary>The node's name.</summary>
-    public string Name { get; init; } = Environment.MachineName;
+    public string Name { get; init; } = new GossipOptions().NodeName;
 
     /// <summary>The address to listen on.</summary>
     public IPEndPoint Bind { get; init; } = new(IPAddress.Any, GossipOptions.DefaultPort);

@@ -19,6 +19,7 @@ internal static class GossipConfiguration
     {
         [nameof(GossipOptions.NodeName)] = Text((options, value) => options.NodeName = value),
         [nameof(GossipOptions.BindEndPoints)] = EndPoints(GossipOptions.DefaultPort, (options, value) => options.BindEndPoints = value),
+        [nameof(GossipOptions.SparePorts)] = Number<int>((options, value) => options.SparePorts = value),
         [nameof(GossipOptions.AdvertiseEndPoint)] = (options, reader) =>
             reader.Value<EndPoint>(Parsers.Advertised, "an address or the name of a host, with or without a port", value => options.AdvertiseEndPoint = value),
         [nameof(GossipOptions.AddressFamilyPreference)] = (options, reader) => reader.Value<AddressFamilyPreference>(

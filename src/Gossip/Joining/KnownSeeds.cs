@@ -27,8 +27,8 @@ internal sealed class KnownSeeds(NodeContext node)
     private IReadOnlyList<(Member Member, long Seen)> _joinedThrough = [];
     private HashSet<string> _watched = [];
 
-    /// <summary>The port of seeds without one: this node's own port when it started.</summary>
-    public int DefaultPort { get; } = node.Local.EndPoint.Port;
+    /// <summary>The port of seeds without one: this node's own port when it started, or the one for which it took a spare port.</summary>
+    public int DefaultPort { get; } = node.Options is { SparePorts: > 0, Transport: null, BindEndPoints: [{ Port: > 0 } first, ..] } ? first.Port : node.Local.EndPoint.Port;
 
     /// <summary>
     /// The members at the addresses that this node was told to join through. Such an address was right at that time. Later it may belong to

@@ -5,7 +5,7 @@ using Gossip.Transports;
 namespace Gossip.Members;
 
 /// <summary>
-/// Notices that this node's address has changed while it runs: with a new lease, in another network, or on another host. It looks when a ping was
+/// Finds this node's address in its first connection with another node. Then notices that the address has changed while it runs: with a new lease, in another network, or on another host. It looks when a ping was
 /// not answered and before each exchange of state, which costs a node in a healthy cluster almost nothing. If other members suspect this node,
 /// or answer it only over streams, its address is compared with the one from which this machine reaches them: of several addresses, the one chosen
 /// first may be unreachable. After a suspicion, a name that this node advertises is also resolved again.
@@ -18,6 +18,26 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
     private IPEndPoint? _configured = (IPEndPoint?)node.Options.AdvertiseEndPoint;
     private int _accusations;
     private bool _isResolving;
+    private Task? _adopting;
+
+    /// <summary>
+    /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the start is a
+    /// guess, and no other node knows it yet. A configured address stays.
+    /// </summary>
+    /// <returns>A task that completes when the member table has the address.</returns>
+    public Task MeetAsync(Stream connection)
+    {
+        if (_adopting is null && _configured is null && node.Table.Snapshot.KnownCount == 1
+            && connection.LocalAddress() is { } local && !IPAddress.IsLoopback(NetworkAddresses.Canonical(local)))
+        {
+            TaskCompletionSource done = Completions.New();
+            _adopting = done.Task;
+            mailbox.Post(new MembershipCommand.Adopt(
+                AdvertiseAddress.Adopt(node.Local.EndPoint, local, transport.LocalEndPoints, node.Options.AddressFamilyPreference), done));
+        }
+
+        return _adopting ?? Task.CompletedTask;
+    }
 
     /// <summary>Advertises the current address if the advertised one is no longer this node's. A configured address stays.</summary>
     /// <param name="other">A node that this node wants to reach.</param>

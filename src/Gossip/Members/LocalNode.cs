@@ -63,6 +63,9 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
     /// </summary>
     public int Accusations { get; set; }
 
+    /// <summary>Replaces an address that no other node knows, so this node has not moved for any of them.</summary>
+    public void Adopt(IPEndPoint endPoint) => _endPoint = endPoint;
+
     public void Meet() => _met = _met == 0 ? _time.GetTimestamp() : _met;
 
     /// <summary>Whether a member is this node, or one that is said to have its address.</summary>

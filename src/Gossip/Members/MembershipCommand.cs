@@ -20,6 +20,9 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
 
     public sealed record Move(IPEndPoint EndPoint) : MembershipCommand;
 
+    /// <summary>Replaces this node's address before another node knows it.</summary>
+    public sealed record Adopt(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
+
     /// <summary>Merges another node's state. Completes with the reason why it was refused, or <see langword="null"/>.</summary>
     public sealed record Merge(List<RemoteMember> Remote, TaskCompletionSource<string?> Done) : MembershipCommand(() => Done.TrySetCanceled());
 

@@ -71,6 +71,17 @@ internal sealed class MembershipRules
                 _node.Local.EndPoint = move.EndPoint;
                 Alive.ApplyOwn();
                 break;
+            case MembershipCommand.Adopt adopt:
+                if (!_node.Local.IsLeaving && !_node.Local.EndPoint.Equals(adopt.EndPoint))
+                {
+                    _node.Effects.Moved(_node.Local.EndPoint, adopt.EndPoint);
+                    _node.Local.Adopt(adopt.EndPoint);
+                    Alive.ApplyOwn();
+                    _node.Table.Publish();
+                }
+
+                adopt.Done.TrySetResult();
+                break;
             case MembershipCommand.Merge merge:
                 string? fault = Merge.Apply(CollectionsMarshal.AsSpan(merge.Remote));
                 _node.Table.Publish();

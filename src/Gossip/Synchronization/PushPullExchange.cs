@@ -115,6 +115,7 @@ internal sealed class PushPullExchange(
         ReadOnlyMemory<byte> localState = await _application.GetLocalStateAsync(join, cancellationToken);
         await using Stream stream = await ConnectAsync(destination, cancellationToken);
         using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
+        await addressWatch.MeetAsync(stream);
         introductions.Add(destination);
         var own = new OutgoingState(members.ToTell(), [], localState, join);
         long asked = node.Time.GetTimestamp();
@@ -137,6 +138,7 @@ internal sealed class PushPullExchange(
     {
         bool join = state.Header.Join;
         await members.ThrowIfVetoedAsync(state, join);
+        await (state.Header.NodeCount > 0 ? addressWatch.MeetAsync(connection.Stream) : Task.CompletedTask);
         ReadOnlyMemory<byte> localState = await _application.GetLocalStateAsync(join, cancellationToken);
         var before = new OutgoingState(members.ToTell(), members.FindGoodbyes(state), localState, Join: false);
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);

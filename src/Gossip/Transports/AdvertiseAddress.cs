@@ -57,6 +57,24 @@ internal static class AdvertiseAddress
         return IPAddress.IsLoopback(present.Address) ? before : present;
     }
 
+    /// <summary>
+    /// Returns the endpoint to advertise once a connection with another node is known to have a local address. Only an address that stands for any
+    /// address is replaced, and only by one that this node listens on, that others can reach, and whose family is no less preferred.
+    /// </summary>
+    public static IPEndPoint Adopt(IPEndPoint before, IPAddress local, IReadOnlyList<IPEndPoint> bound, AddressFamilyPreference preference)
+    {
+        IPEndPoint[] own = [.. bound.Select(NetworkAddresses.Canonical)];
+        IPAddress address = NetworkAddresses.Canonical(local);
+        bool isGuess = !own.Any(endPoint => endPoint.Address.Equals(before.Address));
+        bool listens = own.Any(endPoint => endPoint.Address.Equals(address) || endPoint.Address.Equals(IPAddress.IPv6Any)
+            || (endPoint.Address.Equals(IPAddress.Any) && address.AddressFamily == AddressFamily.InterNetwork));
+        bool isWanted = IPAddress.IsLoopback(before.Address) || preference.Rank(address) <= preference.Rank(before.Address);
+        return isGuess && listens && isWanted && IsReachableFromElsewhere(address) ? new IPEndPoint(address, BoundPort(address, own)) : before;
+    }
+
+    /// <summary>Returns the address from which this machine reaches some endpoints, if other machines can reach it there. Sends nothing.</summary>
+    public static IPAddress? Towards(IEnumerable<IPEndPoint> others) => others.SelectMany(SourceTowards).FirstOrDefault(IsReachableFromElsewhere);
+
     private static int BoundPort(IPAddress address, IPEndPoint[] bound)
     {
         IPEndPoint endPoint = bound.FirstOrDefault(endPoint => endPoint.Address.Equals(address))

@@ -29,6 +29,28 @@ internal static class PortBinder
         }
     }
 
+    /// <summary>Like <see cref="Bind"/>, but tries the following ports while one is in use.</summary>
+    /// <exception cref="TransportException">An address cannot be bound, or all ports are in use. Nothing stays bound.</exception>
+    public static BoundPort[] BindFirstFree(IReadOnlyList<IPEndPoint> endPoints, int sparePorts, int backlog, int packetBufferSize)
+    {
+        int last = Math.Min(sparePorts, IPEndPoint.MaxPort - endPoints.Max(endPoint => endPoint.Port));
+        for (int shift = 0; ; shift++)
+        {
+            try
+            {
+                return Bind([.. endPoints.Select(wanted => new IPEndPoint(wanted.Address, wanted.Port == 0 ? 0 : wanted.Port + shift))], backlog, packetBufferSize);
+            }
+            catch (TransportException exception) when (last > 0 && exception.InnerException is SocketException cause && IsTaken(cause))
+            {
+                if (shift == last)
+                {
+                    throw new TransportException(
+                        $"Cannot listen on {endPoints[0]}, nor on the {last} ports after it: they are in use. Choose others with BindEndPoints, or raise SparePorts.", cause);
+                }
+            }
+        }
+    }
+
     private static BoundPort[]? TryBind(IPEndPoint[] wanted, int backlog, int? packetBufferSize, bool isLastAttempt)
     {
         var ports = new BoundPort?[wanted.Length];

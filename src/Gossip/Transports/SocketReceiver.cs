@@ -6,7 +6,7 @@ namespace Gossip.Transports;
 
 /// <summary>
 /// Receives the packets of one socket on a thread of its own, because blocking receives cost half the processor time of asynchronous ones.
-/// Between packets, the thread fires its timers. It ends when its socket is disposed after <c>stopping</c> was cancelled.
+/// Between packets, the thread fires its timers. It ends when it wakes after <c>stopping</c> was cancelled.
 /// </summary>
 internal sealed class SocketReceiver(
     Socket socket, TransportQueues queues, TransportCounters counters, ReceiverTimeProvider timeProvider, CancellationToken stopping)
@@ -25,6 +25,9 @@ internal sealed class SocketReceiver(
 
     /// <summary>The longest wait for a packet after a burst, even if timers are due.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The longest wait without a packet or a timer, in case a firewall drops the packet of <see cref="Wake"/>.</summary>
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan OnHeels = TimeSpan.FromMilliseconds(0.1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
@@ -47,6 +50,23 @@ internal sealed class SocketReceiver(
         var thread = new Thread(Run) { IsBackground = true, Name = $"Gossip packets {socket.LocalEndPoint}" };
         thread.UnsafeStart();
         return _ended.Task;
+    }
+
+    /// <summary>Wakes the thread of a socket with an empty packet. Closing the socket does not do that on macOS (dotnet/runtime#47342).</summary>
+    public static void Wake(Socket socket)
+    {
+        try
+        {
+            var own = (IPEndPoint)socket.LocalEndPoint!;
+            IPAddress address = own.Address.Equals(IPAddress.Any) ? IPAddress.Loopback
+                : !own.Address.Equals(IPAddress.IPv6Any) ? own.Address
+                : socket.DualMode ? IPAddress.Loopback.MapToIPv6() : IPAddress.IPv6Loopback;
+            socket.SendTo([], new IPEndPoint(address, own.Port));
+        }
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        {
+            // The thread wakes when the socket is closed, or after its longest sleep.
+        }
     }
 
     private void Run()
@@ -127,10 +147,9 @@ internal sealed class SocketReceiver(
         }
 
         long started = timeProvider.GetTimestamp();
-        TimeSpan? wait = _hasMoreWork ? TimeSpan.Zero : timeProvider.UntilNext();
+        TimeSpan wait = _hasMoreWork ? TimeSpan.Zero : timeProvider.UntilNext() is { } next && next < LongestSleep ? next : LongestSleep;
         // A wait that ends early without a packet ends with an error of the socket, which the receive call reports.
-        return socket.Poll(wait ?? Timeout.InfiniteTimeSpan, SelectMode.SelectRead)
-            || wait is not { } whole || timeProvider.GetElapsedTime(started) < whole / 2;
+        return socket.Poll(wait, SelectMode.SelectRead) || timeProvider.GetElapsedTime(started) < wait / 2;
     }
 
     private void Deliver(ReadOnlySpan<byte> payload, long timestamp)

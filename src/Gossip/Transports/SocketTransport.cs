@@ -69,10 +69,7 @@ public sealed class SocketTransport : IMeasuredTransport
                 throw new InvalidOperationException("The transport is already listening.");
             }
 
-            _ports = PortBinder.Bind(_options.BindEndPoints, _options.ConnectionBacklog, _options.ReceiveBufferSize);
-            _localEndPoints = Array.ConvertAll(_ports, port => port.EndPoint);
-            _routes = new PacketRoutes(_ports);
-            _loops = [.. _ports.Select(StartReceiving), .. _ports.Select(StartAccepting)];
+            Serve(PortBinder.BindFirstFree(_options.BindEndPoints, _options.SparePorts, _options.ConnectionBacklog, _options.ReceiveBufferSize));
         }
 
         foreach (IPEndPoint endPoint in _localEndPoints)
@@ -81,6 +78,23 @@ public sealed class SocketTransport : IMeasuredTransport
         }
 
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Listens on one more address, if the transport listens.</summary>
+    /// <exception cref="TransportException">The address cannot be bound.</exception>
+    internal void ListenAlso(IPEndPoint endPoint)
+    {
+        lock (_gate)
+        {
+            if (_routes is null || _localEndPoints.Contains(endPoint))
+            {
+                return;
+            }
+
+            Serve(PortBinder.Bind([endPoint], _options.ConnectionBacklog, _options.ReceiveBufferSize));
+        }
+
+        TransportLog.Listening(_logger, endPoint);
     }
 
     /// <inheritdoc />
@@ -152,6 +166,7 @@ public sealed class SocketTransport : IMeasuredTransport
         if (BeginDisposal())
         {
             _stopping.Cancel();
+            Array.ForEach(_ports, port => SocketReceiver.Wake(port.Datagrams!));
             Array.ForEach(_ports, port => port.Dispose());
             await Task.WhenAll(_loops);
             _queues.Close();
@@ -171,6 +186,14 @@ public sealed class SocketTransport : IMeasuredTransport
             _routes = null;
             return isFirst;
         }
+    }
+
+    private void Serve(BoundPort[] added)
+    {
+        _ports = [.. _ports, .. added];
+        _localEndPoints = Array.ConvertAll(_ports, port => port.EndPoint);
+        _routes = new PacketRoutes(_ports);
+        _loops = [.. _loops, .. added.Select(StartReceiving), .. added.Select(StartAccepting)];
     }
 
     private Task StartReceiving(BoundPort port) => new SocketReceiver(port.Datagrams!, _queues, _counters, ReceiverTime, _stopped).Start();

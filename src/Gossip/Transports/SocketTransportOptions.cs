@@ -46,6 +46,9 @@ public sealed record SocketTransportOptions
     /// </summary>
     internal bool RunsReaderInline { get; init; }
 
+    /// <inheritdoc cref="GossipOptions.SparePorts"/>
+    internal int SparePorts { get; init; }
+
     internal void Validate()
     {
         if (BindEndPoints is not { Count: > 0 } || BindEndPoints.Contains(null!))

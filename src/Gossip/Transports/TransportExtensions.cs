@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Gossip.Scheduling;
 
@@ -32,6 +33,10 @@ internal static class TransportExtensions
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveInterval);
     }
+
+    /// <summary>Returns this machine's address in a connection, if the stream has a socket.</summary>
+    public static IPAddress? LocalAddress(this Stream stream) =>
+        ((stream as NetworkStream ?? (stream as IConnectionStream)?.Network)?.Socket.LocalEndPoint as IPEndPoint)?.Address;
 
     /// <summary>
     /// Breaks the connection, so that the other side does not take the end for a successful one. Does nothing if the stream does not support it.
@@ -70,6 +75,9 @@ internal static class TransportExtensions
 /// <summary>A connection that can end in other ways than by being disposed.</summary>
 internal interface IConnectionStream
 {
+    /// <summary>The stream of the socket below, if there is one.</summary>
+    NetworkStream? Network => null;
+
     /// <summary>Ends writing. The other side reads what was written, and then the end. Reading continues.</summary>
     ValueTask EndWritingAsync();
 

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Net.Sockets;
+using Gossip.Members;
+using Gossip.Transports;
+
+namespace Gossip.Tests.Transports;
+
+/// <summary>What differs between machines: their addresses, free ports, names and kernels.</summary>
+public sealed class MachineTests : TransportFixture
+{
+    [TestCase("0.0.0.0:7946", "10.0.1.5", ExpectedResult = "10.0.1.5:7946")]
+    [TestCase("[::]:7946", "::ffff:10.0.1.5", ExpectedResult = "10.0.1.5:7946")]
+    [TestCase("[::]:7946", "fdaa::2", ExpectedResult = "[fdaa::2]:7946")]
+    [TestCase("0.0.0.0:7946 [fdaa::2]:7947", "fdaa::2", ExpectedResult = "[fdaa::2]:7947")]
+    public string The_local_address_of_a_connection_replaces_a_guess(string bound, string local) => Adopt(bound, local);
+
+    [TestCase("0.0.0.0:7946", "fdaa::2", AddressFamilyPreference.Any)]
+    [TestCase("0.0.0.0:7946", "127.0.0.1", AddressFamilyPreference.Any)]
+    [TestCase("[::]:7946", "fe80::2", AddressFamilyPreference.Any)]
+    [TestCase("[::]:7946", "fdaa::2", AddressFamilyPreference.PreferIPv4)]
+    [TestCase("172.18.0.3:7946 10.0.1.5:7946", "10.0.1.5", AddressFamilyPreference.Any)]
+    public void An_address_stays_if_it_was_bound_or_the_other_is_of_no_use(string bound, string local, AddressFamilyPreference preference) =>
+        Assert.That(Adopt(bound, local, preference), Is.EqualTo("172.18.0.3:7946"));
+
+    [Test]
+    public async Task A_node_takes_a_spare_port_and_finds_the_seed_at_the_first_one()
+    {
+        IPEndPoint port = TwoFreePorts();
+        GossipOptions options = GossipOptions.Lan() with { BindEndPoints = [port], SparePorts = 1, Seeds = ["127.0.0.1"] };
+        await using Cluster first = await Cluster.StartAsync(options with { NodeName = "first" });
+        await using Cluster second = await Cluster.StartAsync(options with { NodeName = "second" });
+
+        await second.WaitForJoinAsync(Deadline);
+
+        Assert.That((first.LocalMember.EndPoint.Port, second.LocalMember.EndPoint.Port), Is.EqualTo((port.Port, port.Port + 1)));
+        Assert.That(
+            async () => await Cluster.StartAsync(options),
+            Throws.TypeOf<TransportException>().With.Message.Contains($"{port}").And.Message.Contains(nameof(GossipOptions.SparePorts)));
+    }
+
+    [Test]
+    public void A_number_of_spare_ports_out_of_range_is_refused([Values(-1, 1001)] int count) =>
+        Assert.That(new GossipOptions { SparePorts = count }.Validate, Throws.TypeOf<GossipOptionsException>().With.Message.Contains("SparePorts"));
+
+    [Test]
+    public void A_socket_that_waits_is_woken_without_closing_it([Values("127.0.0.1", "0.0.0.0", "::1", "::")] string address)
+    {
+        var endPoint = new IPEndPoint(IPAddress.Parse(address), 0);
+        if (endPoint.AddressFamily == AddressFamily.InterNetworkV6)
+        {
+            Conformance.Ipv6Loopback.Require();
+        }
+
+        using BoundPort port = PortBinder.Bind([endPoint], backlog: 1, packetBufferSize: 4096).Single();
+
+        SocketReceiver.Wake(port.Datagrams!);
+
+        Assert.That(port.Datagrams!.Poll(Patience.Limit, SelectMode.SelectRead));
+    }
+
+    [TestCase("SHOP-7D9F8B6C5D", "shop-7d9f8b6c5d-x2x4z", ExpectedResult = "shop-7d9f8b6c5d-x2x4z")]
+    [TestCase("SHOP-7D9F8B6C5D", "shop-7d9f8b6c5d-x2x4z.example.com", ExpectedResult = "shop-7d9f8b6c5d-x2x4z")]
+    [TestCase("SHOP-7D9F8B6C5D", "shop-7d9f8b6c5d.example.com", ExpectedResult = "SHOP-7D9F8B6C5D")]
+    [TestCase("SHOP-7D9F8B6C5D", "another-name-of-this-machine", ExpectedResult = "SHOP-7D9F8B6C5D")]
+    [TestCase("WEB-1", "web-1", ExpectedResult = "WEB-1")]
+    public string Only_a_machine_name_that_was_cut_is_completed(string machine, string host) => HostName.Whole(machine, () => host);
+
+    /// <summary>Returns the first of two free ports in a row.</summary>
+    private static IPEndPoint TwoFreePorts()
+    {
+        (IPEndPoint first, IPEndPoint next) = (FreePort.Next(), FreePort.Next());
+        while (next.Port != first.Port + 1)
+        {
+            (first, next) = (next, FreePort.Next());
+        }
+
+        return first;
+    }
+
+    private static string Adopt(string bound, string local, AddressFamilyPreference preference = AddressFamilyPreference.Any) => AdvertiseAddress.Adopt(
+        IPEndPoint.Parse("172.18.0.3:7946"), IPAddress.Parse(local), [.. bound.Split(' ').Select(IPEndPoint.Parse)], preference).ToString();
+}
