@@ -257,7 +257,7 @@ public sealed partial class Cluster : IAsyncDisposable
         ITransport transport = options.Transport ?? new SocketTransport(new SocketTransportOptions
         {
             BindEndPoints = options.BindEndPoints,
-            SparePorts = options.SparePorts,
+            SparePorts = options.AdvertiseEndPoint is IPEndPoint { Port: > 0 } or DnsEndPoint { Port: > 0 } ? 0 : options.SparePorts,
             RunsReaderInline = true,
             TimeProvider = options.TimeProvider,
             LoggerFactory = options.LoggerFactory,

@@ -78,7 +78,8 @@ public sealed partial record GossipOptions
 
     /// <summary>
     /// The number of following ports that are tried if a port of <see cref="BindEndPoints"/> is in use, so that several nodes on one machine can have
-    /// the same options. Seeds without a port still mean the first port. 0 by default. Range 0 to 1,000.
+    /// the same options. Seeds without a port still mean the first port. Not used if <see cref="AdvertiseEndPoint"/> has a port.
+    /// 0 by default. Range 0 to 1,000.
     /// </summary>
     public int SparePorts { get; set; }
 

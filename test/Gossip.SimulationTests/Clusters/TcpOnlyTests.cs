@@ -62,17 +62,20 @@ public sealed class TcpOnlyTests
     [Test]
     public void A_flood_of_packets_is_refused_in_part_and_does_not_end_the_link()
     {
-        using var readings = new MetricReadings("node-0");
-        using VirtualCluster cluster = Settled(2);
-        List<UserMessage> received = cluster.Read(cluster.Nodes[1]);
-        Member receiver = cluster.Nodes[1].Cluster.LocalMember;
+        using var readings = new MetricReadings("flooding");
+        using VirtualCluster cluster = Settled(1);
+        VirtualNode sender = cluster.AddNode("flooding");
+        cluster.Run(() => sender.JoinAsync(cluster.Nodes[0]));
+        cluster.Advance(Enough);
+        List<UserMessage> received = cluster.Read(cluster.Nodes[0]);
+        Member receiver = cluster.Nodes[0].Cluster.LocalMember;
 
         Assert.Throws<DeliveryFailedException>(
-            () => cluster.Run(() => Task.WhenAll(Enumerable.Range(0, 5000).Select(_ => cluster.Nodes[0].Cluster.SendAsync(receiver, new byte[1000])))));
+            () => cluster.Run(() => Task.WhenAll(Enumerable.Range(0, 5000).Select(_ => sender.Cluster.SendAsync(receiver, new byte[1000])))));
         cluster.Advance(TimeSpan.FromMilliseconds(100));
 
         Assert.That(received, Is.Not.Empty);
-        Assert.That(readings["gossip.link.active"], Is.EqualTo(1));
+        Assert.That((readings["gossip.link.active"], readings["gossip.link.ends closed"] + readings["gossip.link.ends broken"]), Is.EqualTo((1.0, 0.0)));
     }
 
     [TestCase(CrashKind.ProcessLost, 2)]
