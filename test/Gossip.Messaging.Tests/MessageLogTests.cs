@@ -17,7 +17,7 @@ public sealed class MessageLogTests
         {
             added.Add(new byte[random.Next(1, 40_000)]);
             random.NextBytes(added[^1]);
-            log.Add(topic, number, added[^1]);
+            log.Add(topic, number, added[^1], TimeProvider.System.GetTimestamp());
             read.Add((log.Start, log.Read(log.Start)));
         }
 

@@ -126,7 +126,7 @@ public sealed class TopicExchangeTests
         for (int i = 0; i < 6000; i++)
         {
             time.Advance(TimeSpan.FromSeconds(0.1));
-            topic.Publish(time);
+            topic.Publish(time, time.GetTimestamp());
         }
 
         ulong since = topic.Next - topic.NextAt(time.GetTimestamp() - (secondsAgo * time.TimestampFrequency)).Next;

@@ -66,9 +66,8 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
 
     /// <summary>Counts a message that this node publishes.</summary>
     /// <returns>Its number.</returns>
-    public ulong Publish(TimeProvider time)
+    public ulong Publish(TimeProvider time, long now)
     {
-        long now = time.GetTimestamp();
         if (_marks.Count == 0 || time.GetElapsedTime(_marks[^1].First, now) >= BetweenMarks)
         {
             if (_marks.Count == MostMarks)

@@ -43,7 +43,7 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
 
     /// <summary>Adds a message.</summary>
     /// <returns>Its position.</returns>
-    public long Add(LocalTopic topic, ulong number, ReadOnlyMemory<byte> message, byte[]? trace = null)
+    public long Add(LocalTopic topic, ulong number, ReadOnlyMemory<byte> message, long now, byte[]? trace = null)
     {
         if (_count == _messages.Length)
         {
@@ -57,20 +57,22 @@ internal sealed class MessageLog(long maximumBytes, TimeProvider time)
         }
 
         long added = End;
-        _messages[added & (_messages.Length - 1)] = new LoggedMessage(topic, number, Keep(message), time.GetTimestamp(), trace);
+        _messages[added & (_messages.Length - 1)] = new LoggedMessage(topic, number, Keep(message), now, trace);
         _count++;
         _bytes += Overhead + message.Length + (trace?.Length ?? 0);
-        Trim();
+        Trim(now);
         return added;
     }
 
     /// <summary>Removes what is too old or too much.</summary>
-    public void Trim()
+    public void Trim() => Trim(time.GetTimestamp());
+
+    private void Trim(long now)
     {
         while (_count > 0)
         {
             ref LoggedMessage oldest = ref _messages[Start & (_messages.Length - 1)];
-            if (_bytes <= maximumBytes && time.GetElapsedTime(oldest.Time) <= Peers.Patience)
+            if (_bytes <= maximumBytes && time.GetElapsedTime(oldest.Time, now) <= Peers.Patience)
             {
                 return;
             }

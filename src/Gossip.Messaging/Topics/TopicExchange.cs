@@ -57,17 +57,8 @@ internal sealed class TopicExchange : IExchange
     }
 
     /// <summary>Publishes a message. The token cancels that while it waits for room.</summary>
-    public async ValueTask PublishAsync(Publication publication, CancellationToken cancellationToken)
-    {
-        for (bool hasWaited = false; PublishOrWait(publication, hasWaited, cancellationToken) is { } waits; hasWaited = true)
-        {
-            // All members that do not keep up are waited for together.
-            foreach (Task wait in waits)
-            {
-                await wait;
-            }
-        }
-    }
+    public ValueTask PublishAsync(in Publication publication, CancellationToken cancellationToken) =>
+        PublishOrWait(publication, hasWaited: false, cancellationToken) is { } waits ? PublishLaterAsync(publication, waits, cancellationToken) : default;
 
     /// <summary>Subscribes to a topic. <see cref="ConfirmAsync"/> must follow.</summary>
     public void Subscribe(string name, TopicQueue queue)
@@ -234,7 +225,8 @@ internal sealed class TopicExchange : IExchange
             }
 
             _published++;
-            _sender.Publish(topic, message, rented, trace);
+            long now = _time.GetTimestamp();
+            _sender.Publish(topic, message, rented, trace, now);
             if (topic.Queues.Count > 0)
             {
                 // Subscribers in this process may keep the bytes.
@@ -243,7 +235,7 @@ internal sealed class TopicExchange : IExchange
             }
 
             subscribers = topic.Subscribers;
-            writesItself = MayWriteItself(subscribers.Length);
+            writesItself = MayWriteItself(subscribers.Length, now);
         }
 
         foreach (Subscriber subscriber in subscribers)
@@ -260,13 +252,24 @@ internal sealed class TopicExchange : IExchange
         return null;
     }
 
+    private async ValueTask PublishLaterAsync(Publication publication, List<Task>? waits, CancellationToken cancellationToken)
+    {
+        for (; waits is not null; waits = PublishOrWait(publication, hasWaited: true, cancellationToken))
+        {
+            // All members that do not keep up are waited for together.
+            foreach (Task wait in waits)
+            {
+                await wait;
+            }
+        }
+    }
+
     /// <summary>
     /// A publisher writes its first messages after a pause itself, which saves waking a thread for each link. Further ones are left to the links,
     /// which write many at a time.
     /// </summary>
-    private bool MayWriteItself(int links)
+    private bool MayWriteItself(int links, long now)
     {
-        long now = _time.GetTimestamp();
         _writesInBurst = links + (_time.GetElapsedTime(_lastPublished, now) < BetweenBursts ? _writesInBurst : 0);
         _lastPublished = now;
         return _writesInBurst <= MostOwnWrites;

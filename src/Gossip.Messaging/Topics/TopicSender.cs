@@ -27,11 +27,11 @@ internal sealed class TopicSender(TopicTable topics, MessageLog log, TimeProvide
     }
 
     /// <summary>Numbers a message, and queues it for the other members.</summary>
-    public void Publish(LocalTopic topic, Memory<byte> message, RentedBytes? rented, byte[]? trace)
+    public void Publish(LocalTopic topic, Memory<byte> message, RentedBytes? rented, byte[]? trace, long now)
     {
-        ulong number = topic.Publish(time);
+        ulong number = topic.Publish(time, now);
         TopicMessage.WriteHeader(message.Span, TopicOperation.Message, [topic.Id, number]);
-        long position = log.Add(topic, number, message, trace);
+        long position = log.Add(topic, number, message, now, trace);
         foreach (Subscriber subscriber in topic.Subscribers)
         {
             subscriber.Send(message, rented, trace, position);
