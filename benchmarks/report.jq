@@ -1,147 +1,176 @@
-# Makes docs/measurements/benchmarks.md of what benchmarks/run has measured: the median of each figure over all repetitions, side by side.
+# Makes one section of docs/measurements/benchmarks.md from the results of a part of benchmarks/run. The first describes the run.
 
-# Never is what did not happen in the time allowed: later than any time.
-def never: 1e12;
+.[0] as $run | .[1:] as $results |
 
 def median:
-  map(select(. != null)) | sort
-  | if length == 0 then null
-    elif length % 2 == 1 then .[length / 2 | floor]
-    else (.[length / 2 - 1] + .[length / 2]) / 2 end;
+  map(numbers) | sort
+  | if length == 0 then null elif length % 2 == 1 then .[length / 2 | floor] else (.[length / 2 - 1] + .[length / 2]) / 2 end;
 
-def digits($n): . * pow(10; $n) | round / pow(10; $n) | tostring;
+def grouped: tostring | if length > 3 then "\(.[:-3] | grouped),\(.[-3:])" else . end;
 
-# Three significant digits.
-def short:
-  if . == null then "–"
-  elif . >= never / 2 then "not in 120 s"
-  elif . >= 100 then digits(0)
-  elif . >= 10 then digits(1)
-  elif . >= 1 then digits(2)
-  else digits(3) end;
+# Rounded to $n significant digits.
+def digits($n):
+  if . == 0 then "0"
+  elif . < 0 then "−\(-. | digits($n))"
+  else ($n - 1 - (log10 | floor)) as $places
+    | if $places > 0 then . * pow(10; $places) | round / pow(10; $places) | tostring
+      else . / pow(10; -$places) | round * pow(10; -$places) | grouped end
+  end;
 
-def nanoseconds:
-  if . == null then "–"
-  elif . >= 1e6 then "\(. / 1e6 | short) ms"
-  elif . >= 1e3 then "\(. / 1e3 | short) µs"
-  else "\(short) ns" end;
+def short: if . == null then "–" else digits(3) end;
 
-def bytes:
-  if . == null then "–"
-  elif . >= 1e6 then "\(. / 1e6 | short) MB"
-  elif . >= 1e3 then "\(. / 1e3 | short) kB"
-  else "\(digits(0)) B" end;
+# A time that exceeded the patience. It sorts after all others.
+def never: 1e12;
+def is_never: . != null and . >= never / 2;
 
-def ratio($other; $ours):
-  if $other == null or $ours == null or $ours == 0 or $other >= never / 2 or $ours >= never / 2 then "–"
-  else "\($other / $ours | short)×" end;
+def figure(rows; $who; f): [$results[] | select(.who == $who and rows) | f] | median;
 
+# A peer's figure, and by how much Gossip's is better. $better is "less" or "more", or null for a figure without a ratio.
+def cell($ours; $better; $limit):
+  (if is_never then "over \($limit)" else short end)
+  + if $better == null or . == null or $ours == null or . <= 0 or $ours <= 0 or ($ours | is_never) then ""
+    elif is_never then " (over \($limit / $ours | digits(2))×)"
+    else " (\(if $better == "less" then . / $ours else $ours / . end | digits(2))×)" end;
 
-# Seconds that were not enough, and what could not be measured because of that.
-def seconds: if . == -1 then never else . end;
-def measured: if . == -1 then null else . end;
+def line: "| \(join(" | ")) |";
+def heading($titles): "", ($titles | line), (["---"] + ($titles[1:] | map("---:")) | line);
 
-def micro_row($title; $name):
-  [$micro[] | select(.name == $name)] as $rows
-  | ([$rows[] | select(.who == "gossip") | .ns] | median) as $ours
-  | ([$rows[] | select(.who == "memberlist") | .ns] | median) as $go
-  | "| \($title) | \($ours | nanoseconds) | \([$rows[] | select(.who == "gossip") | .bytes] | median | bytes)"
-    + " | \($go | nanoseconds) | \([$rows[] | select(.who == "memberlist") | .bytes] | median | bytes) | \(ratio($go; $ours)) |";
+def names: {gossip: "Gossip", redis: "Redis", garnet: "Garnet", nats: "NATS", sockets: "bare sockets", memberlist: "memberlist",
+  earlier: "commit \($run.earlier)", akka: "Akka.NET", tls: "Gossip over TLS"};
 
-def of($rows; $who; f): [$rows[] | select(.who == $who) | f] | median;
+# A table has a column for Gossip, and one for each peer.
+def table($peers): heading(["", "Gossip"] + ($peers | map(names[.])));
+def row($peers; $title; rows; f; $better; $limit):
+  figure(rows; "gossip"; f) as $ours
+  | [$title, ($ours | cell(null; null; $limit)), ($peers[] as $peer | figure(rows; $peer; f) | cell($ours; $better; $limit))] | line;
+def row($peers; $title; rows; f; $better): row($peers; $title; rows; f; $better; null);
 
-def cluster_row($rows; $title; f):
-  of($rows; "gossip"; f) as $ours | of($rows; "memberlist"; f) as $go | of($rows; "akka"; f) as $akka
-  | "| \($title) | \($ours | short) | \($go | short) | \($akka | short) | \(ratio($go; $ours)) |";
+def each(f): [$results[] | f | values] | unique[];
+def with_akka: if any($results[]; .who == "akka") then ["akka"] else [] end;
+def cluster_versions: "memberlist \($run.memberlist)", (with_akka[] | "Akka.Cluster \($run.akka)");
 
-def cluster_table($n):
-  [$cluster[] | select(.n == $n)] as $rows
-  | "",
-    "### \($n) nodes",
-    "",
-    "| | Gossip | memberlist | Akka.NET | memberlist ÷ Gossip |",
-    "| --- | ---: | ---: | ---: | ---: |",
-    cluster_row($rows; "from the first join until every node sees all, s";
-      if .join_s == -1 or .converge_after_join_s == -1 then never else .join_s + .converge_after_join_s end),
-    cluster_row($rows; "of that, until every join has returned, s"; .join_s | seconds),
-    (cluster_row($rows; "joins that were tried again"; .join_retries) | sub("\\| [^|]*\\|$"; "| – |")),
-    cluster_row($rows; "processor time until then, s"; .cpu_until_converged_s),
-    cluster_row($rows; "processor time at rest, ms per node and second"; .steady_cpu_ms_per_node_s | measured),
-    cluster_row($rows; "allocated at rest, kB per node and second"; .steady_allocated_kb_per_node_s | measured),
-    cluster_row($rows; "resident memory of the process, MB"; .rss_mb),
-    cluster_row($rows; "a twentieth (or one) killed: until all others report it, s"; if .converge_after_join_s == -1 then null else .detect_all_s | seconds end);
+def source(versions): "", "`\($run.command)` at \($run.commit); \($run.machine); \([".NET SDK \($run.dotnet)", versions] | join(", ")).";
 
-def ack_row($window; $title; f):
-  [$acks[] | select(.window == $window)] as $rows
-  | of($rows; "gossip"; f) as $ours | of($rows; "memberlist"; f) as $go
-  | "| \($title) | \($ours | short) | \($go | short) |";
+def topics: ["redis", "garnet", "nats", "sockets"] as $peers |
+  "## Messages", "",
+  "A topic with one publisher and two subscribers, each in its own process, without encryption. Latency is measured at 1,000 messages a second. For the rate, batches of",
+  "up to 50,000 messages or 16 MB are published as fast as possible, each timed until both subscribers have all of it. Bare sockets write each message directly to TCP.",
+  table($peers),
+  (each(.bytes) as $bytes
+    | row($peers; "**\($bytes | grouped) bytes:** median latency, µs"; .bytes == $bytes; .median_us; "less"),
+      row($peers; "99th percentile, µs"; .bytes == $bytes; .p99_us; "less"),
+      row($peers; "messages a second"; .bytes == $bytes; .messages_per_second; "more"),
+      row($peers; "processor time for each, µs"; .bytes == $bytes; .processor_us; "less")),
+  source("Redis \($run.redis) and Garnet \($run.garnet) with StackExchange.Redis \($run.redis_client)", "NATS \($run.nats) with NATS.Net \($run.nats_client)");
 
-def message_row($bytes; $title; f; compare):
-  [$messaging[] | select(.bytes == $bytes)] as $rows
-  | of($rows; "gossip"; f) as $ours | of($rows; "redis"; f) as $redis
-  | "| \($title) | \($ours | short) | \($redis | short) | \([$ours, $redis] | compare) | \(of($rows; "sockets"; f) | short) |";
+def signalr: ["redis"] as $peers |
+  "## SignalR", "",
+  "Three servers and 300 clients on WebSockets, all in one process. The sender awaits each call, which with Redis includes the server's answer.",
+  table($peers),
+  row($peers; "to a client of another server: median, µs"; true; .median_us; "less"),
+  row($peers; "99th percentile, µs"; true; .p99_us; "less"),
+  row($peers; "messages to all clients, a second"; true; .messages_per_second; "more"),
+  source("Redis \($run.redis)");
 
-"# Benchmarks",
-"",
-"Written by `benchmarks/run`; the median of \($repetitions) runs, the libraries in turn. The figures are from one machine,"
-+ " where all nodes of a cluster share \($cores) cores.",
-"",
-"| | |",
-"| --- | --- |",
-"| machine | \($cores) cores, \($memory) GB of memory |",
-"| Gossip | this version, .NET SDK \($dotnet), default garbage collector |",
-"| memberlist | hashicorp/memberlist, Debian's package \($memberlist), \($go) |",
-"| Akka.NET | Akka.Cluster \($akka), defaults |",
-"",
-"## Single operations",
-"",
-"memberlist's own encoder cannot be called from outside. Its column shows the cost of its building blocks: the same fields through"
-+ " go-msgpack, its public broadcast queue, Go's LZW with a new table for each packet and Go's AES-GCM with a new cipher for each, as far as"
-+ " its behaviour shows. Merging a state cannot be measured this way.",
-"",
-"| | Gossip | allocated | memberlist | allocated | memberlist ÷ Gossip |",
-"| --- | ---: | ---: | ---: | ---: | ---: |",
-micro_row("encode an alive message"; "EncodeAlive"),
-micro_row("decode an alive message"; "DecodeAlive"),
-micro_row("decode it for a known member"; "DecodeAliveToNews"),
-micro_row("decode a compound of 10"; "DecodeCompound"),
-micro_row("broadcast queue of 1,000: enqueue, fill a packet"; "QueueAndFill"),
-micro_row("push/pull of 10,000 members: encode"; "EncodePushPull"),
-micro_row("push/pull of 10,000 members: decode"; "DecodePushPull"),
-micro_row("merge 10,000 known members"; "MergeKnown"),
-micro_row("LZW, 1,120 bytes: compress"; "Compress"),
-micro_row("LZW, 1,120 bytes: inflate"; "Inflate"),
-micro_row("AES-256-GCM, 1,400 bytes: seal"; "Seal"),
-micro_row("AES-256-GCM, 1,400 bytes: open"; "Open"),
-"",
-"## Pings answered",
-"",
-"One node in its own process. The same client sends it pings over UDP on the loopback interface, with a fixed number in flight.",
-([1, 64][] as $window
-  | "",
-    "| \($window) in flight | Gossip | memberlist |",
-    "| --- | ---: | ---: |",
-    ack_row($window; "acks a second"; .acks_per_s),
-    ack_row($window; "median latency, µs"; .latency_p50_us),
-    ack_row($window; "99th percentile of the latency, µs"; .latency_p99_us),
-    ack_row($window; "processor time of the node for each ack, µs"; .cpu_us_per_ack)),
-"",
-"## Messages",
-"",
-"Topics beside Redis pub/sub (Debian's redis-server \($redis), StackExchange.Redis): one publisher and two subscribers, each in its own process."
-+ " The latency is measured at 1,000 messages a second, in turns of a second; the median turn counts. The highest rate is one that both subscribers keep up with, without losing any; the median of several searches counts."
-+ " The 99th percentile and the rates vary from run to run. Bare sockets write each message directly to TCP, and show what the machine alone costs.",
-([$messaging[].bytes] | unique[] as $bytes
-  | "",
-    "| \($bytes) bytes | Gossip | Redis | Gossip is better by | bare sockets |",
-    "| --- | ---: | ---: | ---: | ---: |",
-    message_row($bytes; "median latency, µs"; .median_us; ratio(.[1]; .[0])),
-    message_row($bytes; "99th percentile of the latency, µs"; .p99_us; ratio(.[1]; .[0])),
-    message_row($bytes; "messages a second"; .messages_per_second; ratio(.[0]; .[1]))),
-"",
-"## Clusters",
-"",
-"Real sockets on the loopback interface, all nodes in one process, defaults (LAN). All join at the same time through the first; a join that"
-+ " fails is tried again after 100 ms. At rest is \($settle) s after every node sees all, measured for \($steady) s. –: not measured."
-+ " In the .NET programs, Gossip's and Akka's, the thread pool does not spin ([performance.md](performance.md#at-rest)).",
-([$cluster[].n] | unique[] as $n | cluster_table($n))
+def sessions: ["redis", "garnet"] as $peers |
+  "## Sessions", "",
+  "Each instance is a process. Values and sessions have 1 KB and a sliding expiry. Single calls come from one instance; for pages, 32 visitors go to the instances in turn.",
+  "Gossip encrypts, and a write waits for every other instance. The servers, behind Microsoft's `RedisCache`, do not encrypt.",
+  table($peers),
+  (each(.instances) as $n
+    | row($peers; "**\($n) instances:** a read, µs"; .instances == $n and .call == "get"; .median_us; "less"),
+      row($peers; "a write, µs"; .instances == $n and .call == "set"; .median_us; "less"),
+      (("reading", "writing") as $page
+        | row($peers; "\($page) pages a second"; .instances == $n and .page == $page; .pages_per_second; "more"),
+          row($peers; "processor time for each, µs"; .instances == $n and .page == $page; .processor_us; "less"))),
+  source("Redis \($run.redis)", "Garnet \($run.garnet)");
+
+def rate_limits: ["redis"] as $peers |
+  "## Rate limits", "",
+  "Three processes ask a fixed window for 1,000 keys, without HTTP, and the slowest counts. Each has one caller with pauses for the latency, and 64 for the rate.",
+  table($peers),
+  row($peers; "a decision: median, µs"; true; .median_us; "less"),
+  row($peers; "99th percentile, µs"; true; .p99_us; "less"),
+  row($peers; "decisions a second"; true; .decisions_per_second; "more"),
+  "", "The growth of the owner's heap when each request has a new key, with the default `MaximumKeys`:",
+  heading(["keys", "highest, MB", "a second later, MB"]),
+  ($results[] | select(.keys) | [(.keys | grouped), (.most_mb, .afterwards_mb | short)] | line),
+  source("Redis \($run.redis) with RedisRateLimiting \($run.redis_limits)");
+
+def maps:
+  "## Maps", "",
+  "Sliding entries with keys of 36 characters and values of 100 bytes. A newcomer in the same process loads them over an encrypted link.",
+  heading(["entries", "memory, MB", "bytes beyond key and value", "a newcomer is ready after, s", "processor time of both, s"]),
+  ($results[] | [(.entries | grouped), (.heap_mb, .bytes_beyond_key_and_value, .ready_s, .processor_s | short)] | line),
+  source(empty);
+
+def start:
+  "## Start", "",
+  "What `builder.AddGossip()` adds to the start of a lone instance with logins, a session, a hub and two caches, without ReadyToRun. In milliseconds from the start of the process.",
+  heading(["", "Development, without", "added", "Production, without", "added"]),
+  (["a page is served", "first_request_ms"], ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
+    | .[1] as $figure | [.[0], ($results[0] | .development, .production | .[$figure] | .without, .added | short)] | line),
+  source(empty);
+
+def joins: (["memberlist", "earlier"] + with_akka) as $peers |
+  "## Joins", "",
+  "All nodes run in one process, with real sockets and the defaults for a LAN, and join through the first at the same time. A join that fails is tried again after 100 ms.",
+  "For .NET, the figures include compiling. A cluster is given up after \($run.patience) s, and its other figures are then those of that moment.",
+  table($peers),
+  (each(.n) as $n
+    | row($peers; "**\($n | grouped) nodes:** all see each other after, s"; .n == $n;
+        if .converge_after_join_s == -1 then never else .join_s + .converge_after_join_s end; "less"; $run.patience),
+      row($peers; "processor time, s"; .n == $n; .cpu_until_converged_s; "less"),
+      row($peers; "peak memory, MB"; .n == $n; .peak_mb; "less"),
+      row($peers; "joins that were tried again"; .n == $n; .join_retries; null)),
+  source(cluster_versions);
+
+def rest: (["memberlist"] + with_akka) as $peers | $results[0].n as $n |
+  "## Rest and crashes", "",
+  "\($n) nodes in one process, measured for \($run.steady) s once they are quiet; .NET first has \($run.settle) s to compile, and its thread pool does not spin. Then a twentieth of",
+  "the nodes close their sockets without a goodbye. [reliability.md](reliability.md) has crashes of whole processes and machines.",
+  table($peers),
+  row($peers; "processor time, ms for each node and second"; .converge_after_join_s != -1; .steady_cpu_ms_per_node_s; "less"),
+  row($peers; "allocated, kB for each node and second"; .converge_after_join_s != -1; .steady_allocated_kb_per_node_s; "less"),
+  row($peers; "memory of the process, MB"; .converge_after_join_s != -1; .rss_mb; "less"),
+  row($peers; "all know of the crashes after, s"; .converge_after_join_s != -1; if .detect_all_s == -1 then never else .detect_all_s end; "less"; 120),
+  source(cluster_versions);
+
+def pings: ["memberlist", "tls"] as $peers |
+  "## Pings", "",
+  "One node answers the pings of another process. Over TLS, packets that wait together share one record.",
+  table($peers),
+  row($peers; "one in flight: median latency, µs"; .window == 1; .latency_p50_us; "less"),
+  row($peers; "64 in flight: acks a second"; .window == 64; .acks_per_s; "more"),
+  row($peers; "processor time for each, µs"; .window == 64; .cpu_us_per_ack; "less"),
+  ($results[] | select(.who == "busy") | "",
+    "While a topic fills a line of 100 Mbit/s over TLS, a ping takes \(.ping_ms | short) ms on its own link, and the most urgent frame on the busy link \(.link_ms | short) ms."),
+  source(cluster_versions);
+
+def micro: ["memberlist"] as $peers |
+  def operation($title; $name; $unit): row($peers; "\($title), \($unit)"; .name == $name; (.ns | numbers) / {ns: 1, "µs": 1e3, ms: 1e6}[$unit]; "less");
+  "## Single operations", "",
+  "memberlist's encoder is private. Its column shows the same fields through go-msgpack, its public queue, and Go's LZW and AES-GCM, set up again for each packet.",
+  table($peers),
+  operation("encode an alive message"; "EncodeAlive"; "ns"),
+  operation("decode it"; "DecodeAlive"; "ns"),
+  operation("decode a compound of ten"; "DecodeCompound"; "ns"),
+  operation("fill a packet from a queue of 1,000"; "QueueAndFill"; "µs"),
+  operation("encode a push/pull of 10,000 members"; "EncodePushPull"; "ms"),
+  operation("decode it"; "DecodePushPull"; "ms"),
+  operation("compress 1,120 bytes"; "Compress"; "µs"),
+  operation("inflate them"; "Inflate"; "µs"),
+  operation("encrypt 1,400 bytes"; "Seal"; "ns"),
+  operation("decrypt them"; "Open"; "ns"),
+  source(cluster_versions);
+
+if $part == "topics" then topics
+elif $part == "signalr" then signalr
+elif $part == "sessions" then sessions
+elif $part == "rate-limits" then rate_limits
+elif $part == "maps" then maps
+elif $part == "start" then start
+elif $part == "joins" then joins
+elif $part == "rest" then rest
+elif $part == "pings" then pings
+else micro end

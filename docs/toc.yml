@@ -43,9 +43,5 @@
 - name: Measurements
   items:
   - href: measurements/benchmarks.md
-  - href: measurements/signalr.md
-  - href: measurements/sessions.md
-  - href: measurements/performance.md
-  - href: measurements/rate-limits.md
   - href: measurements/reliability.md
   - href: measurements/evaluation.md

@@ -20,6 +20,13 @@ internal readonly record struct ProcessUsage(TimeSpan Cpu, long AllocatedBytes)
         return process.WorkingSet64 / 1e6;
     }
 
+    /// <summary>The highest resident memory of this process so far, in megabytes.</summary>
+    public static double PeakMegabytes()
+    {
+        using var process = Process.GetCurrentProcess();
+        return process.PeakWorkingSet64 / 1e6;
+    }
+
     public static ProcessUsage operator -(ProcessUsage after, ProcessUsage before) =>
         new(after.Cpu - before.Cpu, after.AllocatedBytes - before.AllocatedBytes);
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
 using Gossip.Messaging;
 using Gossip.Transports.Tls;
 
@@ -13,7 +14,7 @@ namespace Gossip.MessagingBench;
 /// </summary>
 internal static class BusyLink
 {
-    public static async Task MeasureAsync()
+    public static async Task MeasureAsync(int seconds)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=authority", key, HashAlgorithmName.SHA256);
@@ -25,7 +26,7 @@ internal static class BusyLink
         await second.Subscribe<byte[]>().AddAsync("bulk");
         List<double> pings = [], messages = [];
 
-        for (long began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began).TotalSeconds < 20;)
+        for (long began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began).TotalSeconds < seconds;)
         {
             await first.PublishAsync("bulk", new byte[4 << 20]);
             pings.Add((await alice.PingAsync(bob.LocalMember)).TotalMilliseconds);
@@ -34,8 +35,11 @@ internal static class BusyLink
             messages.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
         }
 
-        Console.WriteLine($"ping: {pings.Order().ElementAt(pings.Count / 2):0} ms (median), {pings.Max():0} ms (longest)");
-        Console.WriteLine($"link: {messages.Order().ElementAt(pings.Count / 2):0} ms (median), {messages.Max():0} ms (longest)");
+        Console.WriteLine(JsonSerializer.Serialize(new
+        {
+            ping_ms = pings.Order().ElementAt(pings.Count / 2),
+            link_ms = messages.Order().ElementAt(messages.Count / 2),
+        }));
     }
 
     private static Task<Cluster> StartAsync(string name, X509Certificate2 authority)

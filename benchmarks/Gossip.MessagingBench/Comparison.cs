@@ -1,124 +1,70 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Gossip.Benchmarks;
 
 namespace Gossip.MessagingBench;
 
 /// <summary>One publisher and two subscribers, each in its own process, connected by one system.</summary>
 internal sealed class Comparison : IAsyncDisposable
 {
-    /// <summary>A subscriber keeps up if its last message is no later than this.</summary>
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(100);
+    /// <summary>A batch has at most this many messages and bytes. It fits into the buffers of every system, so none has to drop messages.</summary>
+    private const int BatchCount = 50_000, BatchBytes = 16_000_000;
 
-    /// <summary>How long the last message of a phase is waited for.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>How long a phase may be late. After that, its last message counts as lost.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly List<Process> _processes = [];
-    private int _phase;
-
-    public required string Name { get; init; }
-
-    public required string Program { get; init; }
+    private Server? _server;
 
     /// <summary>Starts the processes.</summary>
-    /// <param name="system">"gossip", "redis" or "sockets".</param>
-    /// <param name="address">The address of the server, if the system has one.</param>
-    /// <param name="otherBuild">This program as another commit builds it, to run in place of this one.</param>
-    public static async Task<Comparison> StartAsync(string system, string address, string? otherBuild = null)
+    /// <param name="system">"gossip", "redis", "garnet", "nats" or "sockets".</param>
+    /// <param name="program">This program, or another build of it.</param>
+    public async Task StartAsync(string system, string program)
     {
-        var comparison = new Comparison { Name = otherBuild ?? system, Program = otherBuild ?? Environment.ProcessPath! };
-        string publisher = await comparison.StartProcessAsync("publish", system, address);
-        await comparison.StartProcessAsync("subscribe", system, publisher);
-        await comparison.StartProcessAsync("subscribe", system, publisher);
-        return comparison;
+        _server = await Server.StartAsync(system);
+        string publisher = await StartProcessAsync(program, "publish", system, _server?.Address ?? "");
+        await Task.WhenAll(StartProcessAsync(program, "subscribe", system, publisher), StartProcessAsync(program, "subscribe", system, publisher));
     }
 
     /// <summary>The latency at a moderate rate: the worse one of the two subscribers.</summary>
-    public async Task<(double Median, double Percentile99)> LatencyAsync(int length, int rate, double seconds)
+    public async Task<object> LatencyAsync(int length, int rate, double seconds)
     {
-        (_, Arrived[] arrived) = await RunAsync(length, rate, seconds);
-        return arrived.Length == 2 && arrived.All(subscriber => subscriber.Lost == 0)
-            ? (arrived.Max(subscriber => subscriber.Median), arrived.Max(subscriber => subscriber.Percentile99))
-            : throw new InvalidOperationException($"Messages were lost at {rate} a second.");
+        (_, Arrived[] arrived) = await RunAsync(new Phase(length, Math.Max(1, (int)(rate * seconds)), rate));
+        return new { bytes = length, median_us = arrived.Max(subscriber => subscriber.Median), p99_us = arrived.Max(subscriber => subscriber.Percentile99) };
     }
 
-    /// <summary>The highest rate, in messages a second, that the publisher reaches and both subscribers keep up with, without losing any.</summary>
-    public async Task<int> HighestRateAsync(int length, double seconds)
+    /// <summary>Publishes batches as fast as possible. Each is timed until both subscribers have all of it.</summary>
+    public async Task<object> RateAsync(int length, double seconds)
     {
-        int kept = 0;
-        int step = 4000;
-        while (await KeepsUpAsync(step))
+        var batch = new Phase(length, Math.Clamp(BatchBytes / length, 1, BatchCount), Rate: null);
+        (double before, double elapsed, long count) = (Child.ProcessorTime(_processes, _server), 0, 0);
+        for (; elapsed < seconds; count += batch.Count)
         {
-            kept = step;
-            step *= 2;
+            (long began, Arrived[] arrived) = await RunAsync(batch);
+            elapsed += Stopwatch.GetElapsedTime(began, arrived.Max(subscriber => subscriber.At)).TotalSeconds;
         }
 
-        // Between the last rate that worked and the first that did not, to an eighth.
-        for (int width = kept / 2; width >= Math.Max(1, kept / 8); width /= 2)
-        {
-            if (await KeepsUpAsync(kept + width))
-            {
-                kept += width;
-            }
-        }
-
-        return kept;
-
-        async Task<bool> KeepsUpAsync(int rate)
-        {
-            (Published published, Arrived[] arrived) = await RunAsync(length, rate, seconds);
-            return published.Seconds < seconds + LongestDelay.TotalSeconds
-                && arrived.Length == 2
-                && arrived.All(subscriber => subscriber.Lost == 0 && subscriber.Last < LongestDelay.TotalMicroseconds);
-        }
+        return new { bytes = length, messages_per_second = count / elapsed, processor_us = (Child.ProcessorTime(_processes, _server) - before) / count };
     }
 
-    public async ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync() => await Child.EndAsync(_processes, _server);
+
+    private async Task<(long Began, Arrived[] Arrived)> RunAsync(Phase phase)
     {
-        foreach (Process process in _processes)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
+        using var deadline = new CancellationTokenSource(Patience + TimeSpan.FromSeconds((phase.Count / phase.Rate) ?? 0));
+        await _processes[0].StandardInput.WriteLineAsync(JsonSerializer.Serialize(phase));
+        Arrived[] arrived = [await ReadAsync<Arrived>(_processes[1]), await ReadAsync<Arrived>(_processes[2])];
+        return arrived.All(subscriber => subscriber.Count == phase.Count)
+            ? (await ReadAsync<long>(_processes[0]), arrived)
+            : throw new InvalidOperationException($"Only {arrived.Min(subscriber => subscriber.Count)} of {phase.Count} messages have arrived.");
+
+        async Task<T> ReadAsync<T>(Process process) => JsonSerializer.Deserialize<T>(await process.ReadLineAsync(deadline.Token))!;
     }
 
-    private async Task<(Published Published, Arrived[] Arrived)> RunAsync(int length, int rate, double seconds)
+    /// <returns>The first line of the process.</returns>
+    private Task<string> StartProcessAsync(string program, params string[] arguments)
     {
-        int number = _phase++;
-        await _processes[0].StandardInput.WriteLineAsync(JsonSerializer.Serialize(new Phase(number, length, rate, seconds)));
-        Published published = JsonSerializer.Deserialize<Published>((await _processes[0].StandardOutput.ReadLineAsync())!)!;
-        List<Arrived> arrived = [];
-        using var deadline = new CancellationTokenSource(Patience);
-        foreach (Process subscriber in _processes[1..])
-        {
-            try
-            {
-                Arrived? result;
-                do
-                {
-                    result = JsonSerializer.Deserialize<Arrived>((await subscriber.StandardOutput.ReadLineAsync(deadline.Token))!);
-                }
-                while (result!.Number < number);
-                arrived.Add(result);
-            }
-            catch (OperationCanceledException)
-            {
-                // The last message was lost.
-            }
-        }
-
-        return (published, [.. arrived]);
-    }
-
-    /// <summary>Starts this program with other arguments, and returns its first line.</summary>
-    private async Task<string> StartProcessAsync(params string[] arguments)
-    {
-        var start = new ProcessStartInfo(Program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
-
-        // Many virtual machines hide the processor's cache from .NET, which then collects garbage after every 256 KiB. This is what it does with a cache.
-        start.Environment["DOTNET_GCgen0size"] = "0x1000000";
-        var process = Process.Start(start)!;
-        _processes.Add(process);
-        return await process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException($"{string.Join(' ', arguments)} ended.");
+        _processes.Add(Child.Start(program, arguments));
+        return _processes[^1].ReadLineAsync();
     }
 }

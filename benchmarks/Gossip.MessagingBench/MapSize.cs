@@ -28,6 +28,7 @@ internal static class MapSize
 
     private static async Task<object> MeasureAsync(int count)
     {
+        await Console.Error.WriteLineAsync($"{count:N0} entries");
         byte[] key = Keyring.GenerateKey();
         await using Cluster cluster = await StartAsync("first", key, []);
         await using Messenger messenger = Messenger.Start(cluster);

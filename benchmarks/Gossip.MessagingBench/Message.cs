@@ -1,23 +1,19 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 
 namespace Gossip.MessagingBench;
 
 /// <summary>What is at the beginning of each message.</summary>
-/// <param name="Phase">The measurement that the message belongs to.</param>
-/// <param name="Last">The number of messages, in the last message of the phase; otherwise 0.</param>
-/// <param name="Sent">When it was published, by the clock that all processes of a machine share.</param>
-internal readonly record struct Message(int Phase, int Last, long Sent)
+/// <param name="Sent">When it was published, by the clock that all processes of a machine share; 0 if its latency is not measured.</param>
+/// <param name="IsLast">Whether it ends a phase.</param>
+internal readonly record struct Message(long Sent, bool IsLast)
 {
-    public static byte[] Create(int length, int phase, int last)
+    public static Message Read(ReadOnlySpan<byte> bytes) => new(BinaryPrimitives.ReadInt64LittleEndian(bytes), bytes[sizeof(long)] != 0);
+
+    public byte[] ToBytes(int length)
     {
         byte[] bytes = new byte[length];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes, phase);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(4), last);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(8), Stopwatch.GetTimestamp());
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, Sent);
+        bytes[sizeof(long)] = IsLast ? (byte)1 : (byte)0;
         return bytes;
     }
-
-    public static Message Read(ReadOnlySpan<byte> bytes) => new(
-        BinaryPrimitives.ReadInt32LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]));
 }

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 namespace Gossip.MessagingBench;
 
 /// <summary>
-/// A channel of Redis. Used as the documentation of StackExchange.Redis recommends: one multiplexer, publishing without waiting for each reply
+/// A channel of Redis or Garnet. Used as the documentation of StackExchange.Redis recommends: one multiplexer, publishing without waiting for each reply
 /// ("Pipelines and Multiplexers"), and a queue for messages that are handled in order ("Pub/Sub Message Order").
 /// </summary>
 internal sealed class RedisBus(ConnectionMultiplexer connection, string address) : IBus
@@ -15,7 +15,7 @@ internal sealed class RedisBus(ConnectionMultiplexer connection, string address)
     public string Address => address;
 
     public static async Task<IBus> ConnectAsync(string address) =>
-        new RedisBus(await ConnectionMultiplexer.ConnectAsync($"{address},connectRetry=50,connectTimeout=200"), address);
+        new RedisBus(await ConnectionMultiplexer.ConnectAsync($"{address},connectTimeout=30000,asyncTimeout=30000"), address);
 
     public async ValueTask PublishAsync(byte[] message) => await _subscriber.PublishAsync(Channel, message, CommandFlags.FireAndForget);
 

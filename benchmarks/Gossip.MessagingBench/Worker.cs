@@ -3,73 +3,75 @@ using System.Text.Json;
 
 namespace Gossip.MessagingBench;
 
-/// <summary>What to publish: messages of a length, so many a second, for some seconds.</summary>
-internal sealed record Phase(int Number, int Length, int Rate, double Seconds);
+/// <summary>What to publish.</summary>
+/// <param name="Length">The length of the messages.</param>
+/// <param name="Count">Their number.</param>
+/// <param name="Rate">The messages a second; <see langword="null"/> for as many as possible, without measuring their latency.</param>
+internal sealed record Phase(int Length, int Count, int? Rate);
 
-/// <summary>How publishing went.</summary>
-/// <param name="Number">The number of the phase.</param>
-/// <param name="Seconds">How long it took. More than planned if the publisher did not keep up.</param>
-internal sealed record Published(int Number, double Seconds);
-
-/// <summary>What a subscriber got.</summary>
-/// <param name="Number">The number of the phase.</param>
-/// <param name="Lost">The number of messages that did not come.</param>
+/// <summary>What a subscriber got in a phase.</summary>
+/// <param name="Count">The number of messages.</param>
+/// <param name="At">When the last one came.</param>
 /// <param name="Median">The median latency, in microseconds.</param>
 /// <param name="Percentile99">The 99th percentile of the latency, in microseconds.</param>
-/// <param name="Last">The latency of the last message, in microseconds. It is long if the subscriber did not keep up.</param>
-internal sealed record Arrived(int Number, int Lost, double Median, double Percentile99, double Last);
+internal sealed record Arrived(int Count, long At, double Median, double Percentile99);
 
-/// <summary>The processes of the publisher and the subscribers. They talk with the one that compares over standard input and output, one JSON object a line.</summary>
+/// <summary>The processes of the publisher and the subscribers. They talk with the one that compares over standard input and output, one JSON value a line.</summary>
 internal static class Worker
 {
-    /// <summary>Prints the address, and then publishes what it is told to.</summary>
+    /// <summary>Prints the address. Then publishes each phase that it reads, and prints when it began.</summary>
     public static async Task PublishAsync(IBus bus)
     {
         Console.WriteLine(bus.Address);
-        while (await Console.In.ReadLineAsync() is { } line)
+        using var input = new StreamReader(Console.OpenStandardInput());
+        while (await input.ReadLineAsync() is { } line)
         {
-            Phase phase = JsonSerializer.Deserialize<Phase>(line)!;
-            int count = (int)(phase.Rate * phase.Seconds);
-            long began = Stopwatch.GetTimestamp();
-            for (int published = 0; published < count;)
-            {
-                int due = Math.Min(count, 1 + (int)(Stopwatch.GetElapsedTime(began).TotalSeconds * phase.Rate));
-                for (; published < due; published++)
-                {
-                    await bus.PublishAsync(Message.Create(phase.Length, phase.Number, published == count - 1 ? count : 0));
-                }
-
-                await Task.Delay(1);
-            }
-
-            Console.WriteLine(JsonSerializer.Serialize(new Published(phase.Number, Stopwatch.GetElapsedTime(began).TotalSeconds)));
+            Console.WriteLine(await PublishAsync(bus, JsonSerializer.Deserialize<Phase>(line)!));
         }
     }
 
     /// <summary>Subscribes, prints a line, and then what has arrived in each phase.</summary>
     public static async Task SubscribeAsync(IBus bus)
     {
-        int phase = -1;
-        List<double> latencies = new(1 << 20);
+        int count = 0;
+        List<double> latencies = new(1 << 16);
         await bus.SubscribeAsync(bytes =>
         {
             var message = Message.Read(bytes);
-            if (message.Phase != phase)
+            count++;
+            if (message.Sent != 0)
             {
-                phase = message.Phase;
-                latencies.Clear();
+                latencies.Add(Stopwatch.GetElapsedTime(message.Sent).TotalMicroseconds);
             }
 
-            latencies.Add(Stopwatch.GetElapsedTime(message.Sent).TotalMicroseconds);
-            if (message.Last > 0)
+            if (message.IsLast)
             {
-                double last = latencies[^1];
+                long now = Stopwatch.GetTimestamp();
                 latencies.Sort();
-                Console.WriteLine(JsonSerializer.Serialize(new Arrived(
-                    phase, message.Last - latencies.Count, latencies[latencies.Count / 2], latencies[latencies.Count * 99 / 100], last)));
+                Console.WriteLine(JsonSerializer.Serialize(
+                    new Arrived(count, now, latencies.ElementAtOrDefault(latencies.Count / 2), latencies.ElementAtOrDefault(latencies.Count * 99 / 100))));
+                latencies.Clear();
+                count = 0;
             }
         });
         Console.WriteLine(bus.Address);
-        await Console.In.ReadLineAsync();
+        using var input = new StreamReader(Console.OpenStandardInput());
+        await input.ReadLineAsync();
+    }
+
+    private static async Task<long> PublishAsync(IBus bus, Phase phase)
+    {
+        long began = Stopwatch.GetTimestamp();
+        for (int number = 0; number < phase.Count; number++)
+        {
+            while (phase.Rate is { } rate && number > Stopwatch.GetElapsedTime(began).TotalSeconds * rate)
+            {
+                await Task.Delay(1);
+            }
+
+            await bus.PublishAsync(new Message(phase.Rate is null ? 0 : Stopwatch.GetTimestamp(), number == phase.Count - 1).ToBytes(phase.Length));
+        }
+
+        return began;
     }
 }

@@ -37,7 +37,7 @@ internal static class Instance
             double[][] callers = await Task.WhenAll(Enumerable.Range(0, phase.Callers).Select(_ => Task.Run(() => CallAsync(limiter, phase))));
             double seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
             double[] times = [.. callers.SelectMany(caller => caller).Order()];
-            Console.WriteLine(JsonSerializer.Serialize(new Result(seconds, times[times.Length / 10], times[times.Length / 2], times[times.Length * 99 / 100])));
+            Console.WriteLine(JsonSerializer.Serialize(new Result(seconds, times[times.Length / 2], times[times.Length * 99 / 100])));
         }
     }
 

@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using Gossip.Benchmarks;
 using Gossip.Security;
 
 namespace Gossip.SessionBench;
 
 /// <summary>The instances of the application with one store, each in its own process, and their visitors.</summary>
-internal sealed class Farm(string store, Server? server = null) : IAsyncDisposable
+internal sealed class Farm(string store) : IAsyncDisposable
 {
     public const string KeyFile = "cluster.key";
 
@@ -15,26 +16,18 @@ internal sealed class Farm(string store, Server? server = null) : IAsyncDisposab
     private readonly List<Process> _processes = [];
     private readonly List<IPEndPoint> _instances = [];
     private readonly List<Visitor> _visitors = [];
-
-    /// <summary>Lets a process end with this one, and gives all .NET processes the same settings.</summary>
-    public static ProcessStartInfo Prepare(ProcessStartInfo start)
-    {
-        (start.RedirectStandardInput, start.RedirectStandardOutput) = (true, true);
-
-        // Many virtual machines hide the processor's cache from .NET, which then collects garbage after every 256 KiB. This is what it does with a cache.
-        start.Environment["DOTNET_GCgen0size"] = "0x1000000";
-        return start;
-    }
+    private Server? _server;
 
     /// <summary>Starts the instances, and gives the store its entries and each visitor a session.</summary>
     public async Task StartAsync(int instances, int visitors)
     {
-        string address = server?.Address ?? "";
+        _server = await Server.StartAsync(store);
+        string address = _server?.Address ?? "";
         await File.WriteAllBytesAsync(Path.Combine(_folder.FullName, KeyFile), Keyring.GenerateKey());
         while (_processes.Count < instances)
         {
-            _processes.Add(Process.Start(Prepare(new ProcessStartInfo(Environment.ProcessPath!, ["instance", store, address, _folder.FullName])))!);
-            string[] ready = (await _processes[^1].StandardOutput.ReadLineAsync())?.Split(' ') ?? throw new InvalidOperationException($"An instance with {store} has ended.");
+            _processes.Add(Child.Start(Environment.ProcessPath!, "instance", store, address, _folder.FullName));
+            string[] ready = (await _processes[^1].ReadLineAsync()).Split(' ');
             _instances.Add(IPEndPoint.Parse(ready[0]));
             address = ready[1];
         }
@@ -48,16 +41,19 @@ internal sealed class Farm(string store, Server? server = null) : IAsyncDisposab
     }
 
     /// <summary>The median and the 99th percentile of single calls on one instance, in microseconds.</summary>
-    /// <param name="calls">"gets" or "sets".</param>
+    /// <param name="call">"get" or "set".</param>
     /// <param name="seconds">How long to measure.</param>
-    public async Task<double[]> TimeAsync(string calls, double seconds) =>
-        (await _client.GetFromJsonAsync<double[]>($"http://{_instances[0]}/{calls}?seconds={seconds}"))!;
+    public async Task<object> TimeAsync(string call, double seconds)
+    {
+        double[] times = (await _client.GetFromJsonAsync<double[]>($"http://{_instances[0]}/{call}s?seconds={seconds}"))!;
+        return new { instances = _instances.Count, call, median_us = times[0], p99_us = times[1] };
+    }
 
     /// <summary>Lets each visitor send one request after another.</summary>
     /// <returns>The requests a second of all instances, and the processor time that they and the server take for one, in microseconds.</returns>
-    public async Task<(double Rate, double Cost)> LoadAsync(bool writes, double seconds)
+    public async Task<object> LoadAsync(bool writes, double seconds)
     {
-        double before = ProcessorTime();
+        double before = Child.ProcessorTime(_processes, _server);
         long began = Stopwatch.GetTimestamp();
         int[] counts = await Task.WhenAll(_visitors.Select(async visitor =>
         {
@@ -69,22 +65,20 @@ internal sealed class Farm(string store, Server? server = null) : IAsyncDisposab
 
             return count;
         }));
-        return (counts.Sum() / Stopwatch.GetElapsedTime(began).TotalSeconds, (ProcessorTime() - before) / counts.Sum());
+        return new
+        {
+            instances = _instances.Count,
+            page = writes ? "writing" : "reading",
+            pages_per_second = counts.Sum() / Stopwatch.GetElapsedTime(began).TotalSeconds,
+            processor_us = (Child.ProcessorTime(_processes, _server) - before) / counts.Sum(),
+        };
     }
 
     public async ValueTask DisposeAsync()
     {
         _visitors.ForEach(visitor => visitor.Dispose());
         _client.Dispose();
-        foreach (Process process in _processes)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
-
+        await Child.EndAsync(_processes, _server);
         _folder.Delete(recursive: true);
     }
-
-    private double ProcessorTime() => _processes.Append(server?.Process).Sum(process => process?.TotalProcessorTime.TotalMicroseconds ?? 0);
 }

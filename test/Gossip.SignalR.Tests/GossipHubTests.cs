@@ -42,6 +42,25 @@ internal abstract class ClusterHubTests : HubTests
 /// <summary>Gossip.SignalR over sockets.</summary>
 internal sealed class SocketHubTests : ClusterHubTests
 {
+    [Test]
+    [Category("Long")]
+    public async Task Messages_reach_300_clients_on_3_servers()
+    {
+        List<TestClient> clients = [];
+        while (clients.Count < 300)
+        {
+            clients.AddRange(await ConnectToEachAsync());
+        }
+
+        string[] texts = [.. Enumerable.Range(0, 100).Select(number => $"{number}")];
+        foreach (string text in texts.Append("end"))
+        {
+            await First.Hub.Clients.All.SendAsync("Say", text);
+        }
+
+        Assert.That(await Task.WhenAll(clients.Select(client => client.UntilAsync("end"))), Is.All.EqualTo(texts));
+    }
+
     protected override Action<GossipOptions> Options(string name) => options =>
     {
         (options.NodeName, options.BindEndPoints) = (name, [new IPEndPoint(IPAddress.Loopback, 0)]);

@@ -6,8 +6,6 @@ namespace Gossip.ClusterBench.Acks;
 /// <summary>Starts a node as a process of its own, so that its processor time can be told from the client's, and loads it with pings.</summary>
 internal static class AckRun
 {
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
-
     public static async Task<int> RunAsync(string? program, bool tls, TimeSpan duration, int window, TextWriter output)
     {
         using AckCertificates? certificates = tls ? AckCertificates.Create() : null;
@@ -17,7 +15,9 @@ internal static class AckRun
             ? new UdpPingSocket(IPEndPoint.Parse(address))
             : new TlsPingSocket(IPEndPoint.Parse(address), certificates);
         var load = new PingLoad(socket, window);
-        load.Run(WarmUp);
+        
+        // As long again before, in which .NET compiles.
+        load.Run(duration);
 
         TimeSpan before = CpuOf(node);
         PingResults results = load.Run(duration);

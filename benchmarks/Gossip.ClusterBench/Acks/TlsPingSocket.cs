@@ -14,8 +14,9 @@ internal sealed class TlsPingSocket : IPingSocket
     private const int TimeoutMilliseconds = 10_000;
     private const int HeaderLength = 3;
     private const int PreambleLength = 6;
-    private const byte Version = 1;
+    private const byte Version = 2;
     private const byte Packets = 1;
+    private const byte PacketsFrame = 9;
 
     private readonly SslStream _stream;
     private readonly byte[] _frame = new byte[2048];
@@ -23,6 +24,7 @@ internal sealed class TlsPingSocket : IPingSocket
     private int _start;
     private int _end;
     private int _due;
+    private int _restOfFrame;
 
     public TlsPingSocket(IPEndPoint node, AckCertificates certificates)
     {
@@ -45,10 +47,11 @@ internal sealed class TlsPingSocket : IPingSocket
 
     public void Send(ReadOnlySpan<byte> packet)
     {
-        _frame[0] = 0;
-        BinaryPrimitives.WriteUInt16BigEndian(_frame.AsSpan(1), (ushort)packet.Length);
-        packet.CopyTo(_frame.AsSpan(HeaderLength));
-        _stream.Write(_frame, 0, HeaderLength + packet.Length);
+        BinaryPrimitives.WriteUInt16BigEndian(_frame, (ushort)(1 + sizeof(ushort) + packet.Length));
+        _frame[sizeof(ushort)] = PacketsFrame;
+        BinaryPrimitives.WriteUInt16BigEndian(_frame.AsSpan(HeaderLength), (ushort)packet.Length);
+        packet.CopyTo(_frame.AsSpan(HeaderLength + sizeof(ushort)));
+        _stream.Write(_frame, 0, HeaderLength + sizeof(ushort) + packet.Length);
         _due++;
     }
 
@@ -60,11 +63,19 @@ internal sealed class TlsPingSocket : IPingSocket
         }
 
         _due--;
-        Fill(HeaderLength);
-        int length = BinaryPrimitives.ReadUInt16BigEndian(_received.AsSpan(_start + 1));
-        Fill(HeaderLength + length);
-        _received.AsSpan(_start + HeaderLength, length).CopyTo(buffer);
-        _start += HeaderLength + length;
+        while (_restOfFrame == 0)
+        {
+            Fill(HeaderLength);
+            int payload = BinaryPrimitives.ReadUInt16BigEndian(_received.AsSpan(_start)) - 1;
+            Fill(HeaderLength + payload);
+            _restOfFrame = _received[_start + sizeof(ushort)] == PacketsFrame ? payload : 0;
+            _start += HeaderLength + payload - _restOfFrame;
+        }
+
+        int length = BinaryPrimitives.ReadUInt16BigEndian(_received.AsSpan(_start));
+        _received.AsSpan(_start + sizeof(ushort), length).CopyTo(buffer);
+        _start += sizeof(ushort) + length;
+        _restOfFrame -= sizeof(ushort) + length;
         return length;
     }
 

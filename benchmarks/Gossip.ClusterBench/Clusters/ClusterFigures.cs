@@ -24,6 +24,9 @@ internal sealed record ClusterFigures
 
     public double RssMb { get; set; }
 
+    /// <summary>The highest resident memory until every node sees all.</summary>
+    public double PeakMb { get; set; }
+
     /// <summary>From the shutdown of some nodes until every other one says so.</summary>
     public double DetectAllS { get; set; } = -1;
 

@@ -14,7 +14,8 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         }
 
         using CounterListener? counters = options.Counters ? new CounterListener() : null;
-        await using INodeGroup group = createGroup();
+        // The nodes end with the process. Shutting down a thousand of them would take longer than the measurement.
+        INodeGroup group = createGroup();
         var figures = new ClusterFigures { N = options.Nodes };
 
         await StartAsync(group, figures, cancellationToken);
@@ -41,19 +42,21 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
     {
         ProcessUsage before = ProcessUsage.OfThis();
         long started = Stopwatch.GetTimestamp();
-        bool joined = await InTimeAsync(patience => group.JoinAsync(options.Parallel, patience), cancellationToken);
+        bool joined = await InTimeAsync(patience => group.JoinAsync(options.Parallel, patience), options.Patience, cancellationToken);
         figures.JoinS = joined ? SecondsSince(started) : -1;
         figures.JoinRetries = group.JoinRetries;
         figures.JoinFailures = options.Counters ? group.JoinFailures : null;
 
+        TimeSpan rest = options.Patience - Stopwatch.GetElapsedTime(started);
         started = Stopwatch.GetTimestamp();
-        bool converged = joined && await InTimeAsync(patience => group.WaitUntilAllSeeAsync(options.Nodes, patience), cancellationToken);
+        bool converged = joined && rest > TimeSpan.Zero && await InTimeAsync(patience => group.WaitUntilAllSeeAsync(options.Nodes, patience), rest, cancellationToken);
         figures.ConvergeAfterJoinS = converged ? SecondsSince(started) : -1;
 
         ProcessUsage used = ProcessUsage.OfThis() - before;
         figures.CpuUntilConvergedS = Figures.Round(used.Cpu.TotalSeconds);
         figures.AllocatedMbUntilConverged = Figures.Round(used.AllocatedBytes / 1e6, 1);
         figures.RssMb = Figures.Round(ProcessUsage.ResidentMegabytes(), 1);
+        figures.PeakMb = Figures.Round(ProcessUsage.PeakMegabytes(), 1);
         return converged;
     }
 
@@ -87,17 +90,17 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         long started = Stopwatch.GetTimestamp();
         await group.ShutDownLastAsync(options.Kill);
         bool detected = await InTimeAsync(
-            patience => group.WaitUntilAllSeeAsync(options.Nodes - options.Kill, patience), cancellationToken);
+            patience => group.WaitUntilAllSeeAsync(options.Nodes - options.Kill, patience), options.Patience, cancellationToken);
         figures.DetectAllS = detected ? SecondsSince(started) : -1;
     }
 
-    private async Task<bool> InTimeAsync(Func<CancellationToken, Task> operation, CancellationToken cancellationToken)
+    private static async Task<bool> InTimeAsync(Func<CancellationToken, Task> operation, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(options.Patience);
+        patience.CancelAfter(limit);
         try
         {
-            await operation(patience.Token);
+            await operation(patience.Token).WaitAsync(patience.Token);
             return true;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

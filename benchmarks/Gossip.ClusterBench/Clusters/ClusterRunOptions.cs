@@ -9,7 +9,7 @@ internal sealed record ClusterRunOptions
 
     public required TimeSpan Settle { get; init; }
 
-    /// <summary>How long joining, converging and detecting may take, each.</summary>
+    /// <summary>How long it may take until all nodes see each other, and again until they detect the dead.</summary>
     public required TimeSpan Patience { get; init; }
 
     public required int Kill { get; init; }

@@ -1,7 +1,7 @@
 namespace Gossip.ClusterBench.Clusters;
 
 /// <summary>The nodes of a cluster in this process, whatever library they are built on. All join through the first.</summary>
-internal interface INodeGroup : IAsyncDisposable
+internal interface INodeGroup
 {
     /// <summary>Joins that failed and were tried again.</summary>
     int JoinRetries { get; }

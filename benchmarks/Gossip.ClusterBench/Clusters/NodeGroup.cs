@@ -7,7 +7,7 @@ namespace Gossip.ClusterBench.Clusters;
 /// <summary>Nodes of the library, with the LAN preset.</summary>
 internal sealed class NodeGroup : INodeGroup
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly List<Cluster> _nodes = [];
@@ -54,8 +54,6 @@ internal sealed class NodeGroup : INodeGroup
         _lastBehind = 0;
         await Task.WhenAll(victims.Select(static victim => victim.ShutdownAsync()));
     }
-
-    public async ValueTask DisposeAsync() => await ShutDownLastAsync(_nodes.Count);
 
     private async Task JoinAsync(Cluster node, string seed, SemaphoreSlim room, CancellationToken cancellationToken)
     {

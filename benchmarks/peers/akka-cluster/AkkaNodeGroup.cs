@@ -58,8 +58,6 @@ internal sealed class AkkaNodeGroup : INodeGroup
         await Task.WhenAll(victims.Select(static victim => victim.Terminate()));
     }
 
-    public async ValueTask DisposeAsync() => await ShutDownLastAsync(_systems.Count);
-
     private static Config Config(int port) => ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture, $$"""
         akka {
           loglevel = OFF

@@ -2,15 +2,15 @@ package main
 
 import (
 	"math"
+	"sync/atomic"
 	"time"
 )
-
-// patience is how long joining, converging and detecting may take, each.
-const patience = 120 * time.Second
 
 type clusterOptions struct {
 	nodes, kill, parallel, basePort int
 	steady, settle                  time.Duration
+	// patience is how long it may take until all nodes see each other, and again until they detect the dead.
+	patience time.Duration
 }
 
 // clusterFigures are what one run shows. Seconds are -1 where the time allowed did not suffice.
@@ -22,6 +22,7 @@ type clusterFigures struct {
 	CPUUntilConvergedS        float64 `json:"cpu_until_converged_s"`
 	SteadyCPUMsPerNodeS       float64 `json:"steady_cpu_ms_per_node_s"`
 	RssMB                     float64 `json:"rss_mb"`
+	PeakMB                    float64 `json:"peak_mb"`
 	DetectAllS                float64 `json:"detect_all_s"`
 	JoinRetries               int32   `json:"join_retries"`
 	AllocatedMBUntilConverged float64 `json:"allocated_mb_until_converged"`
@@ -49,18 +50,20 @@ func measure(o clusterOptions) (*clusterFigures, error) {
 func converge(g *group, o clusterOptions, f *clusterFigures) bool {
 	before := usageNow()
 	started := time.Now()
-	joined := g.join(o.parallel, started.Add(patience))
+	deadline := started.Add(o.patience)
+	joined := g.join(o.parallel, deadline)
 	f.JoinS = secondsOr(joined, started)
-	f.JoinRetries = g.retries
+	f.JoinRetries = atomic.LoadInt32(&g.retries)
 
 	started = time.Now()
-	converged := joined && g.waitUntilAllSee(o.nodes, started.Add(patience))
+	converged := joined && g.waitUntilAllSee(o.nodes, deadline)
 	f.ConvergeAfterJoinS = secondsOr(converged, started)
 
 	used := usageNow().since(before)
 	f.CPUUntilConvergedS = round(used.cpu.Seconds())
 	f.AllocatedMBUntilConverged = round(float64(used.allocated) / 1e6)
 	f.RssMB = round(residentMegabytes())
+	f.PeakMB = round(peakMegabytes())
 	return converged
 }
 
@@ -85,7 +88,7 @@ func detect(g *group, o clusterOptions, f *clusterFigures) {
 	}
 	started := time.Now()
 	g.shutDownLast(o.kill)
-	f.DetectAllS = secondsOr(g.waitUntilAllSee(o.nodes-o.kill, time.Now().Add(patience)), started)
+	f.DetectAllS = secondsOr(g.waitUntilAllSee(o.nodes-o.kill, time.Now().Add(o.patience)), started)
 }
 
 func secondsOr(inTime bool, started time.Time) float64 {

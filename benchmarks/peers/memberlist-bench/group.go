@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	pollInterval  = 50 * time.Millisecond
+	pollInterval  = 10 * time.Millisecond
 	retryInterval = 100 * time.Millisecond
 )
 
@@ -55,7 +55,6 @@ func (g *group) join(parallel int, deadline time.Time) bool {
 	}
 	seed := []string{g.nodes[0].LocalNode().Address()}
 	room := make(chan struct{}, parallel)
-	var late int32
 	var all sync.WaitGroup
 	for _, node := range g.nodes[1:] {
 		all.Add(1)
@@ -67,17 +66,22 @@ func (g *group) join(parallel int, deadline time.Time) bool {
 				if _, err := node.Join(seed); err == nil {
 					return
 				}
-				if time.Now().After(deadline) {
-					atomic.StoreInt32(&late, 1)
-					return
-				}
 				atomic.AddInt32(&g.retries, 1)
 				time.Sleep(retryInterval)
 			}
 		}(node)
 	}
-	all.Wait()
-	return late == 0
+	done := make(chan struct{})
+	go func() {
+		all.Wait()
+		close(done)
+	}()
+	select {
+	case <-done:
+		return true
+	case <-time.After(time.Until(deadline)):
+		return false
+	}
 }
 
 // waitUntilAllSee waits until every node sees a number of live members, itself included; it tells whether they did in time.

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"testing"
 	"time"
 )
 
@@ -16,6 +17,8 @@ func main() {
 		return
 	}
 	if len(os.Args) > 1 && os.Args[1] == "micro" {
+		testing.Init()
+		exitOn(flag.CommandLine.Parse(os.Args[2:])) // such as -test.benchtime
 		micro()
 		return
 	}
@@ -23,6 +26,7 @@ func main() {
 	nodes := flag.Int("nodes", 10, "how many nodes the cluster has")
 	steady := flag.Int("steady", 10, "how many seconds to measure once all is quiet")
 	settle := flag.Int("settle", 60, "how many seconds it may take until all is quiet")
+	patience := flag.Int("patience", 120, "how many seconds it may take until all see each other, and again to detect the dead")
 	kill := flag.Int("kill", 0, "how many nodes to shut down without a goodbye")
 	parallel := flag.Int("parallel", 0, "how many joins may run at once; 0 for all")
 	basePort := flag.Int("base-port", 0, "the port of the first node; 0 for free ports")
@@ -32,6 +36,7 @@ func main() {
 		nodes:    *nodes,
 		steady:   time.Duration(*steady) * time.Second,
 		settle:   time.Duration(*settle) * time.Second,
+		patience: time.Duration(*patience) * time.Second,
 		kill:     *kill,
 		parallel: *parallel,
 		basePort: *basePort,

@@ -43,3 +43,10 @@ func residentMegabytes() float64 {
 	}
 	return pages * float64(os.Getpagesize()) / 1e6
 }
+
+// peakMegabytes is the highest resident memory of this process so far.
+func peakMegabytes() float64 {
+	var used syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used)
+	return float64(used.Maxrss) * 1024 / 1e6
+}
