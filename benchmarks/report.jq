@@ -42,7 +42,10 @@ def names: {gossip: "Gossip", redis: "Redis", garnet: "Garnet", nats: "NATS", so
 def table($peers): heading(["", "Gossip"] + ($peers | map(names[.])));
 def row($peers; $title; rows; f; $better; $limit):
   figure(rows; "gossip"; f) as $ours
-  | [$title, ($ours | cell(null; null; $limit)), ($peers[] as $peer | figure(rows; $peer; f) | cell($ours; $better; $limit))] | line;
+  # What a cluster has used until it was given up has no ratio.
+  | def is_partial($peer): $limit == null and any($results[]; (.who == "gossip" or .who == $peer) and rows and .converge_after_join_s == -1);
+  [$title, ($ours | cell(null; null; $limit)),
+    ($peers[] as $peer | figure(rows; $peer; f) | cell($ours; if is_partial($peer) then null else $better end; $limit))] | line;
 def row($peers; $title; rows; f; $better): row($peers; $title; rows; f; $better; null);
 
 def each(f): [$results[] | f | values] | unique[];
