@@ -1,3 +1,4 @@
+using Gossip.AspNetCore.Platforms;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.CommandLine;
@@ -21,6 +22,9 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
     private static readonly string[] Connecting = ["Seeds", "SeedFile", "PeerFile", "Registry", "Keys", "BindEndPoints", "AdvertiseEndPoint", "AdvertiseHost", "NodeName"];
 
     public IConfigurationSection Section => Configuration.GetSection(SectionName);
+
+    /// <summary>The platform that it is deployed to, if that is recognised.</summary>
+    public Platform? Platform => Place == Place.Production ? Platform.Detect(Configuration) : null;
 
     /// <param name="builder">The application.</param>
     /// <param name="changes">What its code does to the options.</param>

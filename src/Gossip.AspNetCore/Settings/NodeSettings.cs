@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using Gossip.AspNetCore.Platforms;
 using Gossip.Hosting;
 using Gossip.Security;
 using Microsoft.Extensions.Configuration;
@@ -44,12 +45,16 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
         }
     }
 
-    /// <summary>An instance that no other machine has to reach takes a free port on loopback.</summary>
+    /// <summary>An instance that no other machine has to reach takes a free port on loopback. A registry tells the others any port.</summary>
     public void Configure(GossipOptions options)
     {
         if (application.Place is Place.Test or Place.Alone || FindsOthersInFolder(application))
         {
             options.BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)];
+        }
+        else if (!string.IsNullOrWhiteSpace(hosting.CurrentValue.Registry))
+        {
+            options.SparePorts = Platform.SparePorts;
         }
     }
 
@@ -66,10 +71,10 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
         }
 
         // With another port, the machine may have other instances.
-        if (options is { Transport: null, BindEndPoints: [{ Port: not GossipOptions.DefaultPort and int port }, ..] }
+        if (options is { Transport: null, BindEndPoints: [{ Port: int port }, ..] } && (port != GossipOptions.DefaultPort || options.SparePorts > 0)
             && !Has(application, nameof(options.NodeName)) && options.NodeName == new GossipOptions().NodeName)
         {
-            options.NodeName += port == 0 ? $"-{RandomNumberGenerator.GetHexString(6, lowercase: true)}" : $"-{port}";
+            options.NodeName += port == 0 || options.SparePorts > 0 ? $"-{RandomNumberGenerator.GetHexString(6, lowercase: true)}" : $"-{port}";
         }
 
         if (options.Keyring is null && hosting.CurrentValue.Keys.Count == 0 && application.Place != Place.Production)
@@ -92,7 +97,7 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
     /// <summary>Settings of the section.</summary>
     private static Dictionary<string, string?> Defaults(Application application)
     {
-        Dictionary<string, string?> defaults = new(StringComparer.OrdinalIgnoreCase)
+        Dictionary<string, string?> defaults = new(application.Platform?.Defaults ?? new Dictionary<string, string?>(), StringComparer.OrdinalIgnoreCase)
         {
             [nameof(GossipHostingOptions.ClusterName)] = application.Environment.ApplicationName,
             [nameof(GossipHostingOptions.Application)] = application.Environment.ApplicationName,
@@ -132,6 +137,11 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
         {
             missing += $"{line}- A way to find the other instances. Set Gossip__Seeds to a DNS name or the addresses of the instances, or Gossip__Registry to a "
                 + "shared folder or to 'database'.";
+        }
+
+        if (options is { AdvertiseEndPoint: null, Transport: null } && application.Platform is { Obstacle: { } obstacle } platform)
+        {
+            missing += $"{line}- An address on the private network of {platform.Name}. {obstacle}";
         }
 
         return missing is "" ? null

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Net;
+using Gossip.Hosting;
+using Microsoft.Extensions.Configuration;
+
+namespace Gossip.AspNetCore.Platforms;
+
+/// <summary>
+/// Azure App Service. Its instances reach each other only on the private ports that each is given, and have no name in DNS. They share a home folder,
+/// and each deployment slot has its own.
+/// </summary>
+internal static class AppService
+{
+    private const string Name = "Azure App Service";
+
+    /// <summary>The identifier of an instance has 64 hexadecimal digits. This many distinguish them.</summary>
+    private const int DigitsInName = 12;
+
+    public static Platform? Detect(IConfiguration configuration)
+    {
+        if (Platform.Read(configuration, "WEBSITE_INSTANCE_ID") is not { } instance)
+        {
+            return null;
+        }
+
+        Dictionary<string, string?> defaults = new() { [nameof(GossipOptions.SparePorts)] = "0" };
+        if (SharedHome(configuration) is { } home)
+        {
+            defaults[nameof(GossipHostingOptions.Registry)] = Path.Combine(home, "data", "gossip");
+        }
+
+        (string? address, string? ports) = (Platform.Read(configuration, "WEBSITE_PRIVATE_IP"), Platform.Read(configuration, "WEBSITE_PRIVATE_PORTS"));
+        if (!IPAddress.TryParse(address, out IPAddress? parsed))
+        {
+            return Blocked(defaults, "WEBSITE_PRIVATE_IP", address, "Integrate the app with a virtual network, and give it a private port");
+        }
+
+        if (!ushort.TryParse(ports?.Split(',')[0].Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) || port == 0)
+        {
+            return Blocked(defaults, "WEBSITE_PRIVATE_PORTS", ports, "Give the app a private port");
+        }
+
+        // The private address is not always one that can be bound. Two processes of one instance overlap at a restart, with different ports.
+        defaults[nameof(GossipOptions.BindEndPoints)] = $"{new IPEndPoint(IPAddress.Any, port)}";
+        defaults[nameof(GossipOptions.AdvertiseEndPoint)] = $"{parsed}";
+        defaults[nameof(GossipOptions.NodeName)] = $"{instance[..Math.Min(instance.Length, DigitsInName)]}-{port}";
+        return new Platform(Name, defaults);
+    }
+
+    private static Platform Blocked(Dictionary<string, string?> defaults, string variable, string? value, string cure) => new(Name, defaults)
+    {
+        Obstacle = $"{variable} is {(value is null ? "not set" : $"'{value}'")}, so the instances cannot reach each other. {cure}: "
+            + "`az webapp config set --name APP --resource-group GROUP --generic-configurations '{\"vnetPrivatePortsCount\": 1}'`.",
+    };
+
+    /// <summary>A container can be without the shared storage, and the local cache gives each instance a copy of its own.</summary>
+    private static string? SharedHome(IConfiguration configuration) =>
+        Platform.Read(configuration, "WEBSITES_ENABLE_APP_SERVICE_STORAGE")?.ToUpperInvariant() is "FALSE" or "0"
+        || Platform.Read(configuration, "WEBSITE_LOCAL_CACHE_OPTION")?.ToUpperInvariant() is "ALWAYS"
+            ? null
+            : Platform.Read(configuration, "HOME") switch
+            {
+                "/root" => "/home", // where a container mounts the storage, whatever its user is
+                var home => home,
+            };
+}
