@@ -17,6 +17,7 @@
   - href: simulation.md
 - name: Run it
   items:
+  - href: deploy.md
   - href: operating.md
   - href: upgrading.md
   - href: joining.md
