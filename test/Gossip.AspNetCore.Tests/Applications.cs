@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.AspNetCore.Tests.Samples;
+using Gossip.Caching.Distributed;
 using Gossip.Hosting;
 using Gossip.Messaging;
 using Gossip.Security;
@@ -48,6 +49,7 @@ internal sealed class Applications : IAsyncDisposable
         builder.Logging.AddProvider(Log);
         builder.Services.AddRouting().Configure<GossipOptions>(options => options.Patient());
         builder.Services.Configure<MessengerOptions>(options => options.StartTimeout = Patience.Limit);
+        builder.Services.Configure<GossipDistributedCacheOptions>(options => options.CatchUpTimeout = TimeSpan.FromMinutes(1));
         configure(builder);
         WebApplication app = builder.Build();
         lock (_built)

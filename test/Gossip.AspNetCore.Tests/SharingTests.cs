@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Autofac.Extensions.DependencyInjection;
 using Gossip.AspNetCore.Tests.Samples;
-using Gossip.Caching.Distributed;
 using Gossip.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
@@ -203,12 +202,31 @@ public sealed class SharingTests
         Assert.That(await here.GetStringAsync("seeded"), Is.EqualTo("early"));
     }
 
+    [Test]
+    public async Task A_new_instance_reads_no_entry_that_was_invalidated_before([Values] bool usesCacheEarly, [Values("*", "prices")] string tag)
+    {
+        await using var apps = new Applications();
+        WebApplication first = await StartSiteAsync(apps, Setup.LineFirst, seed: null);
+        await first.Get<HybridCache>().SetAsync("price", "old", tags: ["prices"]);
+        await first.Get<HybridCache>().RemoveByTagAsync(tag);
+        WebApplication second = apps.Build(builder => Site.AddParts(builder.AddGossip().Services), apps.Production(first));
+        if (usesCacheEarly)
+        {
+            await ReadAsync("other");
+        }
+
+        await second.StartAsync().WaitAsync(Patience.Limit);
+
+        Assert.That(await ReadAsync("price"), Is.EqualTo("new"));
+
+        ValueTask<string> ReadAsync(string key) => second.Get<HybridCache>().GetOrCreateAsync(key, _ => ValueTask.FromResult("new"), tags: ["prices"]);
+    }
+
     private static async Task<WebApplication> StartSiteAsync(Applications apps, Setup setup, WebApplication? seed)
     {
         WebApplication app = apps.Build(
             builder =>
             {
-                builder.Services.Configure<GossipDistributedCacheOptions>(options => options.CatchUpTimeout = TimeSpan.FromMinutes(1));
                 _ = setup == Setup.LineLast ? null : builder.AddGossip();
                 Site.AddParts(builder.Services);
                 _ = setup == Setup.Autofac ? builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory()) : null;

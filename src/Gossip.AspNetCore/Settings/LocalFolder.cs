@@ -57,6 +57,11 @@ internal sealed class LocalFolder(Application application) : IDisposable
         string unfinished = Create($"{folder}-{Guid.NewGuid():N}.tmp");
         File.WriteAllText(Path.Combine(unfinished, ".gitignore"), "*\n");
         File.WriteAllText(Path.Combine(unfinished, "key"), Convert.ToBase64String(Keyring.GenerateKey()));
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(Path.Combine(unfinished, "key"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
         try
         {
             Directory.Move(unfinished, folder);

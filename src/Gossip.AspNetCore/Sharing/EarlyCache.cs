@@ -12,10 +12,14 @@ namespace Gossip.AspNetCore.Sharing;
 /// </summary>
 internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider time) : IBufferDistributedCache
 {
+    /// <summary>Begins the keys under which <c>HybridCache</c> notes when a tag was invalidated.</summary>
+    private const string TagPrefix = "__MSFT_HCT__";
+
     private readonly Lock _gate = new();
 
     /// <summary>The last change of each key; <see langword="null"/> from the start on.</summary>
     private volatile Dictionary<string, Change>? _early = [];
+    private volatile bool _isStarting;
 
     /// <summary>Takes the place of the shared cache, which was just added.</summary>
     public static void Add(IServiceCollection services)
@@ -26,8 +30,7 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
         services[services.IndexOf(cache)] = ServiceDescriptor.Singleton<IBufferDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
         services[services.IndexOf(services.Find(typeof(IDistributedCache))!)] =
             ServiceDescriptor.Singleton<IDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
-        services.OpenWithMessenger((provider, messenger) =>
-            messenger.LoadBeforeReady("the cache entries from before the start", provider.GetRequiredService<EarlyCache>().ApplyAsync));
+        services.OpenWithMessenger((provider, messenger) => provider.GetRequiredService<EarlyCache>().Open(messenger));
     }
 
     public byte[]? Get(string key) => TryRead(key, out byte[]? value) ? value : shared.Get(key);
@@ -77,6 +80,13 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
         return value is not null;
     }
 
+    private void Open(Messenger messenger)
+    {
+        _isStarting = true;
+        messenger.LoadBeforeReady("the cache entries from before the start", ApplyAsync);
+    }
+
+    /// <returns>Whether the answer is known here. Once the host is starting, the shared cache can wait for the entries of the others.</returns>
     private bool TryRead(string key, out byte[]? value)
     {
         value = null;
@@ -87,9 +97,17 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
 
         lock (_gate)
         {
-            value = _early?.GetValueOrDefault(key) is { Value: { } bytes } change && !(change.Expiry <= time.GetUtcNow()) ? [.. bytes] : null;
-            return _early is not null;
+            if (_early?.GetValueOrDefault(key) is { } change)
+            {
+                value = change.Value is null || change.Expiry <= time.GetUtcNow() ? null : [.. change.Value];
+                return true;
+            }
         }
+
+        // HybridCache would remember a miss as "never invalidated". It takes an exception as "invalidated now".
+        return !_isStarting && (key.StartsWith(TagPrefix, StringComparison.Ordinal)
+            ? throw new MapBehindException("What other instances have invalidated is unknown before the host starts.")
+            : true);
     }
 
     private bool TryKeep(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
