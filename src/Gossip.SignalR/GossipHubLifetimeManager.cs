@@ -370,7 +370,11 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         {
             await foreach (Received<ReadOnlyMemory<byte>> message in _bus.ReadAsync(stopping))
             {
-                if (message.Missed > 0)
+                if (message.IsEstimate)
+                {
+                    _log.MayHaveMissed(message.Publisher.Name, s_hub);
+                }
+                else if (message.Missed > 0)
                 {
                     _log.Missed(message.Missed, message.Publisher.Name, s_hub);
                     continue;

@@ -7,8 +7,11 @@ internal sealed partial class SignalRLog(ILogger logger)
 {
     public const string Category = "Gossip.SignalR";
 
-    [LoggerMessage(140, LogLevel.Warning, "{Count} messages of {Server} for clients of {Hub} were missed")]
+    [LoggerMessage(140, LogLevel.Warning, "Messages of {Server} for clients of {Hub} were missed: {Count}")]
     public partial void Missed(long count, string server, string hub);
+
+    [LoggerMessage(EventId = 140, EventName = nameof(MayHaveMissed), Level = LogLevel.Warning, Message = "Messages of {Server} for clients of {Hub} may have been missed")]
+    public partial void MayHaveMissed(string server, string hub);
 
     [LoggerMessage(141, LogLevel.Error, "A message of {Server} for {Hub} could not be handled")]
     public partial void MessageFailed(string server, string hub, Exception exception);

@@ -163,10 +163,10 @@ public sealed class ClusterReader
         string reason = exception switch
         {
             WireException { Fault: WireFault.WrongKey } when !hasKey => "it encrypts, and no key was given.",
-            WireException { Fault: WireFault.WrongKey } => $"it does not use the given key{(_options.Label.Length == 0 ? "" : " or label")}. {exception.Message}",
+            WireException { Fault: WireFault.WrongKey } => $"it does not use the given key{(_options.Label.Length == 0 ? "" : " or cluster name")}. {exception.Message}",
             WireException { Fault: WireFault.Silence } =>
-                $"it closed the connection without an answer. Most likely its key or its label differs: it was asked with {(hasKey ? "a key" : "no key")} "
-                + $"and {(_options.Label.Length == 0 ? "no label" : $"the label '{_options.Label}'")}. Its log says which of them differs.",
+                $"it closed the connection without an answer. Most likely its key or its cluster name (label) differs: it was asked with {(hasKey ? "a key" : "no key")} "
+                + $"and {(_options.Label.Length == 0 ? "no cluster name" : $"the cluster name '{SettingText.Show(_options.Label)}'")}. Its log says which of them differs.",
             WireException { Fault: WireFault.NotSpoken } => $"something else seems to listen there. {exception.Message}",
             SocketException socket => $"{new SocketException(socket.ErrorCode).Message}.", // without the address
             _ => exception.Message,

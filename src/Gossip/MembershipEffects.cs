@@ -103,13 +103,13 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
         events.Raise(change);
         switch (change)
         {
-            case MemberJoined:
+            case MemberJoined when !node.Local.Is(change.Member.Name):
                 node.Diagnostics.Log.MemberJoined(change.Member.Name, change.Member.EndPoint);
                 break;
             case MemberUpdated:
                 node.Diagnostics.Log.MemberUpdated(change.Member.Name, change.Member.EndPoint);
                 break;
-            case MemberLeft:
+            case MemberLeft when !node.Local.Is(change.Member.Name):
                 node.Diagnostics.Log.MemberLeft(change.Member.Name);
                 break;
             case MemberFailed failed:

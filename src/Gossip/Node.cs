@@ -150,10 +150,12 @@ internal sealed class Node
         if (!heard)
         {
             activity.Fail("no_answer", "No member received the goodbye.");
+            Context.Diagnostics.Log.LeftUnheard(Local.Name);
+            return false;
         }
 
-        Context.Diagnostics.Log.HasLeft(Local.Name, heard);
-        return heard;
+        Context.Diagnostics.Log.HasLeft(Local.Name);
+        return true;
     }
 
     private async Task<bool> AnnounceLeaveAsync(CancellationToken cancellationToken)
@@ -221,6 +223,7 @@ internal sealed class Node
     {
         diagnostics.Throttle.LeavesOut = () => _errands.Start("counting omitted log lines", stopping => diagnostics.Throttle.TellAsync(diagnostics.Log, stopping));
         diagnostics.Metrics.Observe(Gauges());
+        SettingWarnings.Log(Context.Options, Network.Transport.LocalEndPoints, Local.EndPoint.Port, diagnostics.Log);
         if (!Context.Networks.Allows(Local.EndPoint.Address))
         {
             diagnostics.Log.ForbidsItself(Local.EndPoint);

@@ -1,5 +1,4 @@
 using System.Text;
-using Gossip.Joining;
 
 namespace Gossip;
 
@@ -37,7 +36,7 @@ public sealed class EnvironmentSeedProvider(string variable) : ISeedProvider
     public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return new(SeedText.List(Environment.GetEnvironmentVariable(_variable) ?? ""));
+        return new(SettingText.List(Environment.GetEnvironmentVariable(_variable) ?? ""));
     }
 }
 
@@ -78,7 +77,8 @@ public sealed class FileSeedProvider(string path) : ISeedProvider
         }
 
         using var reader = new StreamReader(file, Encoding.UTF8);
-        return SeedText.Lines(await reader.ReadToEndAsync(cancellationToken));
+        string[] lines = (await reader.ReadToEndAsync(cancellationToken)).Split('\r', '\n');
+        return [.. lines.SelectMany(line => SettingText.List(line.Split('#')[0]))];
     }
 }
 

@@ -11,8 +11,17 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(1, LogLevel.Information, "{NodeName} listens on {BoundEndPoints}; other nodes reach it at {EndPoint}")]
     public partial void Started(string nodeName, string boundEndPoints, IPEndPoint endPoint);
 
-    [LoggerMessage(2, LogLevel.Information, "{NodeName} left the cluster (goodbye delivered, or not needed: {Heard})")]
-    public partial void HasLeft(string nodeName, bool heard);
+    [LoggerMessage(2, LogLevel.Information, "{NodeName} left the cluster")]
+    public partial void HasLeft(string nodeName);
+
+    [LoggerMessage(50, LogLevel.Warning, "{NodeName} left the cluster, but no member confirmed its goodbye in time. The others may report it as failed")]
+    public partial void LeftUnheard(string nodeName);
+
+    [LoggerMessage(51, LogLevel.Warning, "The cluster name (label) is '{Label}', with white space, quotes or invisible characters around it. Nodes with '{CleanLabel}' refuse this node. Check how it is set, such as the line ends of an env file")]
+    public partial void LabelHasStrayCharacters(string label, string cleanLabel);
+
+    [LoggerMessage(52, LogLevel.Warning, "The seed '{Seed}' has no port, so it takes this node's own, {Port}, and leads to this node itself. To join another node on this machine, add its port, such as {DefaultPort}")]
+    public partial void SeedIsItself(string seed, int port, int defaultPort);
 
     [LoggerMessage(3, LogLevel.Information, "{NodeName} shut down")]
     public partial void HasShutDown(string nodeName);
@@ -21,7 +30,7 @@ internal sealed partial class GossipLog(ILogger logger)
     public partial void ActorFailed(string actor, Exception exception);
 
     [LoggerMessage(5, LogLevel.Error, "Shut down, but {Actors} did not end within {Timeout}: a callback of the application has not returned")]
-    public partial void HeldUp(string actors, TimeSpan timeout);
+    public partial void HeldUp(string actors, RoundedTime timeout);
 
     [LoggerMessage(6, LogLevel.Error, "{Part} failed; the node keeps running{LeftOut}")]
     public partial void PartFailed(string part, LeftOut leftOut, Exception exception);
@@ -104,18 +113,18 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(33, LogLevel.Information, "Reconnected to {Address} and exchanged state")]
     public partial void Healed(string address);
 
-    [LoggerMessage(35, LogLevel.Warning, "Seed {Address} brought in {Count} members that this node did not know. If they belong to another cluster, give each cluster its own label")]
+    [LoggerMessage(35, LogLevel.Warning, "Seed {Address} brought in {Count} members that this node did not know. If they belong to another cluster, give each cluster its own name (ClusterName or Label)")]
     public partial void LedToStrangers(string address, int count);
 
     /// <summary>Logged at the level of the messages that it stands for.</summary>
-    [LoggerMessage(EventId = 34, Message = "{Count} more lines of {Cause} were left out")]
+    [LoggerMessage(EventId = 34, Message = "Left out of the log: {Count} more of the message {Cause}")]
     public partial void LinesLeftOut(LogLevel level, long count, string cause);
 
     [LoggerMessage(40, LogLevel.Warning, "No node joined yet; retrying in {Wait}. Failures: {Count}, the first: {Reason}{LeftOut}")]
-    public partial void JoinFailed(TimeSpan wait, int count, string reason, LeftOut leftOut);
+    public partial void JoinFailed(RoundedTime wait, int count, string reason, LeftOut leftOut);
 
-    [LoggerMessage(41, LogLevel.Information, "This node is alone: it has no seeds, or only its own address. If there are other nodes, add some of them to Seeds. Retrying in {Wait}{LeftOut}")]
-    public partial void IsAlone(TimeSpan wait, LeftOut leftOut);
+    [LoggerMessage(41, LogLevel.Information, "This node is alone: it knows of no other node. If there are others, add some of them to Seeds. It keeps looking, next in {Wait}{LeftOut}")]
+    public partial void IsAlone(RoundedTime wait, LeftOut leftOut);
 
     [LoggerMessage(42, LogLevel.Warning, "The seed provider failed: {Reason}{LeftOut}")]
     public partial void SeedsNotTold(string reason, LeftOut leftOut);

@@ -38,11 +38,17 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider timeProvider)
         lock (_gate)
         {
             ref Slot slot = ref _slots[FirstOfCause[(int)cause] + detail];
+            Repetition repetition = LogKind.All[FirstOfCause[(int)cause] + detail].Repetition;
             if (slot.IsOpen(now))
             {
                 leftOut = new LeftOut(slot.LeftOut);
-                slot.Close(timeProvider.After(now, interval));
+                slot.Close(repetition == Repetition.Once ? long.MaxValue : timeProvider.After(now, interval));
                 return true;
+            }
+
+            if (repetition != Repetition.Counted)
+            {
+                return false;
             }
 
             slot.LeftOut++;
@@ -175,10 +181,23 @@ internal enum LogCause
     PartFailed,
 }
 
+/// <summary>What the log does with the repetitions of a message.</summary>
+internal enum Repetition
+{
+    /// <summary>One is logged in each interval, and the others are counted.</summary>
+    Counted,
+
+    /// <summary>One is logged in each interval. The others are this node's own retries, whose number tells nothing.</summary>
+    Uncounted,
+
+    /// <summary>None is logged: the message describes a state that may be right for ever.</summary>
+    Once,
+}
+
 /// <summary>
 /// One kind of a cause, where its kinds must not hide each other. The number of kinds is the maximum number of messages in an interval.
 /// </summary>
-internal readonly record struct LogKind(LogCause Cause, string Name, LogLevel Level)
+internal readonly record struct LogKind(LogCause Cause, string Name, LogLevel Level, Repetition Repetition = Repetition.Counted)
 {
     public static readonly LogKind[] All = [.. Enum.GetValues<LogCause>().SelectMany(KindsOf)];
 
@@ -187,7 +206,9 @@ internal readonly record struct LogKind(LogCause Cause, string Name, LogLevel Le
         LogCause.PacketDropped => Enum.GetNames<DropReason>().Select(reason => new LogKind(cause, $"{cause} ({reason})", LogLevel.Warning)),
         LogCause.StreamFailed => Enum.GetNames<WireFault>().Select(fault => new LogKind(cause, $"{cause} ({fault})", LogLevel.Warning)),
         LogCause.NewsRefused => Enum.GetNames<RefusalReason>().Select(reason => new LogKind(cause, $"{cause} ({reason})", LogLevel.Warning)),
-        LogCause.MemberSuspected or LogCause.Returned or LogCause.IsAlone => [new(cause, $"{cause}", LogLevel.Information)],
+        LogCause.MemberSuspected or LogCause.Returned => [new(cause, $"{cause}", LogLevel.Information)],
+        LogCause.IsAlone => [new(cause, $"{cause}", LogLevel.Information, Repetition.Once)],
+        LogCause.JoinFailed or LogCause.SeedsNotTold => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.PolicyFailed or LogCause.PartFailed => [new(cause, $"{cause}", LogLevel.Error)],
         _ => [new(cause, $"{cause}", LogLevel.Warning)],
     };

@@ -132,8 +132,8 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, Random r
         return exception switch
         {
             WireException { Fault: WireFault.Silence } => new WireException(
-                "The node closed the connection without an answer. Most likely its key or its label differs: this node has "
-                + $"{(node.Options.Keyring is null ? "no key" : "a key")} and {(node.Options.Label.Length == 0 ? "no label" : $"the label '{node.Options.Label}'")}, "
+                "The node closed the connection without an answer. Most likely its key or its cluster name (label) differs: this node has "
+                + $"{(node.Options.Keyring is null ? "no key" : "a key")} and {(node.Options.Label.Length == 0 ? "no cluster name" : $"the cluster name '{SettingText.Show(node.Options.Label)}'")}, "
                 + "and all nodes of a cluster need the same. The log of that node says which of them differs.",
                 exception) { Fault = WireFault.Silence },
             WireException { Fault: WireFault.NotSpoken } => new WireException(

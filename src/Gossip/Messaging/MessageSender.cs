@@ -140,7 +140,7 @@ internal sealed class MessageSender(
     private async Task<ulong?> SendStreamOnceAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, ulong gone, CancellationToken cancellationToken)
     {
         ulong instance = await FindAsync(destination, Delivery.Reliable, cancellationToken)
-            ?? throw new TransportException("it answers no ping. It is not there, or its label, keys or versions differ from those of this node.");
+            ?? throw new TransportException("it answers no ping. It is not there, or its cluster name (label), keys or versions differ from those of this node.");
         if (instance == gone && instance != Instances.None)
         {
             // An attacker on the path may have made another node refuse a copy. The message itself may have arrived, and must not arrive

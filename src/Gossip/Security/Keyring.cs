@@ -97,31 +97,14 @@ public sealed class Keyring
         return ring;
     }
 
-    /// <summary>Parses a key in Base64.</summary>
-    /// <param name="base64">The text; white space around it is ignored.</param>
+    /// <summary>Parses a key in Base64, which may be URL-safe and without padding, or in 64 hexadecimal digits.</summary>
+    /// <param name="base64">The text. White space and quotes around it are ignored, and so is <c>NAME=</c> before it.</param>
     /// <returns>The key, 16, 24 or 32 bytes.</returns>
-    /// <exception cref="FormatException">
-    /// The text is not Base64, or does not have 16, 24 or 32 bytes. The message does not repeat the text.
-    /// </exception>
+    /// <exception cref="FormatException">The text is no key. The message says how to make one, and does not repeat the text.</exception>
     public static byte[] ParseKey(string base64)
     {
         ArgumentNullException.ThrowIfNull(base64);
-        Span<byte> bytes = stackalloc byte[2 * EncryptionKey.MaximumLength];
-        try
-        {
-            if (!Convert.TryFromBase64String(base64, bytes, out int length))
-            {
-                throw new FormatException($"The key is not Base64, or far longer than the allowed {EncryptionKey.AllowedLengths}.");
-            }
-
-            return EncryptionKey.IsValidLength(length)
-                ? bytes[..length].ToArray()
-                : throw new FormatException($"The key is {length} bytes long; allowed are {EncryptionKey.AllowedLengths}.");
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(bytes);
-        }
+        return KeyText.Parse(base64);
     }
 
     /// <summary>Creates a random key.</summary>

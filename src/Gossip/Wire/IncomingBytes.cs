@@ -148,7 +148,7 @@ internal sealed class IncomingBytes(
     }
 
     private static WireException SilentEnd(string how, IOException? cause) => new(
-        $"The other node {how} without an answer. Its label, keys or protocol versions may differ, or it is overloaded.", cause)
+        $"The other node {how} without an answer. Its cluster name (label), keys or protocol versions may differ, or it is overloaded.", cause)
     {
         Fault = WireFault.Silence,
     };

@@ -196,7 +196,7 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
 
         if (!label.Span.SequenceEqual(settings.InboundLabel.Span))
         {
-            throw new WireException(label.IsEmpty ? "The label of the cluster is missing." : "The label is not that of this cluster.")
+            throw new WireException(label.IsEmpty ? "The cluster name (label) is missing." : "The cluster name (label) is not that of this cluster.")
             {
                 Fault = WireFault.WrongLabel,
             };
@@ -241,7 +241,7 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
         byte[] message = GC.AllocateUninitializedArray<byte>(payload.Length);
         return EncryptedFrame.TryOpen(payload.Span, keyring, settings.Label.Span, message, out int length)
             ? (message, length)
-            : throw new WireException("No key of this node decrypts the message with this label.") { Fault = WireFault.WrongKey };
+            : throw new WireException("No key of this node decrypts the message with this cluster name (label).") { Fault = WireFault.WrongKey };
     }
 
     private async ValueTask<MessageType> InflateAsync(MessageType type, CancellationToken cancellationToken)

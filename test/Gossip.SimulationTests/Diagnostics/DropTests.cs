@@ -53,7 +53,7 @@ public sealed class DropTests
         cluster.Advance(TimeSpan.FromMinutes(1));
 
         string[] lines = [.. log.Lines.Where(line => line.Contains("dropped: UnknownType", StringComparison.Ordinal))];
-        string[] summaries = [.. log.Lines.Where(line => line.Contains("more lines of PacketDropped", StringComparison.Ordinal))];
+        string[] summaries = [.. log.Lines.Where(line => line.Contains("more of the message PacketDropped", StringComparison.Ordinal))];
         Assert.That(readings["gossip.messages.dropped unknown_type unread"], Is.EqualTo(6000));
         Assert.That(lines.Length + summaries.Length, Is.InRange(60, 62));
         Assert.That(lines.Length + lines.Concat(summaries).Sum(LeftOut), Is.EqualTo(6000));

@@ -201,7 +201,7 @@ public sealed class BackgroundJoinTests
     }
 
     [Test]
-    public void A_node_whose_only_seed_is_itself_logs_that_once_per_interval()
+    public void A_node_whose_only_seed_is_itself_logs_that_once()
     {
         using var cluster = new VirtualCluster(seed: 1);
         using var log = new RecordedLog();
@@ -214,7 +214,7 @@ public sealed class BackgroundJoinTests
         cluster.Advance(TimeSpan.FromMinutes(29));
 
         Assert.That((node.Cluster.JoinState, node.Cluster.JoinFailures.Count), Is.EqualTo((JoinState.Alone, 0)));
-        Assert.That(log.Lines.Count(line => line.StartsWith("This node is alone", StringComparison.Ordinal)), Is.InRange(5, 6));
+        Assert.That(log.Lines.Count(line => line.StartsWith("This node is alone", StringComparison.Ordinal)), Is.EqualTo(1));
         Assert.That(log.Lines, Has.None.StartsWith("No node joined"));
         Assert.That(cluster.Network.Statistics.Connections, Is.Zero);
         Assert.That(StatesOf(node).Last(), Is.EqualTo(JoinState.Alone));

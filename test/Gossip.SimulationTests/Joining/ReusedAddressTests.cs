@@ -184,7 +184,7 @@ public sealed class ReusedAddressTests
         cluster.RunUntil(cluster.AllAgree, Enough);
 
         Assert.That(Warnings(), label.Length > 0 ? Is.Empty : Is.EqualTo(
-            new[] { $"Seed {address} brought in 2 members that this node did not know. If they belong to another cluster, give each cluster its own label" }));
+            new[] { $"Seed {address} brought in 2 members that this node did not know. If they belong to another cluster, give each cluster its own name (ClusterName or Label)" }));
 
         string[] Warnings() => [.. log.Lines.Where(line => line.Contains("did not know", StringComparison.Ordinal))];
     }

@@ -48,9 +48,9 @@ public sealed class ClusterReaderTests
 
     private static IEnumerable<TestCaseData> Strangers()
     {
-        yield return new TestCaseData(new ClusterReaderOptions(), "no key and no label").SetArgDisplayNames("no key");
-        yield return new TestCaseData(new ClusterReaderOptions { Keyring = new Keyring(Keyring.GenerateKey()) }, "a key and no label").SetArgDisplayNames("another key");
-        yield return new TestCaseData(new ClusterReaderOptions { Keyring = new Keyring(Key), Label = "red" }, "the label 'red'").SetArgDisplayNames("another label");
+        yield return new TestCaseData(new ClusterReaderOptions(), "no key and no cluster name").SetArgDisplayNames("no key");
+        yield return new TestCaseData(new ClusterReaderOptions { Keyring = new Keyring(Keyring.GenerateKey()) }, "a key and no cluster name").SetArgDisplayNames("another key");
+        yield return new TestCaseData(new ClusterReaderOptions { Keyring = new Keyring(Key), Label = "red" }, "the cluster name 'red'").SetArgDisplayNames("another label");
     }
 
     [TestCaseSource(nameof(Strangers))]
@@ -62,7 +62,7 @@ public sealed class ClusterReaderTests
         TransportException? refused = Assert.ThrowsAsync<TransportException>(
             () => new ClusterReader(options with { Timeout = Patience.Limit }).ReadAsync($"{cluster.LocalMember.EndPoint}", cancellationToken));
 
-        Assert.That(refused!.Message, Does.Contain($"{cluster.LocalMember.EndPoint}").And.Contain("key or its label differs").And.Contain(expected));
+        Assert.That(refused!.Message, Does.Contain($"{cluster.LocalMember.EndPoint}").And.Contain("key or its cluster name (label) differs").And.Contain(expected));
     }
 
     [Test]

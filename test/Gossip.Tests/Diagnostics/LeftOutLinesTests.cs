@@ -44,7 +44,7 @@ public sealed class LeftOutLinesTests : IDisposable
         Assert.That(_log.Lines, Is.Empty);
         Advance(TimeSpan.FromMilliseconds(1));
 
-        Assert.That(_log.Lines, Is.EqualTo(["1000 more lines of PacketDropped (LabelMismatch) were left out"]));
+        Assert.That(_log.Lines, Is.EqualTo(["Left out of the log: 1000 more of the message PacketDropped (LabelMismatch)"]));
         Advance(Interval * 10);
         Assert.That(_log.Lines, Has.Count.EqualTo(1), "told once");
     }
@@ -87,7 +87,7 @@ public sealed class LeftOutLinesTests : IDisposable
         }
 
         Advance(Interval * 2);
-        long summed = _log.Lines.Sum(line => long.Parse(line.Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture));
+        long summed = _log.Lines.Sum(line => long.Parse(line.Split(':')[1].Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture));
         Assert.That(counted + summed, Is.EqualTo((600 + everySeconds - 1) / everySeconds));
         Assert.That(allowed + _log.Lines.Count, Is.LessThanOrEqualTo(600 / 10 + 2));
     }
@@ -101,7 +101,7 @@ public sealed class LeftOutLinesTests : IDisposable
 
         Advance(Interval + Grace);
 
-        Assert.That(_log.Lines, Is.EquivalentTo(["2 more lines of PacketDropped (LabelMismatch) were left out", "1 more lines of InboxFull were left out"]));
+        Assert.That(_log.Lines, Is.EquivalentTo(["Left out of the log: 2 more of the message PacketDropped (LabelMismatch)", "Left out of the log: 1 more of the message InboxFull"]));
     }
 
     [Test]
@@ -112,7 +112,7 @@ public sealed class LeftOutLinesTests : IDisposable
         _stopping.Cancel();
         _scheduler.Run();
 
-        Assert.That(_log.Lines, Is.EqualTo(["5 more lines of PacketDropped (LabelMismatch) were left out"]));
+        Assert.That(_log.Lines, Is.EqualTo(["Left out of the log: 5 more of the message PacketDropped (LabelMismatch)"]));
     }
 
     private void Drop(int times)
