@@ -1,6 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
@@ -11,7 +9,7 @@ namespace Gossip.Dashboard;
 /// Decides who may see the page. That a request comes from this machine says little: behind a reverse proxy all of them do, and not every proxy
 /// adds a header. So it must also bear a code that only the log shows.
 /// </summary>
-internal sealed class Admission(IHostEnvironment environment, DashboardLog log)
+internal sealed class Admission(IHostEnvironment environment, AccessCodes codes, DashboardLog log)
 {
     /// <summary>The answer to a request that is not admitted.</summary>
     public const string Refusal =
@@ -23,20 +21,20 @@ internal sealed class Admission(IHostEnvironment environment, DashboardLog log)
         In the Development environment:          the page is open
         """;
 
-    private readonly string _code = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
-    private int _isLogged;
+    private string? _logged;
 
-    /// <summary>Whether a request may see the page. Logs the first one that may not.</summary>
+    /// <summary>Whether a request may see the page. If not, logs the code, unless it is logged already.</summary>
     public bool Admits(HttpContext context)
     {
-        if (IsAuthorized(context.GetEndpoint()?.Metadata) || environment.IsDevelopment() || (IsLocal(context.Connection) && HasCode(context.Request)))
+        if (IsAuthorized(context.GetEndpoint()?.Metadata) || environment.IsDevelopment() || (IsLocal(context.Connection) && codes.Accepts($"{context.Request.Query["code"]}")))
         {
             return true;
         }
 
-        if (Interlocked.Exchange(ref _isLogged, 1) == 0)
+        string code = codes.Current;
+        if (Interlocked.Exchange(ref _logged, code) != code)
         {
-            log.IsClosed(_code);
+            log.IsClosed(code, codes.AreShared ? "all instances" : "this instance only, because the cluster has no key");
         }
 
         return false;
@@ -48,7 +46,4 @@ internal sealed class Admission(IHostEnvironment environment, DashboardLog log)
 
     private static bool IsLocal(ConnectionInfo connection) =>
         connection.RemoteIpAddress is { } remote && (IPAddress.IsLoopback(remote) || remote.Equals(connection.LocalIpAddress));
-
-    private bool HasCode(HttpRequest request) =>
-        CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes($"{request.Query["code"]}"), Encoding.UTF8.GetBytes(_code));
 }

@@ -1,3 +1,4 @@
+using Gossip;
 using Gossip.Dashboard;
 using Gossip.Dashboard.Data;
 using Gossip.Hosting;
@@ -7,6 +8,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.AspNetCore.Builder;
 
@@ -37,7 +39,8 @@ public static class GossipEndpointRouteBuilderExtensions
             cluster,
             services.GetRequiredKeyedService<IClusterView>(clusterName),
             services.GetKeyedService<IMessengerAccessor>(clusterName),
-            services.GetKeyedService<IJobMonitor>(clusterName))
+            services.GetKeyedService<IJobMonitor>(clusterName),
+            () => services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(clusterName))
         {
             Summary = clusterName.Length == 0 ? services.GetService<SharingSummary>() : null,
         });
@@ -48,9 +51,10 @@ public static class GossipEndpointRouteBuilderExtensions
     {
         IServiceProvider services = endpoints.ServiceProvider;
         var log = new DashboardLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(DashboardLog.Category));
+        TimeProvider time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         var endpoint = new DashboardEndpoint(
-            new Admission(services.GetRequiredService<IHostEnvironment>(), log),
-            new SharedFeed(node, services.GetService<TimeProvider>() ?? TimeProvider.System, log),
+            new Admission(services.GetRequiredService<IHostEnvironment>(), new AccessCodes(() => node.Keyring, time), log),
+            new SharedFeed(node, time, log),
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
         return endpoints.MapGet(pattern, endpoint.AnswerAsync).WithDisplayName("Gossip cluster");
     }

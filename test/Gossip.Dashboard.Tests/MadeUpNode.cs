@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using Gossip.Dashboard.Data;
 using Gossip.Jobs;
 using Gossip.Messaging;
+using Gossip.Security;
 
 namespace Gossip.Dashboard.Tests;
 
@@ -24,6 +25,10 @@ internal sealed class MadeUpNode : INode
     public bool HasMessenger { get; }
 
     public bool IsRunning => true;
+
+    public string ClusterName => "shop";
+
+    public Keyring? Keyring { get; init; }
 
     public Member Self => Members[0];
 

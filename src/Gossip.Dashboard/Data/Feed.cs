@@ -151,7 +151,7 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
         if (node.Self is { } self)
         {
             int number = _numbers.GetValueOrDefault(self.Name, -1);
-            Board.Publish([(new PartKey("status"), PageJson.Status(self, number, node.IsRunning, time.GetUtcNow(), _counts, node.Messages))]);
+            Board.Publish([(new PartKey("status"), PageJson.Status(node, self, number, time.GetUtcNow(), _counts))]);
             PublishReports([(self, node.Report())]);
             Board.Publish(node.Jobs is [_, ..] jobs ? [(new PartKey("jobs"), JobsJson.Write(jobs))] : []);
             Board.Publish(node.Sharing is [_, ..] lines ? [(new PartKey("sharing"), SharingJson.Write(lines))] : []);

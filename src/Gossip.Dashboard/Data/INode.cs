@@ -1,5 +1,6 @@
 using Gossip.Jobs;
 using Gossip.Messaging;
+using Gossip.Security;
 
 namespace Gossip.Dashboard.Data;
 
@@ -8,6 +9,12 @@ internal interface INode
 {
     /// <summary>Whether the node has started and has not shut down.</summary>
     bool IsRunning { get; }
+
+    /// <summary>The name of its cluster; empty if it has none.</summary>
+    string ClusterName { get; }
+
+    /// <summary>The keys of its cluster; <see langword="null"/> if it does not encrypt.</summary>
+    Keyring? Keyring { get; }
 
     /// <summary>The node as a member; <see langword="null"/> before it has started.</summary>
     Member? Self { get; }

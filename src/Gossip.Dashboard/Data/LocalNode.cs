@@ -1,13 +1,18 @@
 using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Messaging;
+using Gossip.Security;
 
 namespace Gossip.Dashboard.Data;
 
 /// <summary>The node of this application, with its messenger if it has one.</summary>
-internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMessengerAccessor? messenger, IJobMonitor? jobs) : INode
+internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMessengerAccessor? messenger, IJobMonitor? jobs, Func<GossipOptions> options) : INode
 {
     public bool IsRunning => view.IsRunning;
+
+    public string ClusterName => options().Label;
+
+    public Keyring? Keyring => options().Keyring;
 
     public Member? Self => view.LocalMember;
 

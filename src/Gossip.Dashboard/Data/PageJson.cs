@@ -9,18 +9,19 @@ namespace Gossip.Dashboard.Data;
 /// <summary>Writes the parts of the page.</summary>
 internal static class PageJson
 {
-    public static ReadOnlyMemory<byte> Status(Member self, int number, bool isRunning, DateTimeOffset now, MemberCounts counts, string? messages) => Write(json =>
+    public static ReadOnlyMemory<byte> Status(INode node, Member self, int number, DateTimeOffset now, MemberCounts counts) => Write(json =>
     {
         json.WriteStartObject();
         json.WriteNumber("id", number);
         json.WriteString("name", self.Name);
-        json.WriteBoolean("running", isRunning);
+        json.WriteString("cluster", node.ClusterName);
+        json.WriteBoolean("running", node.IsRunning);
         json.WriteNumber("time", now.ToUnixTimeMilliseconds());
         json.WriteNumber("alive", counts.Alive);
         json.WriteNumber("suspect", counts.Suspect);
         json.WriteNumber("failed", counts.Failed);
         json.WriteNumber("left", counts.Left);
-        json.WriteString("messages", messages);
+        json.WriteString("messages", node.Messages);
         json.WriteEndObject();
     });
 

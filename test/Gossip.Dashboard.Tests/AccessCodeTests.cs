@@ -1,0 +1,66 @@
+using Gossip.Security;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Gossip.Dashboard.Tests;
+
+/// <summary>The code that opens the page, behind a proxy that sends each request to another instance.</summary>
+internal sealed class AccessCodeTests
+{
+    private static readonly byte[] Key = Keyring.GenerateKey();
+
+    [TestCase("the same key", 200)]
+    [TestCase("the next key", 200)]
+    [TestCase("another key", 403)]
+    [TestCase("no key", 403)]
+    public async Task The_code_of_one_instance_opens_those_that_have_its_key(string other, int status)
+    {
+        Keyring? keyring = other switch
+        {
+            "the same key" => new Keyring(Key),
+            "the next key" => new Keyring(Keyring.GenerateKey(), Key),
+            "another key" => new Keyring(Keyring.GenerateKey()),
+            _ => null,
+        };
+        await using Site first = await Site.StartAsync(new MadeUpNode(3) { Keyring = new Keyring(Key) }, "Production");
+        await using Site second = await Site.StartAsync(new MadeUpNode(3) { Keyring = keyring }, "Production");
+
+        Assert.That((await second.GetAsync(query: await CodeAsync(first))).Status, Is.EqualTo(status));
+    }
+
+    [Test]
+    public async Task A_code_lasts_a_day_and_then_the_log_has_a_new_one()
+    {
+        var time = new FakeTimeProvider();
+        await using Site site = await Site.StartAsync(
+            new MadeUpNode(3) { Keyring = new Keyring(Key) }, "Production", services: services => services.AddSingleton<TimeProvider>(time));
+        string code = await CodeAsync(site);
+
+        time.Advance(TimeSpan.FromDays(1));
+        Assert.That((await site.GetAsync(query: code)).Status, Is.EqualTo(200));
+
+        time.Advance(TimeSpan.FromDays(1));
+        Assert.That((await site.GetAsync(query: code)).Status, Is.EqualTo(403));
+        Assert.That((await site.GetAsync(query: await CodeAsync(site))).Status, Is.EqualTo(200));
+    }
+
+    [Test]
+    public async Task The_page_of_a_host_has_the_name_and_the_code_of_its_cluster()
+    {
+        await using var hosts = new HostFixture();
+        await using Site madeUp = await Site.StartAsync(new MadeUpNode(3) { Keyring = new Keyring(Key) }, "Production");
+        await using Site site = await Site.StartAsync(
+            app => app.MapGossip(),
+            "Production",
+            services: services => services.AddGossip(hosts.Quick("a")).Configure(options => options.Keyring = new Keyring(Key)).ConfigureHosting(hosting => hosting.ClusterName = "orders"));
+
+        Assert.That((await site.GetAsync(accept: "application/json", query: await CodeAsync(madeUp))).Body, Does.Contain("\"cluster\":\"orders\""));
+    }
+
+    private static async Task<string> CodeAsync(Site site)
+    {
+        await site.GetAsync();
+        return site.Log.Entries.Last(entry => entry.Id == 120).Text.Split(' ').Single(word => word.StartsWith("?code=", StringComparison.Ordinal));
+    }
+}
