@@ -1,4 +1,3 @@
-using System.Globalization;
 using Gossip.Messaging;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
@@ -12,7 +11,7 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
     public const string Section = "Gossip:DistributedCache";
 
     private const string Size = "a size such as 500000, 64KiB, 100MB or 1GiB";
-    private const string Time = "a time such as 00:00:02 or 00:00:00.5";
+    private const string Time = "a time such as 00:00:02, 2s or 500ms";
     private const long LeastMemory = 1 << 20;
 
     private static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(1);
@@ -53,22 +52,22 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
 
         foreach (IConfigurationSection setting in section?.GetChildren() ?? [])
         {
-            string text = setting.Value ?? "";
+            string text = SettingText.Clean(setting.Value ?? "");
             if (Is(nameof(options.MaximumMemory)))
             {
-                options.MaximumMemory = ParseSize(text) ?? Refuse(Size, options.MaximumMemory);
+                options.MaximumMemory = SettingText.TryParseSize(text, out long size) ? size : Refuse(Size, options.MaximumMemory);
             }
             else if (Is(nameof(options.MaximumValueLength)))
             {
-                options.MaximumValueLength = ParseSize(text) ?? Refuse(Size, options.MaximumValueLength);
+                options.MaximumValueLength = SettingText.TryParseSize(text, out long size) ? size : Refuse(Size, options.MaximumValueLength);
             }
             else if (Is(nameof(options.CatchUpTimeout)))
             {
-                options.CatchUpTimeout = ParseTime(text) ?? Refuse(Time, options.CatchUpTimeout);
+                options.CatchUpTimeout = SettingText.TryParseTime(text, out TimeSpan time) ? time : Refuse(Time, options.CatchUpTimeout);
             }
             else if (Is(nameof(options.Folder)))
             {
-                options.Folder = setting.GetChildren().Any() ? Refuse("a path", options.Folder) : setting.Value;
+                options.Folder = setting.GetChildren().Any() ? Refuse("a path", options.Folder) : text;
             }
             else
             {
@@ -88,28 +87,4 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
 
         return faults;
     }
-
-    /// <summary>Takes the units of Kubernetes too, such as 512Mi.</summary>
-    private static long? ParseSize(string text)
-    {
-        string number = string.Concat(text.Trim().TakeWhile(character => char.IsAsciiDigit(character) || character == '.'));
-        long unit = text.Trim()[number.Length..].Trim().ToUpperInvariant() switch
-        {
-            "" or "B" => 1,
-            "K" or "KB" => 1_000,
-            "M" or "MB" => 1_000_000,
-            "G" or "GB" => 1_000_000_000,
-            "KI" or "KIB" => 1 << 10,
-            "MI" or "MIB" => 1 << 20,
-            "GI" or "GIB" => 1 << 30,
-            _ => 0,
-        };
-        return unit > 0 && decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal count) && count <= long.MaxValue / unit
-            ? (long)(count * unit)
-            : null;
-    }
-
-    /// <summary>A number alone would mean days.</summary>
-    private static TimeSpan? ParseTime(string text) =>
-        text.Count(character => character == ':') == 2 && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) ? time : null;
 }

@@ -51,7 +51,9 @@ public static class GossipDistributedCacheExtensions
         // First, so that options set in code replace those of the configuration, in whatever order they were added.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<GossipDistributedCacheOptions>, CacheOptionsSetup>());
         services.AddSingleton<IValidateOptions<GossipDistributedCacheOptions>, CacheOptionsSetup>();
-        services.AddOptions<GossipDistributedCacheOptions>().ValidateOnStart();
+        services.AddOptions<GossipDistributedCacheOptions>()
+            .PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) => options.Folder = hosting.Get(cluster).DesignTime ? null : options.Folder)
+            .ValidateOnStart();
         services.AddKeyedSingleton(cluster, (provider, _) => new GossipDistributedCache(
             provider.GetRequiredKeyedService<Messenger>(cluster), provider.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value));
         services.OpenWithMessenger(

@@ -1,5 +1,6 @@
 using Gossip;
 using Gossip.DataProtection;
+using Gossip.Hosting;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
@@ -19,7 +20,8 @@ public static class GossipDataProtectionExtensions
     /// </summary>
     /// <param name="builder">The data protection.</param>
     /// <param name="folder">
-    /// The folder, which is created if necessary. Its files are those of <c>PersistKeysToFileSystem</c>, so existing keys stay valid. It has to
+    /// The folder, which is created if necessary. A relative path begins at the working directory. Its files are those of
+    /// <c>PersistKeysToFileSystem</c>, so existing keys stay valid, and a <c>.gitignore</c> keeps them out of Git. It has to
     /// survive a restart of all instances; otherwise users have to log in again after one.
     /// </param>
     /// <returns>The data protection.</returns>
@@ -35,12 +37,16 @@ public static class GossipDataProtectionExtensions
         IServiceCollection services = builder.Services;
         if (!services.Any(service => service.ServiceType == typeof(KeyRepository)))
         {
-            AddKeys(services, _ => folder, isInUse: _ => true);
+            AddKeys(services, _ => folder, isInUse: provider => !IsDesignTime(provider));
         }
 
-        services.AddOptions<KeyManagementOptions>().Configure<KeyRepository>((options, keys) => options.XmlRepository = keys);
+        services.AddOptions<KeyManagementOptions>().Configure<IServiceProvider>((options, provider) => options.XmlRepository = IsDesignTime(provider)
+            ? new UnsavedKeys(folder, provider.GetRequiredService<ILoggerFactory>())
+            : provider.GetRequiredService<KeyRepository>());
         return builder;
     }
+
+    private static bool IsDesignTime(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.DesignTime;
 
     /// <summary>Adds the repository and what keeps it current. These stay idle unless the repository is in use.</summary>
     internal static void AddKeys(IServiceCollection services, Func<IServiceProvider, string> folder, Func<IServiceProvider, bool> isInUse)

@@ -18,12 +18,13 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
         {
             DirectoryInfo directory = System.IO.Directory.CreateDirectory(folder);
             File.Create(Path.Combine(directory.FullName, $"{Guid.NewGuid():N}.tmp"), bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
+            HideFromGit(directory);
             return new KeyFolder(directory, loggers);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new InvalidOperationException(
-                $"PersistKeysToGossip cannot write to the folder '{folder}'. Choose a writable folder, or mount a volume there. {exception.Message}", exception);
+                $"PersistKeysToGossip cannot write to the folder '{Path.GetFullPath(folder)}'. Choose a writable folder, or mount a volume there. {exception.Message}", exception);
         }
     }
 
@@ -83,6 +84,21 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
             file.DeletionOrder = file.Element.Name == "key" ? 1 : 2;
         }
     });
+
+    /// <summary>Names only the files of keys, because the folder may hold others. A file that exists stays as it is.</summary>
+    private static void HideFromGit(DirectoryInfo directory)
+    {
+        string path = Path.Combine(directory.FullName, ".gitignore");
+        try
+        {
+            using var file = new StreamWriter(new FileStream(path, FileMode.CreateNew, FileAccess.Write));
+            file.Write($"# Anyone with these keys can log in as any user.\n/key-*.xml\n/revocation-*.xml\n/*{DeletionExtension}\n/.gitignore\n");
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            return;
+        }
+    }
 
     private string PathOf(string file) => Path.Combine(Directory.FullName, file);
 }

@@ -27,4 +27,7 @@ internal sealed partial class KeyLog(ILoggerFactory loggers)
 
     [LoggerMessage(8, LogLevel.Warning, "With this version of ASP.NET Core, keys that arrive do not cancel IKeyManager.GetCacheExpirationToken. They are in effect.")]
     public partial void TokenNotCancelled(Exception exception);
+
+    [LoggerMessage(9, LogLevel.Information, "The data protection keys are kept in {Folder}.")]
+    public partial void Opened(string folder);
 }

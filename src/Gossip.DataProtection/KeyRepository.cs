@@ -96,6 +96,7 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
         try
         {
             Merge(Read());
+            log.Opened(folder.Directory.FullName);
         }
         catch (XmlException exception)
         {

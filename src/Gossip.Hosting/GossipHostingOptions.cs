@@ -1,3 +1,4 @@
+using Gossip.Hosting.Running;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Gossip.Hosting;
@@ -32,7 +33,7 @@ public sealed class GossipHostingOptions
     /// <summary>
     /// References to the keys for <see cref="GossipOptions.Keyring"/>, the primary key first. Not used if that option is set. A reference is
     /// <c>env:NAME</c> for an environment variable, <c>file:/path</c> for a file, or <c>config:Some:Key</c> for another value of the
-    /// configuration, for example from a vault or user secrets. Each holds one key in Base64. Keys themselves are not accepted here, and never
+    /// configuration, for example from a vault or user secrets. Each holds a key (<see cref="Security.Keyring.ParseKey"/>), or one on each line. Keys themselves are not accepted here, and never
     /// appear in a message. The default is none.
     /// </summary>
     public IList<string> Keys { get; set; } = [];
@@ -56,6 +57,12 @@ public sealed class GossipHostingOptions
     /// registered before it is alive, unless <see cref="AloneStatus"/> is healthy. The default is none.
     /// </summary>
     public string? Registry { get; set; }
+
+    /// <summary>
+    /// Whether the application is only loaded by a tool. The default is true under <c>dotnet ef</c> and the tools that write OpenAPI documents.
+    /// The node's options are then not read: a node without a network stands in, which needs no key. No job runs, and no file is written.
+    /// </summary>
+    public bool DesignTime { get; set; } = DesignTimeTools.IsOneRunning;
 
     /// <summary>What the host does when a part of the node fails. The default is that the host stops.</summary>
     public ClusterFaultBehavior OnFault { get; set; }

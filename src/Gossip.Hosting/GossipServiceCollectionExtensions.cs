@@ -146,7 +146,8 @@ public static class GossipServiceCollectionExtensions
             services.Configure<GossipHostingOptions>(name, options => options.ClusterName = name);
         }
 
-        services.AddKeyedSingleton(name, (_, _) => new ClusterAccessor(name));
+        services.AddKeyedSingleton(name, (provider, _) => new ClusterAccessor(name, () => ClusterHost.StartOnDemand(provider, name)));
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new NameReadiness(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
         services.AddKeyedSingleton(name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredKeyedService<ClusterHost>(name)));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<ClusterHost>(name));

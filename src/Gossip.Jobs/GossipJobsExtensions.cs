@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Jobs.Running;
 using Gossip.Jobs.Schedules;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -74,7 +76,8 @@ public static class GossipJobsExtensions
         (cluster.Length == 0 ? services.AddGossip() : services.AddGossip(cluster)).AddMessaging();
         services.AddSingleton(job);
         services.AddKeyedSingleton(cluster, (provider, _) => Job.Create(job, provider));
-        services.AddSingleton<IHostedService>(provider => new JobHost(provider.GetKeyedServices<Job>(cluster).Single(each => each.Name == name)));
+        services.AddSingleton<IHostedService>(provider => new JobHost(
+            provider.GetKeyedServices<Job>(cluster).Single(each => each.Name == name), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)));
         services.TryAddKeyedSingleton<IJobMonitor>(cluster, (provider, _) => new JobMonitor(provider.GetKeyedServices<Job>(cluster)));
         if (cluster.Length == 0)
         {

@@ -1,5 +1,5 @@
 using System.Text;
-using Gossip.Messaging.Hosting;
+using Gossip.Hosting.Running;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Topics;
 

@@ -55,6 +55,9 @@ public sealed record MessengerOptions
     /// </summary>
     public string Application { get; set; } = "";
 
+    /// <summary>Whether maps use their files. They do not under a design-time tool.</summary>
+    internal bool UsesFiles { get; init; } = true;
+
     internal void Validate()
     {
         Check(Application is { Length: <= 255 }, nameof(Application), Application is null ? "null" : $"{Application.Length} characters long", "a name of at most 255 characters, or an empty one");

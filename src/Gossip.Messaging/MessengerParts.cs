@@ -38,6 +38,7 @@ internal sealed class MessengerParts
             Changes = Peers.Changes,
             Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout)),
             WaitUntilLinkedAsync = LinkedAsync,
+            UsesFiles = Context.Options.UsesFiles,
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)

@@ -73,5 +73,5 @@ internal sealed class DeletionTests : InstanceTest
         Assert.That(() => store.StoreElement(key, "again"), Throws.InvalidOperationException.With.Message.Contains("was deleted"));
     }
 
-    private HashSet<string?> FilesOf(string name) => [.. Directory.GetFiles(FolderOf(name)).Select(Path.GetFileName)];
+    private HashSet<string?> FilesOf(string name) => [.. KeyFilesOf(name).Select(Path.GetFileName)];
 }

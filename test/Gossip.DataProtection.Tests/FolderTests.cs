@@ -57,9 +57,44 @@ internal sealed partial class FolderTests : InstanceTest
         [
             ResultOf(() => Operations[operation](host)),
             .. host.Manager().GetAllKeys().Select(key => $"revoked: {key.IsRevoked}").Order(),
-            .. Directory.GetFiles(FolderOf(folder)).Where(file => !file.EndsWith(".deleted-v1", StringComparison.Ordinal))
+            .. KeyFilesOf(folder).Where(file => !file.EndsWith(".deleted-v1", StringComparison.Ordinal))
                 .Select(file => $"{Ids.Replace(Path.GetFileName(file), "id")} {(OperatingSystem.IsWindows() ? default : File.GetUnixFileMode(file))}").Order(),
         ];
+    }
+
+    [Test]
+    public async Task The_folder_is_logged_and_Git_ignores_all_that_is_stored_there()
+    {
+        IHost host = await StartAsync("a");
+        Guid expired = host.MakeExpiredKey();
+        host.Manager().RevokeKey(host.MakeKey());
+        host.Manager().DeleteKeys(key => key.KeyId == expired);
+
+        string[] patterns = [.. (await File.ReadAllLinesAsync(Path.Combine(FolderOf("a"), ".gitignore"))).Where(line => line.StartsWith('/')).Select(line => line[1..])];
+
+        Assert.That(patterns.SelectMany(pattern => Directory.GetFiles(FolderOf("a"), pattern)), Is.EquivalentTo(Directory.GetFiles(FolderOf("a"))));
+        Assert.That(Hosts.Log.Entries.Select(entry => entry.Text), Has.One.StartsWith($"The data protection keys are kept in {FolderOf("a")}."));
+    }
+
+    [Test]
+    public async Task An_ignore_file_of_the_application_stays_as_it_is()
+    {
+        string file = Path.Combine(Directory.CreateDirectory(FolderOf("a")).FullName, ".gitignore");
+        await File.WriteAllTextAsync(file, "*.log");
+
+        await StartAsync("a");
+
+        Assert.That(await File.ReadAllTextAsync(file), Is.EqualTo("*.log"));
+    }
+
+    [Test]
+    public async Task A_design_time_tool_reads_the_keys_of_the_folder()
+    {
+        string cookie = (await StartAsync("a")).Protect("user");
+
+        IHost tool = Build("a", protection => protection.Services.AddGossip().ConfigureHosting(hosting => hosting.DesignTime = true));
+
+        Assert.That(tool.Read(cookie), Is.EqualTo("user"));
     }
 
     [Test]

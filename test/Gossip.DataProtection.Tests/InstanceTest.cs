@@ -27,6 +27,8 @@ internal abstract class InstanceTest : IAsyncDisposable
 
     protected string FolderOf(string name) => Path.Combine(_folder, name);
 
+    protected string[] KeyFilesOf(string name) => [.. Directory.GetFiles(FolderOf(name)).Where(file => Path.GetFileName(file) != ".gitignore")];
+
     protected async Task<IHost> StartAsync(string name, Action<IDataProtectionBuilder>? configure = null)
     {
         IHost host = Build(name, configure);

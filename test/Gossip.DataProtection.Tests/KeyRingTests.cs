@@ -72,11 +72,11 @@ internal sealed class KeyRingTests : InstanceTest
 
         keys.Merge(arrived);
         Assert.That(keys.GetAllElements().Select(element => element.Name.LocalName), Is.EquivalentTo(["key", "revocation"]));
-        Assert.That(Directory.GetFiles(FolderOf("c")), Is.Empty);
+        Assert.That(KeyFilesOf("c"), Is.Empty);
 
         failing.IsFull = false;
         keys.Merge(KeySet.Empty);
-        Assert.That(Directory.GetFiles(FolderOf("c")), Has.Length.EqualTo(2));
+        Assert.That(KeyFilesOf("c"), Has.Length.EqualTo(2));
     }
 
     [Test]

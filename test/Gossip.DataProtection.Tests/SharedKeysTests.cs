@@ -37,7 +37,7 @@ internal sealed class SharedKeysTests : InstanceTest
 
         await StartAsync("b", protection => protection.Services.Configure<HostOptions>(options => options.ServicesStartConcurrently = servicesStartConcurrently));
 
-        Assert.That(Directory.GetFiles(FolderOf("b")).Select(Path.GetFileName), Is.EqualTo([$"key-{existing}.xml"]));
+        Assert.That(KeyFilesOf("b").Select(Path.GetFileName), Is.EqualTo([$"key-{existing}.xml"]));
     }
 
     [Test]
@@ -104,7 +104,7 @@ internal sealed class SharedKeysTests : InstanceTest
         Guid made = first.MakeKey();
 
         await Eventually.Async(() => second.Keys().Contains(made));
-        Assert.That(Directory.GetFiles(FolderOf("b")), Has.Length.EqualTo(2));
+        Assert.That(KeyFilesOf("b"), Has.Length.EqualTo(2));
         Assert.That(Hosts.Log.Entries.Select(entry => entry.Text), Has.Some.Contains("was dropped"));
     }
 

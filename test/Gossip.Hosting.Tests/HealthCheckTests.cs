@@ -54,7 +54,7 @@ public sealed class HealthCheckTests
     }
 
     [TestCase("hosted", "", "has the same name")]
-    [TestCase("peer", "other", "its label differs")]
+    [TestCase("peer", "other", "its cluster name (label) differs")]
     public async Task A_new_node_that_a_seed_refuses_is_unhealthy(string name, string label, string reason)
     {
         Cluster peer = await _hosts.StartPeerAsync(name, label);

@@ -32,11 +32,11 @@ internal static class FormerKeys
         [nameof(GossipOptions.AdvertiseHost)] = new(nameof(GossipOptions.AdvertiseEndPoint), (options, reader) =>
             reader.Value<string>(Host, "the name of a host, with or without a port", value => options.AdvertiseHost = value)),
         [nameof(GossipOptions.EnableStreamPings)] = new(nameof(GossipOptions.AllowStreamPing), (options, reader) =>
-            reader.Value<bool>(bool.TryParse, "true or false", value => options.EnableStreamPings = value)),
+            reader.Value<bool>(SettingText.TryParseFlag, "true or false", value => options.EnableStreamPings = value)),
         [nameof(GossipOptions.JoinRetryDelay)] = new(Successor: null, (options, reader) =>
-            reader.Value<TimeSpan>(Parsers.Time, GossipConfiguration.Time, value => options.JoinRetryDelay = value)),
+            reader.Time(value => options.JoinRetryDelay = value)),
         [nameof(GossipOptions.PeerSaveInterval)] = new(Successor: null, (options, reader) =>
-            reader.Value<TimeSpan>(Parsers.Time, GossipConfiguration.Time, value => options.PeerSaveInterval = value)),
+            reader.Time(value => options.PeerSaveInterval = value)),
     };
 
     /// <summary>Returns whether a key is a former one.</summary>
@@ -46,7 +46,7 @@ internal static class FormerKeys
     /// Sets the options that a section contains under former keys. It is a fault if the present key has another value: either may be the one that
     /// an operator has just changed, so neither wins silently.
     /// </summary>
-    public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipOptions options, List<string> faults)
+    public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipOptions options, List<string> faults, List<string>? doubts)
     {
         foreach (IConfigurationSection child in section.GetChildren())
         {
@@ -56,13 +56,13 @@ internal static class FormerKeys
             }
 
             if (child.Value is { } former && key.Successor is not null && section.GetSection(key.Successor) is { Value: { } present } successor
-                && !string.Equals(former, present, StringComparison.OrdinalIgnoreCase))
+                && !string.Equals(SettingText.Clean(former), SettingText.Clean(present), StringComparison.OrdinalIgnoreCase))
             {
                 faults.Add($"{child.Path} is '{former}', but {successor.Path}, which replaces it, is '{present}'; remove one of them");
             }
             else
             {
-                key.Read(options, new SectionReader(child, sources, faults));
+                key.Read(options, new SectionReader(child, sources, faults, doubts));
             }
         }
     }

@@ -10,7 +10,6 @@ internal static class GossipConfiguration
 {
     private const string NamesWithValues = "names with values, such as { \"zone\": \"a\" }";
     private const string Network = "a network such as 10.0.0.0/8";
-    internal const string Time = "a time such as 00:00:30, 00:00:00.5 or, with days, 3.00:00:00";
     private const string Toggle = "true or false";
     internal const string WholeNumber = "a whole number";
     private const int DnsPort = 53;
@@ -18,7 +17,8 @@ internal static class GossipConfiguration
     private static readonly Dictionary<string, Action<GossipOptions, SectionReader>> Options = new(StringComparer.OrdinalIgnoreCase)
     {
         [nameof(GossipOptions.NodeName)] = Text((options, value) => options.NodeName = value),
-        [nameof(GossipOptions.BindEndPoints)] = EndPoints(GossipOptions.DefaultPort, (options, value) => options.BindEndPoints = value),
+        [nameof(GossipOptions.BindEndPoints)] = (options, reader) =>
+            reader.List<IPEndPoint>(Parsers.Listening, "a port, or an address with or without one, such as 7946, localhost:7946 or 10.0.0.5", value => options.BindEndPoints = value),
         [nameof(GossipOptions.SparePorts)] = Number<int>((options, value) => options.SparePorts = value),
         [nameof(GossipOptions.AdvertiseEndPoint)] = (options, reader) =>
             reader.Value<EndPoint>(Parsers.Advertised, "an address or the name of a host, with or without a port", value => options.AdvertiseEndPoint = value),
@@ -27,12 +27,12 @@ internal static class GossipConfiguration
         [nameof(GossipOptions.NameServers)] = EndPoints(DnsPort, (options, value) => options.NameServers = value),
         [nameof(GossipOptions.Seeds)] = (options, reader) =>
             reader.List<string>(Parsers.Text, "an address or a name such as seed.internal:7946", value => options.Seeds = value),
-        [nameof(GossipOptions.Metadata)] = Text((options, value) => options.Metadata = Encoding.UTF8.GetBytes(value)),
+        [nameof(GossipOptions.Metadata)] = (options, reader) => reader.Exactly(value => options.Metadata = Encoding.UTF8.GetBytes(value)),
         [nameof(GossipOptions.Tags)] = (options, reader) => reader.Pairs(NamesWithValues, value => options.Tags = value.ToDictionary()),
         [nameof(GossipOptions.ProtocolVersion)] = Number<byte>((options, value) => options.ProtocolVersion = value),
         [nameof(GossipOptions.ApplicationProtocol)] = (options, reader) => reader.Value<ApplicationProtocol>(
             Parsers.Versions, "the lowest, the highest and the current version, such as 2,5,4", value => options.ApplicationProtocol = value),
-        [nameof(GossipOptions.Label)] = Text((options, value) => options.Label = value),
+        [nameof(GossipOptions.Label)] = (options, reader) => reader.Exactly(value => options.Label = value),
         [nameof(GossipOptions.SkipInboundLabelCheck)] = Flag((options, value) => options.SkipInboundLabelCheck = value),
         [nameof(GossipOptions.VerifyIncoming)] = Flag((options, value) => options.VerifyIncoming = value),
         [nameof(GossipOptions.VerifyOutgoing)] = Flag((options, value) => options.VerifyOutgoing = value),
@@ -68,14 +68,15 @@ internal static class GossipConfiguration
     /// <param name="sources">The configuration of the host, if it has one.</param>
     /// <param name="options">The options to change.</param>
     /// <param name="faults">The list to which a sentence is added for each value that cannot be read. Such an option does not change.</param>
-    public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipOptions options, List<string> faults)
+    /// <param name="doubts">The list to which a sentence is added for each value that is accepted, and may not be what was meant.</param>
+    public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipOptions options, List<string> faults, List<string>? doubts = null)
     {
-        FormerKeys.Bind(section, sources, options, faults);
+        FormerKeys.Bind(section, sources, options, faults, doubts);
         foreach (IConfigurationSection child in section.GetChildren())
         {
             if (Options.TryGetValue(child.Key, out Action<GossipOptions, SectionReader>? read))
             {
-                read(options, new SectionReader(child, sources, faults));
+                read(options, new SectionReader(child, sources, faults, doubts));
             }
         }
     }
@@ -84,10 +85,10 @@ internal static class GossipConfiguration
         (options, reader) => reader.Value<string>(Parsers.Text, "a text", value => assign(options, value));
 
     private static Action<GossipOptions, SectionReader> Flag(Action<GossipOptions, bool> assign) =>
-        (options, reader) => reader.Value<bool>(bool.TryParse, Toggle, value => assign(options, value));
+        (options, reader) => reader.Value<bool>(SettingText.TryParseFlag, Toggle, value => assign(options, value));
 
     private static Action<GossipOptions, SectionReader> Span(Action<GossipOptions, TimeSpan> assign) =>
-        (options, reader) => reader.Value<TimeSpan>(Parsers.Time, Time, value => assign(options, value));
+        (options, reader) => reader.Time(value => assign(options, value));
 
     private static Action<GossipOptions, SectionReader> Number<T>(Action<GossipOptions, T> assign)
         where T : System.Numerics.IBinaryInteger<T> =>

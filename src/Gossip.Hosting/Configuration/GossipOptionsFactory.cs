@@ -1,3 +1,4 @@
+using Gossip.Hosting.Running;
 using Microsoft.Extensions.Options;
 
 namespace Gossip.Hosting.Configuration;
@@ -7,8 +8,11 @@ internal sealed class GossipOptionsFactory(
     IOptionsMonitor<GossipHostingOptions> hosting,
     IEnumerable<IConfigureOptions<GossipOptions>> setups,
     IEnumerable<IPostConfigureOptions<GossipOptions>> postConfigures,
-    IEnumerable<IValidateOptions<GossipOptions>> validations) : OptionsFactory<GossipOptions>(setups, postConfigures, validations)
+    IEnumerable<IValidateOptions<GossipOptions>> validations) : OptionsFactory<GossipOptions>(setups, postConfigures, validations), IOptionsFactory<GossipOptions>
 {
+    /// <summary>At design time nothing of the application runs: it may read a key or a certificate that the machine does not have.</summary>
+    GossipOptions IOptionsFactory<GossipOptions>.Create(string name) => hosting.Get(name).DesignTime ? DesignTimeTools.StandIn() : Create(name);
+
     /// <inheritdoc />
     protected override GossipOptions CreateInstance(string name) => hosting.Get(name).Preset switch
     {

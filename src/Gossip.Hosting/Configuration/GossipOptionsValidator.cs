@@ -47,6 +47,12 @@ internal sealed class GossipOptionsValidator(IServiceProvider services, IOptions
             faults.AddRange(exception.Faults);
         }
 
+        if (faults.Count > 0)
+        {
+            // A misread value may be the cause, and the warnings of a start will not be logged.
+            faults.AddRange(services.GetKeyedServices<ConfigurationSource>(name).SelectMany(source => HostingConfiguration.Doubts(source.Section)));
+        }
+
         return faults.Count == 0
             ? ValidateOptionsResult.Success
             : ValidateOptionsResult.Fail(name.Length == 0 ? faults : faults.Select(fault => $"Cluster '{name}': {fault}"));

@@ -14,21 +14,20 @@ internal static class HostingConfiguration
     {
         [nameof(GossipHostingOptions.Preset)] = (options, reader) => Name<GossipPreset>(reader, value => options.Preset = value),
         [nameof(GossipHostingOptions.ClusterName)] = (options, reader) =>
-            reader.Value<string>(Parsers.Text, "a text", value => options.ClusterName = value),
+            reader.Exactly(value => options.ClusterName = value),
         [nameof(GossipHostingOptions.Application)] = (options, reader) =>
             reader.Value<string>(Parsers.Text, "a text", value => options.Application = value),
         [nameof(GossipHostingOptions.LabelFromClusterName)] = (options, reader) =>
-            reader.Value<bool>(bool.TryParse, "true or false", value => options.LabelFromClusterName = value),
+            reader.Value<bool>(SettingText.TryParseFlag, "true or false", value => options.LabelFromClusterName = value),
         [nameof(GossipHostingOptions.Keys)] = (options, reader) => reader.Secrets(value => options.Keys = [.. value]),
-        [nameof(GossipHostingOptions.SeedFile)] = (options, reader) =>
-            reader.Value<string>(Parsers.Text, "a path", value => options.SeedFile = value),
-        [nameof(GossipHostingOptions.PeerFile)] = (options, reader) =>
-            reader.Value<string>(Parsers.Text, "a path", value => options.PeerFile = value),
+        [nameof(GossipHostingOptions.SeedFile)] = (options, reader) => reader.Path(value => options.SeedFile = value),
+        [nameof(GossipHostingOptions.PeerFile)] = (options, reader) => reader.Path(value => options.PeerFile = value),
+        [nameof(GossipHostingOptions.DesignTime)] = (options, reader) =>
+            reader.Value<bool>(SettingText.TryParseFlag, "true or false", value => options.DesignTime = value),
         [nameof(GossipHostingOptions.Registry)] = (options, reader) =>
             reader.Value<string>(Parsers.Text, "a path, or database", value => options.Registry = Registry.RegistrySetting.Parse(value)),
         [nameof(GossipHostingOptions.OnFault)] = (options, reader) => Name<ClusterFaultBehavior>(reader, value => options.OnFault = value),
-        [nameof(GossipHostingOptions.DrainTime)] = (options, reader) =>
-            reader.Value<TimeSpan>(Parsers.Time, "a time such as 00:00:01", value => options.DrainTime = value),
+        [nameof(GossipHostingOptions.DrainTime)] = (options, reader) => reader.Time(value => options.DrainTime = value),
         [nameof(GossipHostingOptions.DegradedHealthScore)] = (options, reader) =>
             reader.Value<int>(Parsers.Number, "a whole number", value => options.DegradedHealthScore = value),
         [nameof(GossipHostingOptions.AloneStatus)] = (options, reader) => Name<HealthStatus>(reader, value => options.AloneStatus = value),
@@ -38,15 +37,24 @@ internal static class HostingConfiguration
     public static IReadOnlyCollection<string> Names => Options.Keys;
 
     /// <inheritdoc cref="GossipConfiguration.Bind"/>
-    public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipHostingOptions options, List<string> faults)
+    public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipHostingOptions options, List<string> faults, List<string>? doubts = null)
     {
         foreach (IConfigurationSection child in section.GetChildren())
         {
             if (Options.TryGetValue(child.Key, out Action<GossipHostingOptions, SectionReader>? read))
             {
-                read(options, new SectionReader(child, sources, faults));
+                read(options, new SectionReader(child, sources, faults, doubts));
             }
         }
+    }
+
+    /// <summary>Returns a sentence for each setting of a section that is accepted, and may not be what was meant.</summary>
+    public static List<string> Doubts(IConfiguration section)
+    {
+        var doubts = new List<string>();
+        GossipConfiguration.Bind(section, sources: null, new GossipOptions(), [], doubts);
+        Bind(section, sources: null, new GossipHostingOptions(), [], doubts);
+        return doubts;
     }
 
     /// <summary>Returns a sentence for each setting of a section that is not an option, so that typing errors do not go unnoticed.</summary>
@@ -59,7 +67,15 @@ internal static class HostingConfiguration
               && !FormerKeys.Contains(child.Key)
               && !Foreign.Contains(child.Key, StringComparer.OrdinalIgnoreCase)
               && !clusters.Contains(child.Path, StringComparer.OrdinalIgnoreCase)
-        select $"{child.Path} is not an option of a cluster" + (LimitsConfiguration.Options.ContainsKey(child.Key) ? $", but {nameof(GossipOptions.Limits)}:{child.Key} is" : "");
+        select $"{child.Path} is not an option of a cluster" + (FindSimilar(child.Key) is { } meant ? $", but {meant} is" : "");
+
+    /// <summary>Finds the option that differs from a key only in its subsection, in a plural, or in what stands between its words.</summary>
+    private static string? FindSimilar(string key)
+    {
+        static string Stem(string name) => string.Concat(name.Split(':')[^1].Where(char.IsLetter)).ToUpperInvariant().TrimEnd('S');
+        return Names.Concat(GossipConfiguration.Names).Concat(LimitsConfiguration.Options.Keys.Select(limit => $"{nameof(GossipOptions.Limits)}:{limit}"))
+            .FirstOrDefault(name => Stem(name) == Stem(key));
+    }
 
     private static void Name<TEnum>(SectionReader reader, Action<TEnum> assign)
         where TEnum : struct, Enum =>

@@ -1,18 +1,30 @@
 using System.Security;
+using System.Text.RegularExpressions;
 using Gossip.Security;
 using Microsoft.Extensions.Configuration;
 
 namespace Gossip.Hosting.Configuration;
 
-/// <summary>Reads keys from the places that references name. No message contains a text that may be a key.</summary>
-internal static class KeyReference
+/// <summary>Reads keys from the places that references name, for the host and the command. No message contains a text that may be a key.</summary>
+internal static partial class KeyReference
 {
-    private const string Environment = "env:";
-    private const string File = "file:";
-    private const string Configuration = "config:";
-
     /// <summary>A place without a key, so that a later configuration source can switch encryption off.</summary>
     private const string None = "none";
+
+    /// <summary>A path may contain spaces and semicolons, so these separate only in front of another reference.</summary>
+    [GeneratedRegex("""[,]|[;\s](?=["']?(?:env|file|config):)""", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex BetweenReferences { get; }
+
+    /// <summary>Returns the references of a text with several.</summary>
+    public static string[] Split(string text) =>
+        [.. BetweenReferences.Split(SettingText.Clean(text)).Select(part => SettingText.Clean(part.TrimEnd(';', ' '))).Where(part => part.Length > 0)];
+
+    /// <summary>Returns whether a text names a place.</summary>
+    public static bool IsOne(string text) => PartsOf(text) is ("ENV" or "FILE" or "CONFIG", not "");
+
+    /// <summary>Returns whether a text must not be repeated. The name of a variable may be valid Base64 too, but seldom has both cases.</summary>
+    public static bool MayBeKey(string text) =>
+        (text.EndsWith('=') || text.All(char.IsAsciiHexDigit) || (text.Any(char.IsLower) && text.Any(char.IsUpper))) && TryParse(text) is not null;
 
     /// <summary>Reads all keys.</summary>
     /// <param name="references">The references.</param>
@@ -22,70 +34,99 @@ internal static class KeyReference
     public static Keyring? Read(IEnumerable<string> references, IConfiguration? configuration, List<string> faults)
     {
         var keys = new List<byte[]>();
-        bool isComplete = true;
-        foreach ((int index, string reference) in references.Index())
+        int faultsBefore = faults.Count;
+        foreach ((int index, string? reference) in references.Index())
         {
-            if (string.Equals(reference, None, StringComparison.OrdinalIgnoreCase))
+            try
             {
-                continue;
+                keys.AddRange(None.Equals(SettingText.Clean(reference ?? ""), StringComparison.OrdinalIgnoreCase) ? [] : Read(reference ?? "", configuration));
             }
-
-            string name = $"{nameof(GossipHostingOptions.Keys)}:{index}";
-            if (TryRead(reference, name, configuration, faults) is { } key)
+            catch (FormatException exception)
             {
-                keys.Add(key);
-            }
-            else
-            {
-                isComplete = false;
+                faults.Add($"{nameof(GossipHostingOptions.Keys)}:{index} {exception.Message}");
             }
         }
 
-        return isComplete && keys.Count > 0 ? new Keyring(keys[0], keys[1..]) : null;
+        return faults.Count == faultsBefore && keys.Count > 0 ? new Keyring(keys[0], keys[1..]) : null;
     }
 
-    private static byte[]? TryRead(string? reference, string name, IConfiguration? configuration, List<string> faults)
+    /// <summary>Reads the keys at one place; at least one.</summary>
+    /// <exception cref="FormatException">There is none. The message continues a sentence that begins with the name of the setting.</exception>
+    public static byte[][] Read(string reference, IConfiguration? configuration)
     {
+        const string Cure = "Set it to a key, the same on all instances; `openssl rand -base64 32` makes one";
+        (string kind, string place) = PartsOf(reference);
+        string text = IsOne(reference) ? Find(kind, place, configuration) ?? throw new FormatException(kind switch
+        {
+            _ when MayBeKey(place) => "has a key where the name of its place belongs. Write the name, without a $ that the shell expands",
+            "ENV" when place[0] is '$' or '%' => $"refers to the environment variable {place}, which is not set. Write the name alone, as in env:GOSSIP_KEY",
+            "ENV" => $"refers to the environment variable {place}, which is not set. {Cure}",
+            _ => $"refers to {place} in the configuration, which does not exist. {Cure}",
+        }) : throw new FormatException("is not a reference, allowed is env:NAME, file:/path, config:Some:Key or none; do not put the key itself here");
         try
         {
-            return Find(reference, configuration, out string fault) is { } text ? Keyring.ParseKey(text) : Fault(fault);
+            return Parse(text);
         }
         catch (FormatException exception)
         {
-            return Fault($"does not refer to a key. {exception.Message.TrimEnd('.')}");
+            throw new FormatException(
+                SettingText.Clean(text) is "" ? $"refers to {place}, which is empty. {Cure}"
+                : None.Equals(SettingText.Clean(text), StringComparison.OrdinalIgnoreCase) ? $"refers to {place}, which is none. That word belongs in place of the reference. Otherwise: {Cure}"
+                : $"does not refer to a key. {exception.Message.TrimEnd('.')}",
+                exception);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SecurityException or ArgumentException or NotSupportedException)
+    }
+
+    /// <summary>Parses one key, or several: on lines with comments, or in the JSON array that is the keyring file of Serf, Consul and Nomad.</summary>
+    /// <exception cref="FormatException">There is no key, or something else.</exception>
+    public static byte[][] Parse(string text)
+    {
+        if (TryParse(text) is { } single)
         {
-            return Fault($"refers to a file that cannot be read. {exception.Message.TrimEnd('.')}");
+            return [single];
         }
 
-        byte[]? Fault(string fault)
+        string[] lines = [.. text.Split('\r', '\n').Select(line => SettingText.Trim(line.Split('#')[0]).Trim('[', ']')).Where(line => line.Length > 0)];
+        byte[][] keys = [.. lines.SelectMany(line => TryParse(line) is { } key ? [key] : ParseList(line))];
+        return keys.Length > 0 ? keys : [Keyring.ParseKey("")];
+    }
+
+    /// <summary>A passphrase is explained as a whole, not by its first word.</summary>
+    private static IEnumerable<byte[]> ParseList(string line)
+    {
+        byte[]?[] keys = [.. line.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(TryParse)];
+        return keys.Contains(null) ? [Keyring.ParseKey(line)] : keys.OfType<byte[]>();
+    }
+
+    private static byte[]? TryParse(string text)
+    {
+        try
         {
-            faults.Add($"{name} {fault}");
+            return Keyring.ParseKey(text);
+        }
+        catch (FormatException)
+        {
             return null;
         }
     }
 
-    private static string? Find(string? reference, IConfiguration? configuration, out string fault)
+    private static (string Kind, string Place) PartsOf(string reference) =>
+        SettingText.Clean(reference).Split(':', 2) is [string kind, string place] ? (kind.ToUpperInvariant(), SettingText.Clean(place)) : ("", "");
+
+    private static string? Find(string kind, string place, IConfiguration? configuration)
     {
-        fault = "is not a reference, allowed is env:NAME, file:/path, config:Some:Key or none; do not put the key itself here";
-        if (After(reference, Environment) is { } variable)
+        try
         {
-            fault = $"refers to the environment variable {variable}, which is not set; the value none switches encryption off";
-            return System.Environment.GetEnvironmentVariable(variable);
+            return kind switch
+            {
+                "ENV" => Environment.GetEnvironmentVariable(place),
+                "FILE" => File.ReadAllText(place),
+                _ => configuration?[place],
+            };
         }
-
-        if (After(reference, Configuration) is { } key)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SecurityException or ArgumentException or NotSupportedException)
         {
-            fault = $"refers to {key} in the configuration, which does not exist";
-            return configuration?[key];
+            throw new FormatException($"refers to a file that cannot be read. {(MayBeKey(place) ? "Its path looks like a key" : exception.Message.TrimEnd('.'))}");
         }
-
-        return After(reference, File) is { } path ? System.IO.File.ReadAllText(path) : null;
     }
-
-    private static string? After(string? reference, string prefix) =>
-        reference is not null && reference.Length > prefix.Length && reference.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
-            ? reference[prefix.Length..].Trim()
-            : null;
 }

@@ -9,12 +9,12 @@ internal static class LimitsConfiguration
         [nameof(GossipLimits.MaximumMembers)] = Number<int>((limits, value) => limits.MaximumMembers = value),
         [nameof(GossipLimits.HandoffQueueDepth)] = Number<int>((limits, value) => limits.HandoffQueueDepth = value),
         [nameof(GossipLimits.InboxDepth)] = Number<int>((limits, value) => limits.InboxDepth = value),
-        [nameof(GossipLimits.MaximumInboxBytes)] = Number<long>((limits, value) => limits.MaximumInboxBytes = value),
+        [nameof(GossipLimits.MaximumInboxBytes)] = Size((limits, value) => limits.MaximumInboxBytes = value),
         [nameof(GossipLimits.BroadcastQueueDepth)] = Number<int>((limits, value) => limits.BroadcastQueueDepth = value),
         [nameof(GossipLimits.PacketBufferSize)] = Number<int>((limits, value) => limits.PacketBufferSize = value),
         [nameof(GossipLimits.MaximumStreams)] = Number<int>((limits, value) => limits.MaximumStreams = value),
         [nameof(GossipLimits.MaximumStreamsOfOneSource)] = Number<int>((limits, value) => limits.MaximumStreamsOfOneSource = value),
-        [nameof(GossipLimits.MaximumStreamMemory)] = Number<long>((limits, value) => limits.MaximumStreamMemory = value),
+        [nameof(GossipLimits.MaximumStreamMemory)] = Size((limits, value) => limits.MaximumStreamMemory = value),
         [nameof(GossipLimits.MaximumPushPulls)] = Number<int>((limits, value) => limits.MaximumPushPulls = value),
         [nameof(GossipLimits.JoinParallelism)] = Number<int>((limits, value) => limits.JoinParallelism = value),
         [nameof(GossipLimits.JoinRetryMaximumDelay)] = Span((limits, value) => limits.JoinRetryMaximumDelay = value),
@@ -27,7 +27,10 @@ internal static class LimitsConfiguration
     };
 
     private static Action<GossipLimits, SectionReader> Span(Action<GossipLimits, TimeSpan> assign) =>
-        (limits, reader) => reader.Value<TimeSpan>(Parsers.Time, GossipConfiguration.Time, value => assign(limits, value));
+        (limits, reader) => reader.Time(value => assign(limits, value));
+
+    private static Action<GossipLimits, SectionReader> Size(Action<GossipLimits, long> assign) =>
+        (limits, reader) => reader.Value<long>(SettingText.TryParseSize, "a size such as 500000, 64KiB, 100MB or 1GiB", value => assign(limits, value));
 
     private static Action<GossipLimits, SectionReader> Number<T>(Action<GossipLimits, T> assign)
         where T : System.Numerics.IBinaryInteger<T> =>

@@ -14,17 +14,28 @@ internal static class Parsers
         return true;
     }
 
-    /// <summary>
-    /// A time with colons. .NET reads a plain number as days, and "24:00:00" as 24 days. Both are almost always mistakes; a day is "1.00:00:00".
-    /// </summary>
-    public static bool Time(string text, out TimeSpan value)
+    /// <summary>A time. Hours and minutes alone have always been accepted here; <see cref="DoubtAboutTime"/> warns of them.</summary>
+    public static bool Time(string text, out TimeSpan value) => SettingText.TryParseTime(text.Count(letter => letter == ':') == 1 ? $"{text}:00" : text, out value);
+
+    /// <summary>Returns what is doubtful about a time such as "00:05", which may be meant as minutes and seconds; otherwise null.</summary>
+    public static string? DoubtAboutTime(string text) =>
+        text.Count(letter => letter == ':') == 1 && Time(text, out TimeSpan time) && time > TimeSpan.Zero
+            ? string.Create(CultureInfo.InvariantCulture, $"is read as hours and minutes. Write {time.TotalMinutes}m if you mean that, or {time.TotalMinutes}s if you mean seconds")
+            : null;
+
+    /// <summary>Writes out the short forms of an address to listen on: 7950, :7950, *:7950 and localhost:7950. Other texts stay as they are.</summary>
+    public static string WithAddress(string text) => text.ToUpperInvariant().Split(':') switch
     {
-        value = default;
-        string first = text.Split(':')[0].Trim();
-        return first.Length < text.Trim().Length
-            && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out value)
-            && !(int.TryParse(first, CultureInfo.InvariantCulture, out int hours) && Math.Abs(hours) >= 24);
-    }
+        [[_, ..] port] when port.All(char.IsAsciiDigit) => $"{IPAddress.Any}:{port}",
+        ["*" or "+"] => $"{IPAddress.Any}",
+        ["" or "*" or "+", string port] => $"{IPAddress.Any}:{port}",
+        ["LOCALHOST"] => $"{IPAddress.Loopback}",
+        ["LOCALHOST", string port] => $"{IPAddress.Loopback}:{port}",
+        _ => text,
+    };
+
+    /// <summary>An endpoint to listen on.</summary>
+    public static bool Listening(string text, [MaybeNullWhen(false)] out IPEndPoint value) => TryParseEndPoint(WithAddress(text), GossipOptions.DefaultPort, out value);
 
     /// <summary>The name of an enumeration value.</summary>
     public static bool Name<TEnum>(string text, out TEnum value)

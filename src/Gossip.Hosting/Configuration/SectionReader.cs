@@ -13,9 +13,10 @@ internal delegate bool Parse<T>(string text, [MaybeNullWhen(false)] out T value)
 /// <param name="section">The option.</param>
 /// <param name="sources">The configuration of the host, if it has one. Shows which source takes precedence.</param>
 /// <param name="faults">The list to which faults are added.</param>
-internal readonly struct SectionReader(IConfigurationSection section, IConfigurationRoot? sources, List<string> faults)
+/// <param name="doubts">The list to which a sentence is added for each value that is accepted, and may not be what was meant.</param>
+internal readonly struct SectionReader(IConfigurationSection section, IConfigurationRoot? sources, List<string> faults, List<string>? doubts = null)
 {
-    /// <summary>Reads one value.</summary>
+    /// <summary>Reads one value, without the white space and the quotes around it.</summary>
     /// <param name="parse">Parses the value.</param>
     /// <param name="allowed">A description of the allowed values, for the message.</param>
     /// <param name="assign">Receives the value.</param>
@@ -31,13 +32,37 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
         }
     }
 
+    /// <summary>Reads a text as it is. Other nodes compare it, and those of earlier versions do not trim it.</summary>
+    public void Exactly(Action<string> assign)
+    {
+        string? text = section.Value;
+        Value<string>(Parsers.Text, "a text", _ => assign(text!));
+    }
+
+    /// <summary>Reads the path of a file. A file whose name really has stray characters is still found.</summary>
+    public void Path(Action<string> assign)
+    {
+        string? text = section.Value;
+        Value<string>(Parsers.Text, "a path", path => assign(File.Exists(text) ? text : path));
+    }
+
+    /// <summary>Reads a time.</summary>
+    public void Time(Action<TimeSpan> assign)
+    {
+        Value(Parsers.Time, "a time such as 30s, 500ms, 2m, 00:00:30 or, with days, 3.00:00:00", assign);
+        if (SettingText.Clean(section.Value ?? "") is var text && Parsers.DoubtAboutTime(text) is { } doubt)
+        {
+            doubts?.Add($"{section.Path} is '{text}', which {doubt}");
+        }
+    }
+
     /// <summary>
-    /// Reads a list: an array, or one text with commas, as in environment variables. An empty array or text is an empty list, which is
+    /// Reads a list: an array, or one text with separators, as in environment variables. An empty array or text is an empty list, which is
     /// different from a missing list.
     /// </summary>
     public void List<T>(Parse<T> parse, string allowed, Action<IReadOnlyList<T>> assign)
     {
-        if (!IsThere || Texts() is not { } texts)
+        if (!IsThere || Texts(SettingText.List) is not { } texts)
         {
             return;
         }
@@ -73,7 +98,7 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
     /// </summary>
     public void Secrets(Action<IReadOnlyList<string>> assign)
     {
-        if (!IsThere || Texts() is not { } texts)
+        if (!IsThere || Texts(KeyReference.Split) is not { } texts)
         {
             return;
         }
@@ -100,7 +125,7 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
         }
         else if (children.Length > 0)
         {
-            assign([.. children.Select(child => KeyValuePair.Create(child.Key, child.Value!))]);
+            assign([.. children.Select(child => KeyValuePair.Create(child.Key, SettingText.Trim(child.Value!)))]);
         }
     }
 
@@ -118,7 +143,7 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
         {
             if (known.TryGetValue(child.Key, out Action<T, SectionReader>? read))
             {
-                read(options, new SectionReader(child, sources, faults));
+                read(options, new SectionReader(child, sources, faults, doubts));
             }
             else
             {
@@ -134,7 +159,7 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
     /// setting of a file, the later source takes precedence.
     /// </summary>
     /// <returns>The path and text of each element, or <see langword="null"/> if it is unknown which source takes precedence.</returns>
-    private IReadOnlyList<(string Path, string? Text)>? Texts()
+    private IReadOnlyList<(string Path, string? Text)>? Texts(Func<string, string[]> split)
     {
         IConfigurationSection[] children = [.. section.GetChildren()];
         bool isText = children.Length == 0;
@@ -151,9 +176,13 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
 
         string path = section.Path;
         return isText
-            ? [.. (section.Value ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(text => (path, (string?)text))]
-            : [.. children.Select(child => (child.Path, child.Value))];
+            ? [.. split(section.Value ?? "").Select(text => (path, (string?)text))]
+            : [.. children.SelectMany(child => Elements(child.Value, split).Select(text => (child.Path, text)))];
     }
+
+    /// <summary>An element of an array may be a list itself, unless it has a slash: a path, and the node's name in a seed, may contain anything.</summary>
+    private static string?[] Elements(string? text, Func<string, string[]> split) =>
+        text is not null && !text.AsSpan().ContainsAny('/', '\\') && split(text) is [_, _, ..] several ? several : new string?[] { text };
 
     private bool? IsTextTheLatest()
     {
@@ -172,12 +201,12 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
 
     private bool TryParse<T>(string path, string text, Parse<T> parse, string allowed, [MaybeNullWhen(false)] out T value)
     {
-        if (parse(text, out value))
+        if (parse(SettingText.Clean(text), out value))
         {
             return true;
         }
 
-        faults.Add($"{path} is '{text}', allowed is {allowed}");
+        faults.Add($"{path} is '{SettingText.Show(text)}', allowed is {allowed}");
         return false;
     }
 }

@@ -4,7 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Gossip.Hosting.Running;
 
 /// <summary>The injectable services of a cluster, before and after its node has started.</summary>
-internal sealed class ClusterAccessor(string name) : IClusterAccessor, IClusterView
+/// <param name="name">The name under which the cluster was added.</param>
+/// <param name="waiting">Called when a caller has to wait for the start.</param>
+internal sealed class ClusterAccessor(string name, Action waiting) : IClusterAccessor, IClusterView
 {
     private readonly TaskCompletionSource<Cluster> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -36,7 +38,15 @@ internal sealed class ClusterAccessor(string name) : IClusterAccessor, IClusterV
     public static string Describe(string name) => name.Length == 0 ? "the cluster" : $"the cluster '{name}'";
 
     /// <inheritdoc />
-    public Task<Cluster> WaitUntilStartedAsync(CancellationToken cancellationToken = default) => _started.Task.WaitAsync(cancellationToken);
+    public Task<Cluster> WaitUntilStartedAsync(CancellationToken cancellationToken = default)
+    {
+        if (!_started.Task.IsCompleted)
+        {
+            waiting();
+        }
+
+        return _started.Task.WaitAsync(cancellationToken);
+    }
 
     /// <inheritdoc />
     public bool TryGetMember(string name, [NotNullWhen(true)] out Member? member)

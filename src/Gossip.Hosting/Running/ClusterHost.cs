@@ -1,6 +1,8 @@
+using System.Net.Sockets;
 using Gossip.Hosting.Configuration;
 using Gossip.Hosting.Handlers;
 using Gossip.Hosting.Registry;
+using Gossip.Transports;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -36,6 +38,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     private bool _hasBegun;
     private bool _isHostOld;
     private bool _hasGivenUp;
+    private Task? _standingIn;
     private Task? _leaving;
     private int _disposals;
 
@@ -49,32 +52,34 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category));
     }
 
+    /// <summary>Tools such as <c>dotnet ef</c> use the services without starting the host. So there, the first caller that waits starts the node.</summary>
+    public static void StartOnDemand(IServiceProvider services, string name)
+    {
+        if (services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(name).DesignTime)
+        {
+            ClusterHost host = services.GetRequiredKeyedService<ClusterHost>(name);
+            lock (host._gate)
+            {
+                host._standingIn ??= host.StartClusterAsync(CancellationToken.None);
+            }
+        }
+    }
+
     /// <inheritdoc />
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public Task StartingAsync(CancellationToken cancellationToken)
     {
         _hasBegun = true;
+        StartOnDemand(_services, _name);
+        return _standingIn ?? StartClusterAsync(cancellationToken);
+    }
+
+    private async Task StartClusterAsync(CancellationToken cancellationToken)
+    {
         try
         {
             _options = _services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(_name);
             _hosting = _services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(_name);
-            foreach (ConfigurationSource source in _services.GetKeyedServices<ConfigurationSource>(_name))
-            {
-                if (source.Section is IConfigurationSection section && !section.Exists())
-                {
-                    _log.SectionIsEmpty(section.Path, _accessor.Description);
-                }
-            }
-
-            if (_options.Label.Length == 0 && _hosting.LabelFromClusterName)
-            {
-                _log.HasNoLabel(_accessor.Description);
-            }
-
-            if (_options is { Seeds.Count: 0, SeedProvider: null, PeerStore: null })
-            {
-                _log.HasNoSeeds(_accessor.Description);
-            }
-
+            LogAdvice();
             Cluster cluster = await StartNodeAsync(cancellationToken).ConfigureAwait(false);
             _supervision = SuperviseAsync(cluster);
             _accessor.Started(cluster);
@@ -195,6 +200,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             return;
         }
 
+        await (_standingIn ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         bool isStopped = _isStopping;
         _isStopping = true;
         _accessor.Abandoned();
@@ -216,6 +222,38 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         }
     }
 
+    private void LogAdvice()
+    {
+        if (_hosting.DesignTime)
+        {
+            _log.IsDesignTime(_accessor.Description);
+            return;
+        }
+
+        foreach (ConfigurationSource source in _services.GetKeyedServices<ConfigurationSource>(_name))
+        {
+            if (source.Section is IConfigurationSection section && !section.Exists())
+            {
+                _log.SectionIsEmpty(section.Path, _accessor.Description);
+            }
+
+            foreach (string doubt in HostingConfiguration.Doubts(source.Section))
+            {
+                _log.SettingIsDoubtful(doubt);
+            }
+        }
+
+        if (_options.Label.Length == 0 && _hosting.LabelFromClusterName)
+        {
+            _log.HasNoLabel(_accessor.Description);
+        }
+
+        if (_options is { Seeds.Count: 0, SeedProvider: null, PeerStore: null })
+        {
+            _log.HasNoSeeds(_accessor.Description);
+        }
+    }
+
     /// <summary>
     /// Uses the cancellation token of the start only for the start. If the node kept it, the node would leave as soon as the host begins to
     /// stop, in any order.
@@ -224,7 +262,18 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     {
         using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(
             static source => ((CancellationTokenSource)source!).Cancel(), _givingUp);
-        return await Cluster.StartAsync(_options, _givingUp.Token).ConfigureAwait(false);
+        try
+        {
+            return await Cluster.StartAsync(_options, _givingUp.Token).ConfigureAwait(false);
+        }
+        catch (TransportException exception) when (exception.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } cause)
+        {
+            throw new TransportException(
+                $"{exception.Message} If this application runs twice on this machine, or in several tests, each instance needs its own port and its own name, "
+                + "and the first one as a seed: Gossip__BindEndPoints=127.0.0.1:0 (a free port), Gossip__NodeName=second, Gossip__Seeds=localhost:7946. "
+                + "In Development and in tests, builder.AddGossip() of the package Gossip.AspNetCore needs none of these.",
+                cause);
+        }
     }
 
     /// <summary>

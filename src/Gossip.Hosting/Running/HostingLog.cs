@@ -9,7 +9,7 @@ internal sealed partial class HostingLog(ILogger logger)
 
     [LoggerMessage(
         100, LogLevel.Warning,
-        "The node of {Cluster} has no label, so it may mix with nodes of another cluster. Set ClusterName for a new cluster. Do not add it to a running cluster: nodes with and without a label ignore each other. If you want no label, set LabelFromClusterName to false")]
+        "The node of {Cluster} has no cluster name, so it may mix with nodes of another cluster. Set ClusterName for a new cluster. Do not add it to a running cluster: nodes with and without one ignore each other. If you want none, set LabelFromClusterName to false")]
     public partial void HasNoLabel(string cluster);
 
     [LoggerMessage(101, LogLevel.Critical, "The node of {Cluster} failed and is down; {Consequence}")]
@@ -29,6 +29,12 @@ internal sealed partial class HostingLog(ILogger logger)
 
     [LoggerMessage(106, LogLevel.Information, "The node of {Cluster} has no seeds, so it waits until another node joins it. To find others, set Seeds")]
     public partial void HasNoSeeds(string cluster);
+
+    [LoggerMessage(107, LogLevel.Information, "A design-time tool has loaded this application, so {Cluster} is not joined, and no port is opened")]
+    public partial void IsDesignTime(string cluster);
+
+    [LoggerMessage(108, LogLevel.Warning, "{Doubt}")]
+    public partial void SettingIsDoubtful(string doubt);
 
     [LoggerMessage(110, LogLevel.Error, "{Handler} failed to handle {Change}")]
     public partial void EventHandlerFailed(string handler, NodeEvent change, Exception exception);

@@ -1,11 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Hosting;
 using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Jobs.Running;
 
 /// <summary>Runs a job in the host, which treats its exceptions as those of any background service.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The source has no timer, and a host may be stopped again after its disposal.")]
-internal sealed class JobHost(Job job) : BackgroundService
+internal sealed class JobHost(Job job, GossipHostingOptions hosting) : BackgroundService
 {
     private readonly CancellationTokenSource _aborting = new();
 
@@ -23,5 +24,6 @@ internal sealed class JobHost(Job job) : BackgroundService
         _aborting.Cancel();
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => job.RunAsync(stoppingToken, _aborting.Token);
+    /// <summary>At design time the node is alone, and would take every job beside the real cluster.</summary>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => hosting.DesignTime ? Task.CompletedTask : job.RunAsync(stoppingToken, _aborting.Token);
 }

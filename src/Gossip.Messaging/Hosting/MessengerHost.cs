@@ -9,11 +9,22 @@ namespace Gossip.Messaging.Hosting;
 /// Runs a messenger in the host. It starts right after the node, and the host goes on when it is ready. It stops after all other services, before
 /// the node.
 /// </summary>
-internal sealed class MessengerHost(string name, IServiceProvider services) : IHostedLifecycleService, IMessengerAccessor, IClusterReadiness, IAsyncDisposable
+internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccessor, IClusterReadiness, IAsyncDisposable
 {
+    private readonly string _name;
+    private readonly IServiceProvider _services;
     private readonly TaskCompletionSource<Messenger> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Lazy<Messenger> _messenger = new(() => Messenger.Create(
-        services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(name), services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(name)));
+    private readonly Lazy<Messenger> _messenger;
+    private readonly Lock _gate = new();
+    private Task? _opening;
+
+    public MessengerHost(string name, IServiceProvider services)
+    {
+        (_name, _services) = (name, services);
+        _messenger = new(Create);
+    }
+
+    private bool IsDesignTime => _services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(_name).DesignTime;
 
     /// <inheritdoc />
     public Messenger? Current => _started.Task.IsCompletedSuccessfully ? _messenger.Value : null;
@@ -30,30 +41,26 @@ internal sealed class MessengerHost(string name, IServiceProvider services) : IH
     };
 
     /// <inheritdoc />
-    public Task<Messenger> WaitUntilStartedAsync(CancellationToken cancellationToken = default) => _started.Task.WaitAsync(cancellationToken);
+    public Task<Messenger> WaitUntilStartedAsync(CancellationToken cancellationToken = default)
+    {
+        if (!_started.Task.IsCompleted && IsDesignTime)
+        {
+            OpenOnDemand();
+        }
+
+        return _started.Task.WaitAsync(cancellationToken);
+    }
 
     /// <inheritdoc />
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        try
+        if (IsDesignTime)
         {
-            Cluster cluster = await services.GetRequiredKeyedService<IClusterAccessor>(name).WaitUntilStartedAsync(cancellationToken);
-            foreach (SharedPart part in services.GetKeyedServices<SharedPart>(name))
-            {
-                part.Open(services, Messenger);
-            }
-
-            // The container disposes in the reverse order of creation. So this stops the messenger before the node, even if it was injected earlier.
-            _ = services.GetRequiredKeyedService<EarlyDisposal>(name);
-            Messenger.Attach(cluster);
-            _started.TrySetResult(Messenger);
+            await WaitUntilStartedAsync(cancellationToken);
         }
-        catch (Exception exception)
+        else
         {
-            _started.TrySetException(exception);
-            // Marks the exception as observed, because the host reports it as well.
-            _ = _started.Task.Exception;
-            throw;
+            await OpenAsync(cancellationToken);
         }
 
         await Messenger.WaitUntilReadyAsync(cancellationToken);
@@ -78,9 +85,70 @@ internal sealed class MessengerHost(string name, IServiceProvider services) : IH
     public async ValueTask DisposeAsync()
     {
         _started.TrySetCanceled();
+        await (_opening ?? Task.CompletedTask);
         if (_messenger.IsValueCreated)
         {
             await _messenger.Value.DisposeAsync();
+        }
+    }
+
+    private Messenger Create()
+    {
+        GossipOptions node = _services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(_name);
+        MessengerOptions options = _services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(_name);
+        if (IsDesignTime)
+        {
+            options = options with { UsesFiles = false };
+            OpenOnDemand();
+        }
+
+        return Messenger.Create(node, options);
+    }
+
+    /// <summary>Tools such as <c>dotnet ef</c> use the services without starting the host. So there, the messenger starts when it is first needed.</summary>
+    private void OpenOnDemand()
+    {
+        lock (_gate)
+        {
+            _opening ??= OpenLaterAsync();
+        }
+
+        async Task OpenLaterAsync()
+        {
+            // The caller may be the constructor of a part.
+            await Task.Yield();
+            try
+            {
+                await OpenAsync(CancellationToken.None);
+            }
+            catch (Exception) when (_started.Task.IsCompleted)
+            {
+                return; // the callers that wait for the start get it
+            }
+        }
+    }
+
+    private async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            Cluster cluster = await _services.GetRequiredKeyedService<IClusterAccessor>(_name).WaitUntilStartedAsync(cancellationToken);
+            foreach (SharedPart part in _services.GetKeyedServices<SharedPart>(_name))
+            {
+                part.Open(_services, Messenger);
+            }
+
+            // The container disposes in the reverse order of creation. So this stops the messenger before the node, even if it was injected earlier.
+            _ = _services.GetRequiredKeyedService<EarlyDisposal>(_name);
+            Messenger.Attach(cluster);
+            _started.TrySetResult(Messenger);
+        }
+        catch (Exception exception)
+        {
+            _started.TrySetException(exception);
+            // Marks the exception as observed, because the host reports it as well.
+            _ = _started.Task.Exception;
+            throw;
         }
     }
 

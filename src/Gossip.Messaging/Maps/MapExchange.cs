@@ -40,6 +40,9 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <summary>Called with each new map, whose load has begun. Decides when that is over.</summary>
     public Action<MapReplica> Opened { get; init; } = replica => replica.IsLoaded = true;
 
+    /// <inheritdoc cref="MessengerOptions.UsesFiles"/>
+    public bool UsesFiles { get; init; } = true;
+
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
 
@@ -233,7 +236,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a file, the map starts.")]
     private MapFile? Load(MapReplica replica, string? path)
     {
-        if (path is null)
+        if (path is null || !UsesFiles)
         {
             return null;
         }

@@ -27,10 +27,10 @@ internal sealed class PublishedSection(IConfiguration section) : IPublicationSou
 
     private static IReadOnlyList<PublishedEndpoint> Read(IConfigurationSection service)
     {
-        string[] texts = (service.Value ?? "").Split(',', StringSplitOptions.TrimEntries);
+        string[] texts = SettingText.List(service.Value ?? "");
         IReadOnlyList<PublishedEndpoint> endpoints = ServiceRecord.Read(
             Encoding.UTF8.GetBytes($"svc1;{service.Key.ToLowerInvariant()}={string.Join(',', texts).ToLowerInvariant()}"));
-        return endpoints.Count == texts.Length
+        return endpoints.Count == texts.Length && texts.Length > 0
             ? endpoints
             : throw new ArgumentException(
                 $"{service.Path} is '{service.Value}', allowed are endpoints such as http:8080 or admin/http:9000, separated by commas, "

@@ -18,7 +18,7 @@ public sealed class FaultTests
             ("Gossip:Limits:LeaveTimeout", "30"),
             ("Gossip:GossipNodes", "many"),
             ("Gossip:EnableCompression", "perhaps"),
-            ("Gossip:BindEndPoints:0", "localhost"),
+            ("Gossip:BindEndPoints:0", "web-1"),
             ("Gossip:AllowedNetworks:0", "10.0.0.0/99"),
             ("Gossip:ApplicationProtocol", "2,5"),
             ("Gossip:Preset", "Moon"),
@@ -30,17 +30,17 @@ public sealed class FaultTests
             ("Gossip:RestartTime", "00:00:03"),
             ("Gossip:DegradedHealthScore", "99"),
             ("Gossip:DrainTime", "01:00:00"),
-            ("Gossip:Seeds", "two words"),
+            ("Gossip:Seeds", "web:http"),
             ("Gossip:Keys:0", "env:GOSSIP_TEST_NO_SUCH_VARIABLE"));
 
         string[] named =
         [
             "Gossip:ProbeInterval is 'soon'", "Gossip:Limits:LeaveTimeout is '30'", "Gossip:GossipNodes is 'many'", "Gossip:EnableCompression is 'perhaps'",
-            "Gossip:BindEndPoints:0 is 'localhost'", "Gossip:AllowedNetworks:0 is '10.0.0.0/99'", "Gossip:ApplicationProtocol is '2,5'",
+            "Gossip:BindEndPoints:0 is 'web-1'", "Gossip:AllowedNetworks:0 is '10.0.0.0/99'", "Gossip:ApplicationProtocol is '2,5'",
             "Gossip:Preset is 'Moon'", "Gossip:AddressFamilyPreference is '7'", "Gossip:MetricTags is 'zone'", "Gossip:NodeName is a section",
             "Gossip:GosipNodes is not an option of a cluster", "Gossip:Limits:MaximumMember is not an option of a cluster",
             "Gossip:RestartTime is not an option of a cluster, but Limits:RestartTime is", "Limits.MaximumStreams is 0, allowed is 1 to 65535",
-            "DegradedHealthScore is 99", "DrainTime is 01:00:00", "Seeds is 'two words'", "IndirectChecks is 999",
+            "DegradedHealthScore is 99", "DrainTime is 01:00:00", "Seeds is 'web:http'", "IndirectChecks is 999",
             "Keys:0 refers to the environment variable GOSSIP_TEST_NO_SUCH_VARIABLE",
         ];
         Assert.Multiple(() =>
@@ -81,10 +81,10 @@ public sealed class FaultTests
     [TestCase("::1", "[::1]:7946")]
     [TestCase("[::1]:80", "[::1]:80")]
     [TestCase("[::1]", "[::1]:7946")]
-    [TestCase("1", null)]
+    [TestCase("99999", null)]
     [TestCase("10.1", null)]
     [TestCase("10.0.0.1:99999", null)]
-    [TestCase("localhost:80", null)]
+    [TestCase("web-1:80", null)]
     public void An_endpoint_is_an_address_with_or_without_a_port(string text, string? endPoint)
     {
         using IHost host = Build(options => { }, ("Gossip:BindEndPoints", text));

@@ -18,6 +18,7 @@ public sealed class HostingBindingTests
         [nameof(GossipHostingOptions.SeedFile)] = "/etc/seeds",
         [nameof(GossipHostingOptions.PeerFile)] = "/var/peers",
         [nameof(GossipHostingOptions.Registry)] = "/mnt/registry",
+        [nameof(GossipHostingOptions.DesignTime)] = "True",
         [nameof(GossipHostingOptions.OnFault)] = "Report",
         [nameof(GossipHostingOptions.DrainTime)] = "00:00:02",
         [nameof(GossipHostingOptions.DegradedHealthScore)] = "6",

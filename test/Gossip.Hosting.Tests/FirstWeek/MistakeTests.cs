@@ -20,11 +20,11 @@ public sealed class MistakeTests
 
     private static IEnumerable<TestCaseData> Strangers =>
     [
-        new(Key, OtherKey, "shop", "this node has a key and the label 'shop'", "No key of this node decrypts") { TestName = "Another key" },
-        new(Key, null, "shop", "this node has no key and the label 'shop'", "The message is not encrypted") { TestName = "No key at the node that joins" },
-        new(null, Key, "shop", "this node has a key and the label 'shop'", "this node has no key") { TestName = "No key at the seed" },
-        new(Key, Key, "shopp", "this node has a key and the label 'shopp'", "The label is not that of this cluster") { TestName = "Another label" },
-        new(Key, Key, "", "this node has a key and no label", "The label of the cluster is missing") { TestName = "No label" },
+        new(Key, OtherKey, "shop", "this node has a key and the cluster name 'shop'", "No key of this node decrypts") { TestName = "Another key" },
+        new(Key, null, "shop", "this node has no key and the cluster name 'shop'", "The message is not encrypted") { TestName = "No key at the node that joins" },
+        new(null, Key, "shop", "this node has a key and the cluster name 'shop'", "this node has no key") { TestName = "No key at the seed" },
+        new(Key, Key, "shopp", "this node has a key and the cluster name 'shopp'", "The cluster name (label) is not that of this cluster") { TestName = "Another label" },
+        new(Key, Key, "", "this node has a key and no cluster name", "The cluster name (label) is missing") { TestName = "No label" },
     ];
 
     [TearDown]
@@ -127,7 +127,7 @@ public sealed class MistakeTests
         IPEndPoint taken = (await StartAsync("a", null, "shop")).Cluster().LocalMember.EndPoint;
         IHost second = _hosts.Build(services => services.AddGossip(options => options.BindEndPoints = [taken]));
 
-        Assert.That(() => second.StartAsync(), Throws.TypeOf<TransportException>().With.Message.Contains($"{taken}").And.Message.EndsWith("choose another one. The option is BindEndPoints."));
+        Assert.That(() => second.StartAsync(), Throws.TypeOf<TransportException>().With.Message.Contains($"{taken}").And.Message.Contains("Gossip__BindEndPoints=127.0.0.1:0 (a free port), Gossip__NodeName=second"));
     }
 
     [Test]

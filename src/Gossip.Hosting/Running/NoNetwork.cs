@@ -2,7 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Transports;
 
-namespace Gossip.Messaging.Hosting;
+namespace Gossip.Hosting.Running;
 
 /// <summary>The transport of a node that stays alone. It opens no socket, and reaches no other node.</summary>
 internal sealed class NoNetwork : ITransport
@@ -21,7 +21,7 @@ internal sealed class NoNetwork : ITransport
     public bool TrySendPacket(ReadOnlySpan<byte> payload, in NodeAddress destination) => false;
 
     public ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken) =>
-        ValueTask.FromException<Stream>(new TransportException($"A node of {nameof(Messenger)}.{nameof(Messenger.StartAloneAsync)} has no network."));
+        ValueTask.FromException<Stream>(new TransportException("This node has no network: it stands in for a real one, in a test or under a design-time tool."));
 
     public ValueTask DisposeAsync()
     {
