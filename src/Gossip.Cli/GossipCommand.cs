@@ -10,6 +10,7 @@ using Gossip.Cli.Look;
 using Gossip.Cli.Output;
 using Gossip.Cli.Simulate;
 using Gossip.Cli.Top;
+using Gossip.Hosting.Configuration;
 
 namespace Gossip.Cli;
 
@@ -41,7 +42,7 @@ internal static class GossipCommand
         ParseResult parsed = Create(streams, stop, time).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Errors.Count > 0)
         {
-            streams.Complain(NameOf(parsed), Describe(parsed));
+            streams.Complain(NameOf(parsed), WithoutKeys(Describe(parsed), args));
             return ExitCode.Usage;
         }
 
@@ -89,13 +90,20 @@ internal static class GossipCommand
     // The arguments after an unknown option are unknown as well, so only the first one is reported.
     private static string Describe(ParseResult parsed)
     {
-        if (parsed.UnmatchedTokens is [string token, ..])
+        // The parser takes an unknown option for an argument, if the command has one.
+        IEnumerable<string> arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens).Select(token => token.Value);
+        if ((arguments.FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) ?? (parsed.UnmatchedTokens is [string first, ..] ? first : null)) is { } token)
         {
-            return token.StartsWith('-') ? $"unknown option '{token}'" : $"unknown command or argument '{token}'";
+            return token.StartsWith('-') ? $"unknown option '{token.Split('=')[0]}'" : $"unknown command or argument '{token}'";
         }
 
         return string.Join("; ", parsed.Errors.Select(error => error.Message.TrimEnd('.')));
     }
+
+    /// <summary>An error repeats the argument that caused it, which may be a key in the wrong place.</summary>
+    private static string WithoutKeys(string message, string[] args) =>
+        args.Concat(args.Select(argument => argument.Split('=', 2)[^1])).Where(KeyReference.MayBeKey)
+            .Aggregate(message, (text, key) => text.Replace(key, "(a key)", StringComparison.Ordinal));
 
     /// <summary>Prints the version and exits.</summary>
     private sealed class VersionAction : SynchronousCommandLineAction

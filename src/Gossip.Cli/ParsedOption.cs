@@ -15,21 +15,24 @@ internal delegate bool TextParser<T>(string text, out T? value, [NotNullWhen(fal
 /// <summary>Creates options whose errors are one sentence with the option, the value and what is wrong.</summary>
 internal static class ParsedOption
 {
-    /// <summary>Creates an option that takes one value.</summary>
-    public static Option<T> Of<T>(string name, string value, string description, TextParser<T> parse) => new(name)
+    /// <summary>Creates an option that takes one value. Its aliases are the words of the configuration.</summary>
+    public static Option<T> Of<T>(string name, string value, string description, TextParser<T> parse, params string[] aliases) => new(name, aliases)
     {
         HelpName = value,
         Description = description,
         Arity = ArgumentArity.ExactlyOne,
-        CustomParser = result => Parse(name, result, parse),
+        CustomParser = result => Parse(result, parse),
     };
 
-    private static T? Parse<T>(string name, ArgumentResult result, TextParser<T> parse)
+    /// <summary>Returns the name of an option as it was typed.</summary>
+    public static string NameOf(OptionResult result) => result.IdentifierToken?.Value ?? result.Option.Name;
+
+    private static T? Parse<T>(ArgumentResult result, TextParser<T> parse)
     {
         string text = result.Tokens[0].Value;
         if (!parse(text, out T? value, out string? allowed))
         {
-            result.AddError($"{name} '{text}' {allowed}");
+            result.AddError($"{NameOf((OptionResult)result.Parent!)} '{text}' {allowed}");
         }
 
         return value;

@@ -15,6 +15,9 @@ public sealed class AgentOptionsTests
     [TestCase("::1", "[::1]:7946")]
     [TestCase("[::1]", "[::1]:7946")]
     [TestCase("[::1]:80", "[::1]:80")]
+    [TestCase("7950", "0.0.0.0:7950")]
+    [TestCase("*:7950", "0.0.0.0:7950")]
+    [TestCase("localhost:7950\r", "127.0.0.1:7950")]
     [TestCase("::ffff:10.0.0.1", "10.0.0.1:7946")]
     public void An_address_without_a_port_gets_the_default_one(string text, string expected) =>
         Assert.That(Read("--bind", text).Bind.ToString(), Is.EqualTo(expected));
@@ -48,6 +51,17 @@ public sealed class AgentOptionsTests
         Assert.That(library.Keyring!.GetKeys(), Is.EqualTo(new[] { first, second }));
         Assert.That((library.Label, library.ProtocolVersion, library.EnableCompression), Is.EqualTo(("lab", (byte)5, false)));
         Assert.That((library.VerifyIncoming, library.VerifyOutgoing), Is.EqualTo((false, true)));
+    }
+
+    [Test]
+    public void The_words_and_the_forms_of_the_configuration_are_taken()
+    {
+        AgentOptions options = Read(
+            "--node-name", "a\r", "--cluster-name", "shop", "--seeds", "x;y z", "--allowed-networks", "10.0.0.0/8, fd00::/8", "--preset", "Wan",
+            "--verify-incoming", "False", "--peer-file", "\"peers.txt\"");
+
+        Assert.That((options.Name, options.Label, string.Join('|', options.Seeds), options.AllowedNetworks.Count), Is.EqualTo(("a", "shop", "x|y|z", 2)));
+        Assert.That((options.Preset, options.VerifyIncoming, options.PeersFile), Is.EqualTo((GossipPreset.Wan, false, "peers.txt")));
     }
 
     [Test]

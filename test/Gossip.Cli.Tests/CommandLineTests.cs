@@ -11,7 +11,7 @@ public sealed class CommandLineTests
     private static IEnumerable<TestCaseData> BadOptions()
     {
         yield return Case("--frob", "--frob", "x");
-        yield return Case("--bind", "--bind", "1");
+        yield return Case("--bind", "--bind", "65536");
         yield return Case("--bind", "--bind", "127.0.0.1:65536");
         yield return Case("--bind", "--bind", "127.0.0.1:");
         yield return Case("--bind", "--bind", "127.0.0.1:-1");
@@ -26,7 +26,7 @@ public sealed class CommandLineTests
         yield return Case("--join", "--join", "");
         yield return Case("--join", "--join", "host:0");
         yield return Case("--join", "--join", "host:70000");
-        yield return Case("--join", "--join", "two words");
+        yield return Case("--join", "--join", "one two:http");
         yield return Case("--join", "--join", "good:7946", "--join", ":7946");
         yield return Case("--preset", "--preset", "moon");
         yield return Case("--name", "--name", "");
@@ -135,7 +135,7 @@ public sealed class CommandLineTests
     [Test]
     public async Task Help_wins_over_a_bad_option()
     {
-        CommandRun run = await CommandRun.ToTheEndAsync("agent", "--bind", "1", "--help");
+        CommandRun run = await CommandRun.ToTheEndAsync("agent", "--bind", "x", "--help");
 
         Assert.That(await run.ExitCode, Is.Zero);
         Assert.That(run.Output, Does.Contain("--bind"));

@@ -21,7 +21,7 @@ public sealed partial class DocumentedCommandTests
 
         Assert.That(await run.ExitCode, Is.Zero);
         Assert.That(run.Output, Does.Contain($"gossip {string.Join(' ', names)}"));
-        Assert.That(words.Where(word => word.StartsWith("--", StringComparison.Ordinal) && !run.Output.Contains($"{word} ", StringComparison.Ordinal)), Is.Empty);
+        Assert.That(words.Where(word => word.StartsWith("--", StringComparison.Ordinal) && !Regex.IsMatch(run.Output, $"{Regex.Escape(word)}[ ,]")), Is.Empty);
         if (Array.IndexOf(words, "--scenario") is >= 0 and var scenario)
         {
             Assert.That(run.Output, Does.Contain($" {words[scenario + 1]}: "));

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Net;
-using Gossip.Security;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Cli.Agent;
@@ -11,15 +10,15 @@ namespace Gossip.Cli.Agent;
 internal sealed class AgentCommand
 {
     private readonly Option<string> _name = ParsedOption.Of<string>(
-        "--name", "NAME", "The node's name, unique in the cluster. Default: the name of the machine", AgentOptionText.Name);
+        "--name", "NAME", "The node's name, unique in the cluster. Default: the name of the machine", AgentOptionText.Name, "--node-name");
     private readonly Option<IPEndPoint> _bind = ParsedOption.Of<IPEndPoint>(
-        "--bind", "IP[:PORT]", "The address to listen on; port 0 selects a free port. Default: 0.0.0.0:7946", AgentOptionText.Bind);
+        "--bind", "[IP:]PORT|IP", "The address to listen on; port 0 selects a free port. Default: 0.0.0.0:7946", AgentOptionText.Bind, "--bind-endpoints");
     private readonly Option<IPEndPoint> _advertise = ParsedOption.Of<IPEndPoint>(
-        "--advertise", "IP[:PORT]", "The address at which other nodes reach this node, if it differs from --bind", AgentOptionText.Advertise);
+        "--advertise", "IP[:PORT]", "The address at which other nodes reach this node, if it differs from --bind", AgentOptionText.Advertise, "--advertise-endpoint");
     private readonly Option<GossipPreset> _preset = ParsedOption.Of<GossipPreset>(
         "--preset", "lan|wan|local", "The timing for this type of network. Default: lan", AgentOptionText.Preset);
     private readonly Option<byte[]> _metadata = ParsedOption.Of<byte[]>(
-        "--meta", "TEXT", "The node's metadata, which all members see; up to 512 bytes", AgentOptionText.Metadata);
+        "--meta", "TEXT", "The node's metadata, which all members see; up to 512 bytes", AgentOptionText.Metadata, "--metadata");
     private readonly Option<string[]> _tags = new("--tag")
     {
         HelpName = "NAME=VALUE",
@@ -28,10 +27,10 @@ internal sealed class AgentCommand
         DefaultValueFactory = _ => [],
     };
     private readonly Option<ApplicationProtocol> _protocol = ParsedOption.Of<ApplicationProtocol>(
-        "--delegate-versions", "MIN,MAX,CUR", "The application's protocol versions; a cluster of Serf agents needs 2,5,4", AgentOptionText.DelegateVersions);
+        "--delegate-versions", "MIN,MAX,CUR", "The application's protocol versions; a cluster of Serf agents needs 2,5,4", AgentOptionText.DelegateVersions, "--application-protocol");
     private readonly Option<LogLevel> _logLevel = ParsedOption.Of<LogLevel>(
         "--log-level", "LEVEL", "The minimum level to log to standard error: trace, debug, information, warning, error, critical or none. Default: warning", AgentOptionText.Level);
-    private readonly Option<string[]> _join = new("--join")
+    private readonly Option<string[]> _join = new("--join", "--seeds", "--seed")
     {
         HelpName = "ADDR",
         Description = "A member to join through, as HOST[:PORT]; may be given several times",
@@ -44,20 +43,15 @@ internal sealed class AgentCommand
         Arity = ArgumentArity.Zero,
     };
     private readonly Option<string> _seedsFile = ParsedOption.Of<string>(
-        "--seeds-file", "FILE", "A file of members to join through, one per line. It is watched while the agent is alone, and may be created later", AgentOptionText.FilePath);
+        "--seeds-file", "FILE", "A file of members to join through, one per line. It is watched while the agent is alone, and may be created later", AgentOptionText.FilePath, "--seed-file");
     private readonly Option<string> _peersFile = ParsedOption.Of<string>(
-        "--peers-file", "FILE", "A file in which to remember members. If no other member answers, the members of the last run are tried", AgentOptionText.FilePath);
-    private readonly Option<string[]> _keys = new("--key")
-    {
-        HelpName = "BASE64",
-        Description = "An encryption key, as printed by gossip keygen; may be given several times: the first encrypts, all decrypt",
-        Arity = ArgumentArity.OneOrMore,
-        DefaultValueFactory = _ => [],
-    };
+        "--peers-file", "FILE", "A file in which to remember members. If no other member answers, the members of the last run are tried", AgentOptionText.FilePath, "--peer-file");
+    private readonly Option<byte[][]> _keys = KeyOption.Of(
+        "--key", "An encryption key, as printed by gossip keygen, or where it is; may be given several times: the first encrypts, all decrypt", "--keys");
     private readonly Option<string> _label = ParsedOption.Of<string>(
-        "--label", "TEXT", "The label of the cluster. Nodes with different labels ignore each other", AgentOptionText.Label);
+        "--cluster-name", "NAME", "The name of the cluster, which memberlist calls its label. Nodes with different ones ignore each other", AgentOptionText.Label, "--label");
     private readonly Option<byte> _gossipProtocol = ParsedOption.Of<byte>(
-        "--protocol", "N", "The gossip protocol version to speak, 1 to 5. Default: 2", AgentOptionText.Protocol);
+        "--protocol", "N", "The gossip protocol version to speak, 1 to 5. Default: 2", AgentOptionText.Protocol, "--protocol-version");
     private readonly Option<bool> _noCompression = new("--no-compression")
     {
         Description = "Do not compress messages",
@@ -67,7 +61,7 @@ internal sealed class AgentCommand
         "--verify-incoming", "true|false", "Whether to drop unencrypted messages. Use false only while you turn on encryption. Default: true", AgentOptionText.Boolean);
     private readonly Option<string> _verifyOutgoing = ParsedOption.Of<string>(
         "--verify-outgoing", "true|false", "Whether to encrypt messages. Use false only while you turn on encryption. Default: true", AgentOptionText.Boolean);
-    private readonly Option<string[]> _allow = new("--allow")
+    private readonly Option<string[]> _allow = new("--allow", "--allowed-networks")
     {
         HelpName = "CIDR",
         Description = "A network from which packets and members are accepted, such as 10.0.0.0/8; may be given several times. Default: any network",
@@ -110,7 +104,6 @@ internal sealed class AgentCommand
         };
         agent._join.Validators.Add(AgentOptionText.CheckSeeds);
         agent._tags.Validators.Add(AgentOptionText.CheckTags);
-        agent._keys.Validators.Add(AgentOptionText.CheckKeys);
         agent._allow.Validators.Add(AgentOptionText.CheckNetworks);
         command.Validators.Add(agent.CheckTls);
         command.SetAction((parsed, _) => run(agent.Read(parsed)));
@@ -138,7 +131,7 @@ internal sealed class AgentCommand
             Name = parsed.GetValue(_name) ?? options.Name,
             Bind = parsed.GetValue(_bind) ?? options.Bind,
             Advertise = parsed.GetValue(_advertise),
-            Seeds = parsed.GetValue(_join) ?? [],
+            Seeds = AgentOptionText.Elements(parsed.GetValue(_join)),
             RetryJoin = parsed.GetValue(_retryJoin),
             SeedsFile = parsed.GetValue(_seedsFile),
             PeersFile = parsed.GetValue(_peersFile),
@@ -146,13 +139,13 @@ internal sealed class AgentCommand
             Metadata = parsed.GetValue(_metadata) ?? [],
             Tags = AgentOptionText.Tags(parsed.GetValue(_tags) ?? []),
             DelegateVersions = parsed.GetValue(_protocol),
-            Keys = [.. (parsed.GetValue(_keys) ?? []).Select(Keyring.ParseKey)],
+            Keys = parsed.GetValue(_keys) ?? [],
             Label = parsed.GetValue(_label) ?? "",
             Protocol = parsed.GetResult(_gossipProtocol) is null ? null : parsed.GetValue(_gossipProtocol),
             Compression = !parsed.GetValue(_noCompression),
             VerifyIncoming = parsed.GetValue(_verifyIncoming) != AgentOptionText.No,
             VerifyOutgoing = parsed.GetValue(_verifyOutgoing) != AgentOptionText.No,
-            AllowedNetworks = [.. (parsed.GetValue(_allow) ?? []).Select(IPNetwork.Parse)],
+            AllowedNetworks = [.. AgentOptionText.Elements(parsed.GetValue(_allow)).Select(IPNetwork.Parse)],
             TlsCertificatePath = parsed.GetValue(_tlsCertificate),
             TlsKeyPath = parsed.GetValue(_tlsKey),
             TlsAuthoritiesPath = parsed.GetValue(_tlsAuthorities),

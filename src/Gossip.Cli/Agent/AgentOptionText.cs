@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using System.Text;
-using Gossip.Security;
+using Gossip.Hosting.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Cli.Agent;
@@ -30,8 +30,8 @@ internal static class AgentOptionText
     /// <summary>A node's name.</summary>
     public static bool Name(string text, out string? value, [NotNullWhen(false)] out string? fault)
     {
-        value = text;
-        int length = Encoding.UTF8.GetByteCount(text);
+        value = SettingText.Clean(text);
+        int length = Encoding.UTF8.GetByteCount(value);
         fault = length is 0 or > MaximumNameLength ? $"must have 1 to {MaximumNameLength} bytes, not {length}" : null;
         return fault is null;
     }
@@ -39,14 +39,16 @@ internal static class AgentOptionText
     /// <summary>An address to listen on.</summary>
     public static bool Bind(string text, out IPEndPoint? value, [NotNullWhen(false)] out string? fault)
     {
-        fault = EndPointText.TryParse(text, GossipOptions.DefaultPort, out value) ? null : $"is not an address; use {AddressForms}";
+        fault = EndPointText.TryParse(Parsers.WithAddress(SettingText.Clean(text)), GossipOptions.DefaultPort, out value)
+            ? null
+            : $"is not an address; use PORT, localhost:PORT, {AddressForms}";
         return fault is null;
     }
 
     /// <summary>An address that other nodes can reach. Without a port, the bound port is used.</summary>
     public static bool Advertise(string text, out IPEndPoint? value, [NotNullWhen(false)] out string? fault)
     {
-        fault = !EndPointText.TryParse(text, defaultPort: 0, out value) ? $"is not an address; use {AddressForms}"
+        fault = !EndPointText.TryParse(SettingText.Clean(text), defaultPort: 0, out value) ? $"is not an address; use {AddressForms}"
             : IsWildcard(value!.Address) ? "is not an address that other nodes can reach; use the address of one host"
             : null;
         return fault is null;
@@ -55,7 +57,7 @@ internal static class AgentOptionText
     /// <summary>The name of a preset.</summary>
     public static bool Preset(string text, out GossipPreset value, [NotNullWhen(false)] out string? fault)
     {
-        (value, fault) = text switch
+        (value, fault) = SettingText.Clean(text).ToLowerInvariant() switch
         {
             "lan" => (GossipPreset.Lan, (string?)null),
             "wan" => (GossipPreset.Wan, null),
@@ -106,8 +108,8 @@ internal static class AgentOptionText
     /// <summary>True or false, as text. With a Boolean option, the parser would take any other value for the next argument and report that.</summary>
     public static bool Boolean(string text, out string? value, [NotNullWhen(false)] out string? fault)
     {
-        value = text;
-        fault = text is "true" or No ? null : "must be true or false";
+        fault = SettingText.TryParseFlag(text, out bool flag) ? null : "must be true or false";
+        value = flag ? "true" : No;
         return fault is null;
     }
 
@@ -127,32 +129,16 @@ internal static class AgentOptionText
         foreach (string text in texts)
         {
             int equals = text.IndexOf('=', StringComparison.Ordinal);
-            tags[text[..equals]] = text[(equals + 1)..];
+            tags[text[..equals]] = SettingText.Trim(text[(equals + 1)..]);
         }
 
         return tags;
     }
 
-    /// <summary>Keys. The error messages do not contain the key.</summary>
-    public static void CheckKeys(OptionResult result)
-    {
-        foreach (Token token in result.Tokens)
-        {
-            try
-            {
-                Keyring.ParseKey(token.Value);
-            }
-            catch (FormatException exception)
-            {
-                result.AddError($"--key: {exception.Message}");
-            }
-        }
-    }
-
     /// <summary>The minimum level to log.</summary>
     public static bool Level(string text, out LogLevel value, [NotNullWhen(false)] out string? fault)
     {
-        (value, fault) = text switch
+        (value, fault) = SettingText.Clean(text).ToLowerInvariant() switch
         {
             "trace" => (LogLevel.Trace, (string?)null),
             "debug" => (LogLevel.Debug, null),
@@ -169,28 +155,31 @@ internal static class AgentOptionText
     /// <summary>Seeds: a host and a port. Whether the host exists is only known when the node joins.</summary>
     public static void CheckSeeds(OptionResult result)
     {
-        foreach (Token token in result.Tokens.Where(token => !IsSeed(token.Value)))
+        foreach (string text in Elements(result.Tokens.Select(token => token.Value)).Where(text => !IsSeed(text)))
         {
-            result.AddError($"--join '{token.Value}' {NoSeed}");
+            result.AddError($"{ParsedOption.NameOf(result)} '{text}' {NoSeed}");
         }
     }
 
-    /// <summary>Returns whether a text is a host with or without a port.</summary>
+    /// <summary>Returns the elements of values that may be lists, as in the configuration. An empty value stays, so that it is reported.</summary>
+    public static string[] Elements(IEnumerable<string>? values) => [.. (values ?? []).SelectMany(value => SettingText.List(value).DefaultIfEmpty(""))];
+
+    /// <summary>Returns whether a text is a host with or without a port. A mistyped option is none, and neither is a misplaced key.</summary>
     public static bool IsSeed(string text)
     {
         (string host, string? portText) = EndPointText.Split(text);
-        bool hasHost = host.Length > 0 && !host.Any(c => char.IsWhiteSpace(c) || char.IsControl(c));
+        bool hasHost = host is [not '-', ..] && !host.Any(c => char.IsWhiteSpace(c) || char.IsControl(c)) && !text.EndsWith('=');
         return hasHost && EndPointText.TryParsePort(portText, GossipOptions.DefaultPort, out int port) && port != 0;
     }
 
     /// <summary>Networks.</summary>
     public static void CheckNetworks(OptionResult result)
     {
-        foreach (Token token in result.Tokens)
+        foreach (string text in Elements(result.Tokens.Select(token => token.Value)))
         {
-            if (!EndPointText.TryParseNetwork(token.Value, out _))
+            if (!EndPointText.TryParseNetwork(text, out _))
             {
-                result.AddError($"--allow '{token.Value}' is not a network; use ADDRESS/LENGTH with no bits set after the length, such as 10.0.0.0/8 or fd00::/8");
+                result.AddError($"{ParsedOption.NameOf(result)} '{text}' is not a network; use ADDRESS/LENGTH with no bits set after the length, such as 10.0.0.0/8 or fd00::/8");
             }
         }
     }
@@ -198,9 +187,9 @@ internal static class AgentOptionText
     /// <summary>The path of a file that may be created later.</summary>
     public static bool FilePath(string text, out string? value, [NotNullWhen(false)] out string? fault)
     {
-        value = text;
-        fault = string.IsNullOrWhiteSpace(text) || text.Contains('\0', StringComparison.Ordinal) ? "is not a path"
-            : Directory.Exists(text) ? "is a directory; use the path of a file, which may be created later"
+        value = File.Exists(text) ? text : SettingText.Clean(text);
+        fault = value.Length == 0 || text.Contains('\0', StringComparison.Ordinal) ? "is not a path"
+            : Directory.Exists(value) ? "is a directory; use the path of a file, which may be created later"
             : null;
         return fault is null;
     }
@@ -215,8 +204,8 @@ internal static class AgentOptionText
     /// <summary>The path of an existing file. Its content is checked when the agent starts.</summary>
     public static bool ExistingFilePath(string text, out string? value, [NotNullWhen(false)] out string? fault)
     {
-        value = text;
-        fault = File.Exists(text) ? null : "is not a file that exists";
+        value = File.Exists(text) ? text : SettingText.Clean(text);
+        fault = File.Exists(value) ? null : "is not a file that exists";
         return fault is null;
     }
 
@@ -224,5 +213,5 @@ internal static class AgentOptionText
         address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) || address.Equals(IPAddress.Broadcast);
 
     private static bool IsByte(string text, out byte value) =>
-        byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value);
+        byte.TryParse(SettingText.Clean(text), NumberStyles.None, CultureInfo.InvariantCulture, out value);
 }

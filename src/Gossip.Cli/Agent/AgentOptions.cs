@@ -128,7 +128,7 @@ internal sealed record AgentOptions
         .Replace(nameof(GossipOptions.Seeds), "--join", StringComparison.Ordinal)
         .Replace(nameof(GossipOptions.Metadata), "--meta", StringComparison.Ordinal)
         .Replace(nameof(GossipOptions.Tags), "--tag", StringComparison.Ordinal)
-        .Replace(nameof(GossipOptions.Label), "--label", StringComparison.Ordinal)
+        .Replace(nameof(GossipOptions.Label), "--cluster-name", StringComparison.Ordinal)
         .Replace(nameof(GossipOptions.ApplicationProtocol), "--delegate-versions", StringComparison.Ordinal);
 
     private TlsTransport TlsTransportWith(string certificatePath, ILoggerFactory loggers, TimeProvider time) => new(new TlsTransportOptions

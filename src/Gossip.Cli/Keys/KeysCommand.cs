@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Net;
 using Gossip.Cli.Agent;
 using Gossip.Cli.Look;
-using Gossip.Security;
 
 namespace Gossip.Cli.Keys;
 
@@ -17,8 +16,7 @@ internal static class KeysCommand
     public static Command Create(CommandStreams streams, StopRequests stop, TimeProvider time)
     {
         Argument<string> address = MembersCommand.Address<string>(ArgumentArity.ExactlyOne, "A member of the cluster, as HOST[:PORT]");
-        var newKey = new Option<string[]>("--new-key") { HelpName = "BASE64", Description = "The new key. Default: a random one, which is printed", DefaultValueFactory = _ => [] };
-        newKey.Validators.Add(AgentOptionText.CheckKeys);
+        Option<byte[][]> newKey = KeyOption.Of("--new-key", "The new key, or where it is. Default: a random one, which is printed");
         Option<IPEndPoint> bind = ParsedOption.Of<IPEndPoint>(
             "--bind", "IP[:PORT]", "The address to listen on, which the members must reach. Default: any, or loopback for a member there", AgentOptionText.Bind);
         var access = new AccessOptions();
@@ -31,11 +29,11 @@ internal static class KeysCommand
         };
         access.AddTo(rotate);
         rotate.SetAction((parsed, _) => new KeyRotationSession(streams, stop, time).RunAsync(
-            parsed.GetValue(address)!,
+            SettingText.Clean(parsed.GetRequiredValue(address)),
             parsed.GetValue(bind),
             access.KeyringOf(parsed),
             access.LabelOf(parsed),
-            parsed.GetValue(newKey) is [string given, ..] ? Keyring.ParseKey(given) : null));
+            parsed.GetValue(newKey) is [byte[] given, ..] ? given : null));
         var keys = new Command("keys", "Change the encryption key of a running cluster.") { rotate };
         keys.SetAction(parsed => new System.CommandLine.Help.HelpAction().Invoke(parsed));
         return keys;

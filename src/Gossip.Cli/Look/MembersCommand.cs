@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Gossip.Cli.Agent;
 
 namespace Gossip.Cli.Look;
@@ -25,7 +24,7 @@ internal static class MembersCommand
         access.AddTo(command);
         command.SetAction((parsed, _) => new MembersSession(
             access.ReaderFor(parsed, time),
-            parsed.GetValue(addresses) ?? [],
+            AgentOptionText.Elements(parsed.GetValue(addresses)),
             parsed.GetValue(json) ? new MembersJson(streams.Output, time) : new MembersText(streams, time),
             streams,
             time).RunAsync(parsed.GetValue(watch), stop.Stopping));
@@ -38,9 +37,10 @@ internal static class MembersCommand
         var address = new Argument<T>("ADDRESS") { Description = description, Arity = arity };
         address.Validators.Add(result =>
         {
-            foreach (Token token in result.Tokens.Where(token => !AgentOptionText.IsSeed(token.Value)))
+            IEnumerable<string> values = result.Tokens.Select(token => token.Value);
+            foreach (string text in (arity.MaximumNumberOfValues > 1 ? AgentOptionText.Elements(values) : values.Select(SettingText.Clean)).Where(text => !AgentOptionText.IsSeed(text)))
             {
-                result.AddError($"'{token.Value}' {AgentOptionText.NoSeed}");
+                result.AddError($"'{text}' {AgentOptionText.NoSeed}");
             }
         });
         return address;

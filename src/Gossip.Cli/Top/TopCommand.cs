@@ -18,7 +18,7 @@ internal static class TopCommand
         var command = new Command("top", "Show the members of a cluster live, with their states, round trips and changes, without becoming one.") { address };
         access.AddTo(command);
         command.SetAction((parsed, _) =>
-            new TopSession(access.ReaderFor(parsed, time), parsed.GetRequiredValue(address), streams, time).RunAsync(stop.Stopping));
+            new TopSession(access.ReaderFor(parsed, time), SettingText.Clean(parsed.GetRequiredValue(address)), streams, time).RunAsync(stop.Stopping));
         return command;
     }
 }
