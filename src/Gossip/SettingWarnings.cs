@@ -19,7 +19,8 @@ internal static class SettingWarnings
             log.LabelHasStrayCharacters(SettingText.Show(options.Label), SettingText.Show(SettingText.Clean(options.Label)));
         }
 
-        foreach (string text in options.Seeds)
+        // With spare ports, such a seed has the first port, and leads to the first node of the machine.
+        foreach (string text in options.SparePorts == 0 ? options.Seeds : [])
         {
             if (port != GossipOptions.DefaultPort && SeedAddress.Parse(text, defaultPort: 0) is { Port: 0 } seed && IsOwnLoopback(seed.Host, bound))
             {
