@@ -18,7 +18,7 @@ public sealed class GossipDistributedCacheOptions
     public long MaximumValueLength { get; set; } = ReplicatedMapOptions.MaximumValueLength;
 
     /// <summary>
-    /// A folder of this instance, in which the entries survive an orderly stop of all instances. It is created if necessary. Default: none. The entries
+    /// A folder in which the entries survive an orderly stop of all instances. Instances of one application may share it. It is created if necessary. Default: none. The entries
     /// are not encrypted there.
     /// </summary>
     public string? Folder { get; set; }

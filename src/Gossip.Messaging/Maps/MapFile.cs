@@ -26,6 +26,9 @@ internal sealed class MapFile(string path, string map, MapClock clock)
     /// <summary>In bytes. Entries are written in parts of about this length.</summary>
     private const int PartLength = 1 << 20;
 
+    /// <summary>The age at which the second file of a save that never ended is deleted. No save takes this long.</summary>
+    private static readonly TimeSpan s_abandoned = TimeSpan.FromHours(1);
+
     private readonly string _path = Path.GetFullPath(path);
 
     /// <summary>The hash of the entries in the file.</summary>
@@ -46,6 +49,10 @@ internal sealed class MapFile(string path, string map, MapClock clock)
             _saved = image.Hash;
             return image;
         }
+        catch (FileNotFoundException)
+        {
+            return null; // an instance that shares the file has just read and deleted it
+        }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
             string aside = _path + ".corrupt";
@@ -63,21 +70,31 @@ internal sealed class MapFile(string path, string map, MapClock clock)
         }
 
         MapImage image = replica.Save();
-        string written = _path + ".new";
+        // Instances that share a folder often stop together. Each then writes its own second file, and the last to finish replaces the others.
+        string written = replica.Options.SaveOnlyAtStop ? $"{_path}.{replica.Self:x16}.new" : _path + ".new";
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None };
         if (replica.Options.SaveOnlyAtStop && !OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        using (var file = new FileStream(written, options))
+        var file = new FileStream(written, options);
+        try
         {
-            Write(file, image);
-            file.Flush(flushToDisk: true);
-        }
+            using (file)
+            {
+                DeleteAbandoned(before: File.GetLastWriteTimeUtc(file.SafeFileHandle) - s_abandoned);
+                Write(file, image);
+                file.Flush(flushToDisk: true);
+            }
 
-        File.Move(written, _path, overwrite: true);
-        _saved = image.Hash;
+            File.Move(written, _path, overwrite: true);
+            _saved = image.Hash;
+        }
+        finally
+        {
+            File.Delete(written);
+        }
     }
 
     /// <summary>Deletes the file that was read, so that a crash does not bring old entries back.</summary>
@@ -87,6 +104,15 @@ internal sealed class MapFile(string path, string map, MapClock clock)
         {
             File.Delete(_path);
             _saved = 0;
+        }
+    }
+
+    private void DeleteAbandoned(DateTime before)
+    {
+        string pattern = $"{Path.GetFileName(_path)}.{new string('?', 16)}.new";
+        foreach (FileInfo second in new FileInfo(_path).Directory!.EnumerateFiles(pattern, new EnumerationOptions()).Where(second => second.LastWriteTimeUtc < before))
+        {
+            second.Delete();
         }
     }
 

@@ -44,6 +44,9 @@ internal sealed class MapReplica
 
     public string Name => _map.Name;
 
+    /// <summary>Identifies this run of the process.</summary>
+    public ulong Self => _map.Self;
+
     public MessageScope Scope { get; }
 
     public ReplicatedMapOptions Options => _map.Options;

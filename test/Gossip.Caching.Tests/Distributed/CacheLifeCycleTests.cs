@@ -60,6 +60,26 @@ internal sealed class CacheLifeCycleTests
     }
 
     [Test]
+    public async Task Instances_that_share_a_folder_can_stop_together()
+    {
+        string folder = TemporaryFolder.Create("cache");
+        string abandoned = Path.Combine(folder, "distributed-cache.map.0123456789abcdef.new");
+        await File.WriteAllTextAsync(abandoned, "half");
+        File.SetLastWriteTimeUtc(abandoned, DateTime.UtcNow.AddDays(-1));
+        IHost[] hosts = [await StartAsync(), await StartAsync(), await StartAsync()];
+        await hosts[0].Cache().SetStringAsync("cart", "apples", Session);
+
+        await Task.WhenAll(hosts.Select(host => Task.Run(() => host.StopAsync())));
+
+        Assert.That(Directory.GetFiles(folder).Select(Path.GetFileName), Is.EqualTo(["distributed-cache.map"]));
+        Assert.That(_hosts.Fixture.Log.Entries.Where(entry => entry.Text.Contains(folder, StringComparison.Ordinal)), Is.Empty);
+        Assert.That(await (await StartAsync()).Cache().GetStringAsync("cart"), Is.EqualTo("apples"));
+        Assert.That(await (await StartAsync()).Cache().GetStringAsync("cart"), Is.EqualTo("apples"));
+
+        Task<IHost> StartAsync() => _hosts.StartAsync(services => services.AddGossipDistributedCache(options => options.Folder = folder));
+    }
+
+    [Test]
     public async Task Applications_in_one_cluster_have_their_own_entries()
     {
         IHost shop = await _hosts.StartAsync(application: "shop"), billing = await _hosts.StartAsync(application: "billing");
