@@ -18,7 +18,7 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
         (string, object)[] values =
         [
             ("@id", id), ("@cluster", cluster), ("@format", RegistryEntry.Format), ("@name", entry.Name), ("@address", entry.EndPoint.ToString()),
-            ("@machine", entry.Machine),
+            ("@machine", entry.Machine), ("@admitted", entry.IsAdmitted ? 1 : 0),
         ];
         await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
         if (await TryAsync(connection, _sql.Write, values, cancellationToken) is null)
@@ -49,7 +49,7 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
             // The database may ignore case when it compares names; nodes do not.
             if (Text(1) == cluster)
             {
-                rows.Add(new RegistryRow(Text(0) ?? "", Number(6) ?? 0, RegistryEntry.From(Number(2), Text(3), Text(4), Text(5))));
+                rows.Add(new RegistryRow(Text(0) ?? "", Number(7) ?? 0, RegistryEntry.From(Number(2), Text(3), Text(4), Text(5), Number(6))));
             }
         }
 

@@ -20,7 +20,7 @@ internal sealed class FolderStore(string folder, string cluster) : IRegistryStor
     /// <inheritdoc />
     public string Description => $"the folder {folder}";
 
-    /// <summary>Writes in place. A renewal writes the same bytes again, so readers never see half of it, and it needs no free space.</summary>
+    /// <summary>Writes in place. A renewal writes the same bytes again, or changes one digit, so readers never see half of it, and it needs no free space.</summary>
     public Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken)
     {
         ReadOnlySpan<byte> content = Serialize(entry);
@@ -66,6 +66,7 @@ internal sealed class FolderStore(string folder, string cluster) : IRegistryStor
             json.WriteString("name", entry.Name);
             json.WriteString("address", entry.EndPoint.ToString());
             json.WriteString("machine", entry.Machine);
+            json.WriteNumber("admitted", entry.IsAdmitted ? 1 : 0);
             json.WriteEndObject();
         }
 
@@ -107,9 +108,11 @@ internal sealed class FolderStore(string folder, string cluster) : IRegistryStor
         {
             using var document = JsonDocument.Parse(content);
             JsonElement root = document.RootElement;
-            return Text("cluster") == cluster ? RegistryEntry.From(root.GetProperty("format").GetInt64(), Text("name"), Text("address"), Text("machine")) : null;
+            return Text("cluster") == cluster ? RegistryEntry.From(Number("format"), Text("name"), Text("address"), Text("machine"), Number("admitted")) : null;
 
             string? Text(string field) => root.GetProperty(field).GetString();
+
+            long Number(string field) => root.GetProperty(field).GetInt64();
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {

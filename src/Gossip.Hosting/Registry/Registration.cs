@@ -42,8 +42,8 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
 
     private async Task RoundAsync(Cluster cluster, Sightings sightings, CancellationToken stopping)
     {
-        bool isAlone = cluster.Members.Count == 1;
-        RegistryEntry own = EntryOf(cluster);
+        bool wasCutOff = IsCutOff(cluster);
+        RegistryEntry own = EntryOf(cluster) with { IsAdmitted = view.IsAdmitted(cluster) };
         Exception? notWritten = await _calls.TryAsync(token => store.WriteAsync(_id, own, token), stopping);
         _isFailing = notWritten is not null;
 
@@ -61,10 +61,11 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
 
         Exception? failure = notWritten ?? notRead;
         Sighting[] alive = [.. sightings.All.Where(other => other.IsAlive)];
-        view.Publish(cluster, alive, sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
+        view.Publish(alive, sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
         if (notRead is null)
         {
-            report.Read(sightings.All, isAlone && cluster.Members.Count == 1, () => view.Explain(cluster, alive));
+            report.Read(sightings.All);
+            report.Reach(wasCutOff && IsCutOff(cluster), view.Unreached(cluster), () => view.Explain(cluster));
         }
 
         foreach (Sighting expired in sightings.All.Where(other => other.IsExpired).Take(MostDeletionsPerRound))
@@ -74,6 +75,8 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
 
         report.Ended(failure, isNeeded: !sightings.IsComplete);
     }
+
+    private bool IsCutOff(Cluster cluster) => cluster.Members.Count == 1 || !view.IsAdmitted(cluster);
 
     private async Task RemoveAsync()
     {

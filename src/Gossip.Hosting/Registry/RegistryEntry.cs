@@ -6,16 +6,17 @@ namespace Gossip.Hosting.Registry;
 /// <param name="Name">The name of its node.</param>
 /// <param name="EndPoint">The address that it advertises.</param>
 /// <param name="Machine">The name of its machine or container.</param>
-internal sealed record RegistryEntry(string Name, IPEndPoint EndPoint, string Machine)
+/// <param name="IsAdmitted">Whether the registry no longer keeps it from being ready.</param>
+internal sealed record RegistryEntry(string Name, IPEndPoint EndPoint, string Machine, bool IsAdmitted = false)
 {
     /// <summary>The version of the stored form. More fields do not change it; readers skip entries of any other version.</summary>
     public const int Format = 1;
 
     /// <summary>Returns the entry that stored fields describe, or <see langword="null"/> if they are damaged or of another format.</summary>
-    public static RegistryEntry? From(long? format, string? name, string? address, string? machine) =>
-        format == Format && !string.IsNullOrEmpty(name) && machine is not null
+    public static RegistryEntry? From(long? format, string? name, string? address, string? machine, long? admitted) =>
+        format == Format && !string.IsNullOrEmpty(name) && machine is not null && admitted is 0 or 1
         && IPEndPoint.TryParse(address ?? "", out IPEndPoint? endPoint) && endPoint.Port > 0
-            ? new RegistryEntry(name, endPoint, machine)
+            ? new RegistryEntry(name, endPoint, machine, admitted == 1)
             : null;
 }
 

@@ -21,7 +21,7 @@ internal sealed partial class RegistryReport : IDisposable
     private readonly HashSet<Type> _causes = [];
     private int _goodRounds;
     private int _roundsUntilRepeat;
-    private bool _wasAlone;
+    private bool _wasCutOff;
     private bool _hasLoggedSkipped;
     private volatile int _alive;
     private volatile int _skipped;
@@ -36,11 +36,8 @@ internal sealed partial class RegistryReport : IDisposable
         _failures = _meter.CreateCounter<long>("gossip.registry.failures", "{round}", "Rounds in which the registry failed.");
     }
 
-    /// <summary>Reports a read.</summary>
-    /// <param name="others">The rows of other instances.</param>
-    /// <param name="isAlone">Whether the node had no other member, both before and after the read.</param>
-    /// <param name="explain">Says why the node reaches none of the others.</param>
-    public void Read(IReadOnlyCollection<Sighting> others, bool isAlone, Func<string> explain)
+    /// <summary>Reports the rows of other instances.</summary>
+    public void Read(IReadOnlyCollection<Sighting> others)
     {
         _alive = others.Count(other => other.IsAlive);
         _skipped = others.Count(other => other.IsSkipped);
@@ -49,16 +46,23 @@ internal sealed partial class RegistryReport : IDisposable
             _hasLoggedSkipped = true;
             EntriesSkipped(_skipped, _registry);
         }
+    }
 
-        // Only a renewal while this node was alone proves that another instance runs: a member that has just died renewed its entry before.
-        _roundsUntilRepeat = isAlone ? Math.Max(_roundsUntilRepeat - 1, 0) : 0;
-        if (isAlone && _wasAlone && _roundsUntilRepeat == 0 && others.Any(other => other is { IsAlive: true, IsRenewed: true }))
+    /// <summary>Reports whether the node reaches the others.</summary>
+    /// <param name="isCutOff">Whether it was alone, or had only newcomers as members, both before and after the read.</param>
+    /// <param name="unreached">The live instances that are not its members.</param>
+    /// <param name="explain">Says why.</param>
+    public void Reach(bool isCutOff, Sighting[] unreached, Func<string> explain)
+    {
+        // Only a renewal while this node was cut off proves that another instance runs: a member that has just died renewed its entry before.
+        _roundsUntilRepeat = isCutOff ? Math.Max(_roundsUntilRepeat - 1, 0) : 0;
+        if (isCutOff && _wasCutOff && _roundsUntilRepeat == 0 && unreached.Any(other => other.IsRenewed))
         {
             _roundsUntilRepeat = RoundsToRepeat;
             ReachesNone(explain());
         }
 
-        _wasAlone = isAlone;
+        _wasCutOff = isCutOff;
     }
 
     /// <summary>Reports the end of a round.</summary>

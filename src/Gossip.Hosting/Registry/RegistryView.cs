@@ -9,8 +9,8 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     private const int MostInstancesNamed = 5;
 
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile Round _latest = new([], "This instance has not yet registered itself and read the registry.");
-    private volatile bool _hasJoined;
+    private volatile Round? _latest;
+    private volatile bool _belongs;
 
     /// <inheritdoc />
     public bool IsWatched => true;
@@ -21,20 +21,44 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     /// <summary>Whether the registry has a say in readiness.</summary>
     public bool GuardsReadiness { get; set; }
 
+    /// <inheritdoc />
+    public string? NotReadyReason => !GuardsReadiness || accessor.Current is not { } cluster || IsAdmitted(cluster) ? null
+        : _latest is not { } round ? "This instance has not yet registered itself and read the registry."
+        : round.Incomplete ?? Explain(cluster);
+
+    private Sighting[] Alive => _latest?.Alive ?? [];
+
     /// <summary>
-    /// An instance that has never joined is not ready while one that registered before it is alive, or while it cannot know that. Instances that
-    /// came later do not count: a newcomer behind a firewall must not make the first instance unready.
+    /// Returns whether the registry lets this instance be ready: it has joined the others, or none that registered before it is alive. Later ones do
+    /// not count, or a newcomer behind a firewall would make the first instance unready. Newcomers that have only joined each other have not joined
+    /// the others.
     /// </summary>
-    public string? NotReadyReason
+    public bool IsAdmitted(Cluster cluster)
     {
-        get
+        if (_belongs || _latest is not { } round)
         {
-            Round round = _latest;
-            return !GuardsReadiness || accessor.Current is not { } cluster || HasJoined(cluster)
-                ? null
-                : round.Incomplete ?? (round.Alive.Any(other => other.IsElder) ? Explain(cluster, round.Alive) : null);
+            return _belongs;
         }
+
+        MemberSnapshot members = cluster.Members;
+        HashSet<string> met = [.. members.Concat(members.Departed).Select(member => member.Name).Where(name => name != cluster.LocalMember.Name)];
+        if (met.Count == 0)
+        {
+            return round.Incomplete is null && !round.Alive.Any(other => other.IsElder);
+        }
+
+        Sighting[] admitted = [.. round.Alive.Where(other => other.Row.Entry!.IsAdmitted)];
+        if (!admitted.Any(other => other.IsElder) || admitted.Any(other => met.Contains(other.Row.Entry!.Name)))
+        {
+            _belongs = true;
+        }
+
+        return _belongs;
     }
+
+    /// <summary>Returns the live instances that are not members.</summary>
+    public Sighting[] Unreached(Cluster cluster) =>
+        [.. Alive.Where(other => other.Row.Entry!.Name == cluster.LocalMember.Name || !cluster.Members.Any(member => member.Name == other.Row.Entry.Name))];
 
     /// <summary>Returns the live instances that the node does not know. Once it has members, it heals through these.</summary>
     public async ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)
@@ -45,7 +69,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
             [.. members.Concat(members.Departed.Where(member => member.State == MemberState.Left)).Select(member => (member.Name, member.EndPoint))];
         return
         [
-            .. from other in _latest.Alive
+            .. from other in Alive
                let entry = other.Row.Entry!
                where !known.Contains((entry.Name, entry.EndPoint))
                select SeedOf(entry),
@@ -53,26 +77,29 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     }
 
     /// <summary>Sets the result of a round.</summary>
-    /// <param name="cluster">The node.</param>
     /// <param name="alive">The other instances that are alive.</param>
     /// <param name="incomplete">Why there may be more of them, or <see langword="null"/>.</param>
-    public void Publish(Cluster cluster, Sighting[] alive, string? incomplete)
+    public void Publish(Sighting[] alive, string? incomplete)
     {
-        _ = HasJoined(cluster); // departed members are forgotten after a while
         _latest = new Round(alive, incomplete);
         _firstRound.TrySetResult();
     }
 
     /// <summary>Says which instances this one does not reach, why, and what to check.</summary>
-    public string Explain(Cluster cluster, Sighting[] alive)
+    public string Explain(Cluster cluster)
     {
-        IEnumerable<string> reasons = alive.Take(MostInstancesNamed).Select(other => $"{other.Row.Entry!.EndPoint}: {WhyNot(cluster, other.Row.Entry).TrimEnd('.')}");
-        return $"{(alive.Length == 1 ? "1 other instance is" : $"{alive.Length} other instances are")} registered, and this one reaches none. "
-            + $"{string.Join("; ", reasons)}{(alive.Length > MostInstancesNamed ? $"; and {alive.Length - MostInstancesNamed} more" : "")}. "
+        Sighting[] unreached = Unreached(cluster);
+        int registered = Alive.Length;
+        IEnumerable<string> reasons = unreached.Take(MostInstancesNamed).Select(other => $"{other.Row.Entry!.EndPoint}: {AsSentence(WhyNot(cluster, other.Row.Entry))}");
+        return $"{(registered == 1 ? "1 other instance is" : $"{registered} other instances are")} registered, and this one reaches "
+            + $"{(unreached.Length == registered ? "none" : "only new ones")}. "
+            + $"{string.Join(' ', reasons)}{(unreached.Length > MostInstancesNamed ? $" And {unreached.Length - MostInstancesNamed} more." : "")} "
             + $"Open these ports and this instance's, {cluster.LocalMember.EndPoint}, between the instances, for TCP and if possible UDP. "
             + "If an address is not one that other instances can reach, set AdvertiseEndPoint there. All need the same Keys. "
             + "If the instances belong to another deployment, give each its own ClusterName.";
     }
+
+    private static string AsSentence(string text) => text.EndsWith('.') || text.EndsWith('?') ? text : $"{text}.";
 
     private string WhyNot(Cluster cluster, RegistryEntry entry)
     {
@@ -90,17 +117,6 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
         entry.Name.Contains('/', StringComparison.Ordinal) || char.IsWhiteSpace(entry.Name[0]) || entry.Name == accessor.LocalMember?.Name
             ? entry.EndPoint.ToString()
             : $"{entry.Name}/{entry.EndPoint}";
-
-    private bool HasJoined(Cluster cluster)
-    {
-        MemberSnapshot members = cluster.Members;
-        if (members.Count > 1 || members.Departed.Any())
-        {
-            _hasJoined = true;
-        }
-
-        return _hasJoined;
-    }
 
     private sealed record Round(Sighting[] Alive, string? Incomplete);
 }

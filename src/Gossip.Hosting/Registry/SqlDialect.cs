@@ -12,9 +12,9 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
     public const string Table = "gossip_instances";
     public const string Remove = $"DELETE FROM {Table} WHERE id = @id";
 
-    private const string Columns = "id, cluster_name, entry_format, node_name, address, machine, renewed_ms";
-    private const string Insert = $"INSERT INTO {Table} ({Columns}) VALUES (@id, @cluster, @format, @name, @address, @machine, ";
-    private const string Renewal = "address = @address, renewed_ms = ";
+    private const string Columns = "id, cluster_name, entry_format, node_name, address, machine, admitted, renewed_ms";
+    private const string Insert = $"INSERT INTO {Table} ({Columns}) VALUES (@id, @cluster, @format, @name, @address, @machine, @admitted, ";
+    private const string Renewal = "address = @address, admitted = @admitted, renewed_ms = ";
     private const string OfCluster = $"{Columns} FROM {Table} WHERE cluster_name = @cluster ORDER BY renewed_ms DESC";
 
     private static readonly string s_readWithLimit = $"SELECT {OfCluster} LIMIT {IRegistryStore.MaximumRows}";
@@ -65,5 +65,5 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
 
     private static string Definition(string shortText, string longText) =>
         $"{Table} (id {shortText}(32) NOT NULL PRIMARY KEY, cluster_name {shortText}(255) NOT NULL, entry_format int NOT NULL, "
-        + $"node_name {longText} NOT NULL, address {shortText}(80) NOT NULL, machine {shortText}(255) NOT NULL, renewed_ms bigint NOT NULL)";
+        + $"node_name {longText} NOT NULL, address {shortText}(80) NOT NULL, machine {shortText}(255) NOT NULL, admitted int NOT NULL, renewed_ms bigint NOT NULL)";
 }

@@ -65,10 +65,10 @@ public abstract class DatabaseRegistryTests
     }
 
     [Test]
-    public async Task A_renewal_sets_the_address_and_the_time_of_the_database()
+    public async Task A_renewal_stores_the_changes_and_the_time_of_the_database()
     {
         var store = new DatabaseStore(Database, "shop");
-        RegistryEntry moved = Entry with { EndPoint = IPEndPoint.Parse("10.0.0.98:1") };
+        RegistryEntry moved = Entry with { EndPoint = IPEndPoint.Parse("10.0.0.98:1"), IsAdmitted = true };
         await store.WriteAsync("one", Entry, CancellationToken.None);
         await RunAsync(Database, "UPDATE gossip_instances SET renewed_ms = 0");
 

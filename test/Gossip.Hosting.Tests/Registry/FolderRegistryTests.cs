@@ -88,13 +88,13 @@ public sealed class FolderRegistryTests
     }
 
     [Test]
-    public async Task An_entry_has_five_fields_and_no_key()
+    public async Task An_entry_has_the_documented_fields_and_no_key()
     {
         await StartAsync("a", options => options.Keyring = new Keyring(new byte[32]));
 
         Assert.That(
             await File.ReadAllTextAsync(Files.Single()),
-            Is.EqualTo($$"""{"format":1,"cluster":"shop","name":"a","address":"10.0.0.1:7946","machine":"{{Environment.MachineName}}"}""" + "\n"));
+            Is.EqualTo($$"""{"format":1,"cluster":"shop","name":"a","address":"10.0.0.1:7946","machine":"{{Environment.MachineName}}","admitted":0}""" + "\n"));
     }
 
     [Test]
@@ -120,6 +120,62 @@ public sealed class FolderRegistryTests
 
         _hosts.Network.Heal();
         await newcomer.HealthyAsync();
+    }
+
+    [Test]
+    public async Task Newcomers_that_only_reach_each_other_are_not_ready()
+    {
+        Instance first = await StartAsync("a", Firewall);
+        await first.StepAsync();
+        Instance[] newcomers = await Task.WhenAll(Build("b").StartAsync(), Build("c").StartAsync());
+        await Instance.TogetherAsync(newcomers);
+
+        for (int round = 0; round < 4; round++)
+        {
+            await RenewAsync(first);
+            foreach (Instance newcomer in newcomers)
+            {
+                Assert.That((await newcomer.HealthAsync()).Status, Is.EqualTo(HealthStatus.Unhealthy), $"round {round}");
+                await newcomer.StepAsync();
+            }
+        }
+
+        Assert.That(newcomers[0].Logged(120).Single().Text, Does.StartWith("2 other instances are registered, and this one reaches only new ones. 10.0.0.1:7946: "));
+        await first.Host.StopAsync();
+        await newcomers[0].StepAsync();
+        await newcomers[0].HealthyAsync();
+    }
+
+    [Test]
+    public async Task A_newcomer_behind_a_firewall_does_not_block_a_later_one_that_joins()
+    {
+        Instance first = await StartAsync("a"), blocked = await StartAsync("b", Firewall);
+        await RenewAsync(first, blocked);
+
+        Instance later = await StartAsync("c");
+
+        await later.HealthyAsync();
+        Assert.That((await blocked.HealthAsync()).Status, Is.EqualTo(HealthStatus.Unhealthy));
+    }
+
+    [Test]
+    public async Task A_survivor_stays_ready_and_quiet_while_the_entry_of_its_member_ages()
+    {
+        Instance gone = await StartAsync("a"), survivor = await StartAsync("b");
+        await Instance.TogetherAsync(gone, survivor);
+        await survivor.StepAsync();
+        await RenewAsync(gone);
+
+        await gone.Cluster.LeaveAsync();
+        await Instance.TogetherAsync(survivor);
+
+        for (int round = 0; round < 4; round++)
+        {
+            Assert.That((await survivor.HealthAsync()).Status, Is.Not.EqualTo(HealthStatus.Unhealthy));
+            await survivor.StepAsync();
+        }
+
+        Assert.That(survivor.Logged(120), Is.Empty);
     }
 
     [Test]

@@ -54,9 +54,23 @@ public sealed class RegistrySettingTests
         DbDataSource Source(string name) => SqliteFactory.Instance.CreateDataSource($"Data Source={Path.Combine(folder, name)};Pooling=false");
     }
 
+    [Test]
+    public void A_data_source_of_an_unknown_database_stops_the_start() => Assert.That(
+        () => _hosts.StartAsync(services => services.AddGossip(_hosts.Quick("a")).UseRegistry(_ => new OtherSource())),
+        Throws.TypeOf<NotSupportedException>().With.Message.Contains(nameof(OtherConnection)).And.Message.Contains("PostgreSQL, SQL Server"));
+
     private IHost Build(string value)
     {
         IConfiguration configuration = new ConfigurationBuilder().AddInMemoryCollection([KeyValuePair.Create("Gossip:Registry", (string?)value)]).Build();
         return _hosts.Build(services => services.AddGossip(configuration.GetSection("Gossip")).Configure(_hosts.Quick("a")));
+    }
+
+    private sealed class OtherConnection : SqliteConnection;
+
+    private sealed class OtherSource : DbDataSource
+    {
+        public override string ConnectionString => "";
+
+        protected override DbConnection CreateDbConnection() => new OtherConnection();
     }
 }
