@@ -92,7 +92,7 @@ public sealed class VirtualNode
     }
 
     /// <summary>Crashes the node: it stops immediately, without notifying others.</summary>
-    /// <param name="kind">Whether the machine is lost or only the process.</param>
+    /// <param name="kind">Whether the machine is lost, the container, or only the process.</param>
     public void Crash(CrashKind kind = CrashKind.MachineLost)
     {
         bool wasMember = IsMember;

@@ -85,7 +85,11 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
         {
             await (session?.Stream.DisposeAsync() ?? ValueTask.CompletedTask);
             socket?.Dispose();
-            cancellationToken.ThrowIfCancellationRequested();
+            if (cancellationToken.IsCancellationRequested)
+            {
+                throw socket is null ? new OperationCanceledException(cancellationToken) : new HandshakeCanceledException(cancellationToken);
+            }
+
             TlsFailureException failure = deadline.IsCancellationRequested && exception is not TlsFailureException
                 ? new TlsFailureException(TlsFailure.Timeout, $"it did not identify itself within {options.HandshakeTimeout.TotalSeconds} s", exception)
                 : TlsFailureException.From(exception);

@@ -172,7 +172,11 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
         }
         catch (Exception exception)
         {
-            cancellationToken.ThrowIfCancellationRequested();
+            if (cancellationToken.IsCancellationRequested)
+            {
+                throw exception is HandshakeCanceledException ? new HandshakeCanceledException(cancellationToken) : new OperationCanceledException(cancellationToken);
+            }
+
             string reason = _stopped.IsCancellationRequested ? "the transport was closed" : exception.Message.TrimEnd('.');
             throw new TransportException($"Cannot connect to {destination}: {reason}.", exception)
             {

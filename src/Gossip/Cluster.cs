@@ -193,26 +193,16 @@ public sealed partial class Cluster : IAsyncDisposable
     /// A slow reader never slows the protocol down. Its unread events are merged for each member, so they need no more memory than there
     /// are members. The reader may miss intermediate states, but never the last one.
     /// </remarks>
-    public async IAsyncEnumerable<NodeEvent> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        EventSubscription subscription = _node.Membership.Events.Subscribe();
-        try
-        {
-            do
-            {
-                while (subscription.TryTake() is { } change)
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    yield return change;
-                }
-            }
-            while (await subscription.WaitAsync(cancellationToken));
-        }
-        finally
-        {
-            _node.Membership.Events.Unsubscribe(subscription);
-        }
-    }
+    public IAsyncEnumerable<NodeEvent> WatchAsync(CancellationToken cancellationToken = default) => ReadEventsAsync(wantsSuspicions: false, cancellationToken);
+
+    /// <summary>
+    /// Watches the membership like <see cref="WatchAsync"/>, with <see cref="MemberSuspected"/> and <see cref="MemberRefuted"/>
+    /// even if <see cref="GossipOptions.ReportSuspicions"/> is off.
+    /// </summary>
+    /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The events, until the node shuts down.</returns>
+    public IAsyncEnumerable<NodeEvent> WatchWithSuspicionsAsync(CancellationToken cancellationToken = default) =>
+        ReadEventsAsync(wantsSuspicions: true, cancellationToken);
 
     /// <summary>
     /// Leaves the cluster, so that the other members see this node as left and not as failed. The node keeps running until it is shut down.
@@ -403,5 +393,26 @@ public sealed partial class Cluster : IAsyncDisposable
                 throw;
             }
         });
+    }
+
+    private async IAsyncEnumerable<NodeEvent> ReadEventsAsync(bool wantsSuspicions, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        EventSubscription subscription = _node.Membership.Events.Subscribe(wantsSuspicions);
+        try
+        {
+            do
+            {
+                while (subscription.TryTake() is { } change)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    yield return change;
+                }
+            }
+            while (await subscription.WaitAsync(cancellationToken));
+        }
+        finally
+        {
+            _node.Membership.Events.Unsubscribe(subscription);
+        }
     }
 }

@@ -36,17 +36,15 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
 
     public void Doubted(Member member) => detection.Crashes.Confirm(member);
 
+    public void Witnessed(Member member) => detection.Crashes.Believe(member);
+
     public void Spread(in Accusation accusation) => announcements.Spread(accusation);
 
     public void SuspicionBegan(in Accusation accusation, Suspicion suspicion, Member suspect)
     {
         detection.SuspicionTimers.Schedule(accusation.Name, suspicion);
         detection.Suspects.Start(accusation.Name, suspicion);
-        if (node.Options.ReportSuspicions)
-        {
-            events.Raise(new MemberSuspected(suspect, accusation.Accuser, suspect.StateChangedAt) { Reason = accusation.Reason });
-        }
-
+        events.Raise(new MemberSuspected(suspect, accusation.Accuser, suspect.StateChangedAt) { Reason = accusation.Reason });
         node.Diagnostics.Metrics.Suspected();
         if (node.Diagnostics.Throttle.Allows(LogCause.MemberSuspected, out LeftOut leftOut))
         {
@@ -57,10 +55,7 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
     public void SuspicionRefuted(Member member)
     {
         node.Diagnostics.Metrics.FalselyAlarmed(FalseAlarm.Suspicion);
-        if (node.Options.ReportSuspicions)
-        {
-            events.Raise(new MemberRefuted(member, member.StateChangedAt));
-        }
+        events.Raise(new MemberRefuted(member, member.StateChangedAt));
     }
 
     public void FailureTakenBack() => node.Diagnostics.Metrics.FalselyAlarmed(FalseAlarm.Failure);

@@ -103,7 +103,7 @@ public enum FailureReason
     /// <summary>Another member, at which the suspicion expired first, reported the failure.</summary>
     ReportedByMember,
 
-    /// <summary>The process has ended: the member's machine refuses connections to its address.</summary>
+    /// <summary>The process has ended: the member's machine refuses connections, or it closed its links and its address is gone.</summary>
     ProcessEnded,
 }
 
@@ -116,6 +116,6 @@ public enum SuspicionReason
     /// <summary>It did not answer this node's probe in any way.</summary>
     NoAnswer,
 
-    /// <summary>Its process has ended: its machine refuses connections to its address.</summary>
+    /// <summary>Its process has ended: its machine refuses connections, or it closed its links and its address is gone.</summary>
     ProcessEnded,
 }

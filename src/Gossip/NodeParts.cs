@@ -72,9 +72,10 @@ internal sealed class DetectionParts
         SuspicionTimers = new SuspicionTimers(mailbox, node.Time);
         Suspects = new SuspectCheck(node, network.Pinger, errands);
         Claims = new ClaimVerifier(node, mailbox, network.Pinger, errands);
-        Crashes = new CrashCheck(node, mailbox, network.Pinger, errands);
+        Crashes = new CrashCheck(node, mailbox, network.Pinger, network.Links, errands);
+        network.Links.Broken += Crashes.CheckBroken;
         Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);
-        IndirectPinger = new IndirectPinger(node, network.Pinger, network.Sender, roundTrips, errands);
+        IndirectPinger = new IndirectPinger(node, network.Pinger, network.Sender, roundTrips, errands) { HasLostLink = Crashes.HasLostLink };
         var results = new ProbeResults(node, roundTrips, Observations, Answers) { Pause = network.Pause };
         Prober = new Prober(node, Order, network.Pinger, results, network.AddressWatch, mailbox)
         {
@@ -99,7 +100,7 @@ internal sealed class MembershipParts
 
     public MembershipParts(NodeContext node, NetworkParts network, DetectionParts detection, MembershipMailbox mailbox)
     {
-        Events = new EventHub(node.Table, node.Time);
+        Events = new EventHub(node.Table, node.Time) { ReportsSuspicions = node.Options.ReportSuspicions };
         Events.Changed += network.Links.Update;
         Events.Changed += detection.Watches.LookSoon;
         var announcements = new Announcements(node, network.Queues.News, network.Sender, node.NewRandom());

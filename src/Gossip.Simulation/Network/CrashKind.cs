@@ -8,4 +8,7 @@ public enum CrashKind
 
     /// <summary>Only the process is lost: connections to it are refused, and streams to it are closed.</summary>
     ProcessLost,
+
+    /// <summary>The process is lost with its address, as when a container ends: streams to it are closed, and connections to it time out.</summary>
+    ContainerLost,
 }

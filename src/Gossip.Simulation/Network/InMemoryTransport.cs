@@ -94,8 +94,11 @@ public sealed partial class InMemoryTransport : IMeasuredTransport
     /// <summary>The bytes received in packets, and sent to the node in streams.</summary>
     internal long BytesReceived { get; set; }
 
-    /// <summary>Whether the node's machine is lost, so that it does not even refuse connections.</summary>
+    /// <summary>Whether the node's machine is lost, so that it does not even close its streams.</summary>
     internal bool IsMachineLost { get; private set; }
+
+    /// <summary>Whether nothing answers at the node's address, because its machine or its container is lost.</summary>
+    internal bool IsAddressLost { get; private set; }
 
     /// <inheritdoc />
     public ValueTask StartAsync(CancellationToken cancellationToken)
@@ -254,6 +257,7 @@ public sealed partial class InMemoryTransport : IMeasuredTransport
 
         IsDown = true;
         IsMachineLost = kind == CrashKind.MachineLost;
+        IsAddressLost = kind != CrashKind.ProcessLost;
         DropHeld();
         foreach (StreamPipe pipe in _pipes.ToArray())
         {

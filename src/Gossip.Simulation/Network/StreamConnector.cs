@@ -40,7 +40,7 @@ internal sealed class StreamConnector(InMemoryNetwork network, Random random)
 
         await DelayAsync(latency, cancellationToken);
         using var turn = new Turn(network.Clock);
-        return network.TryFind(destination, out InMemoryTransport? server) && !server.IsMachineLost ? server : null;
+        return network.TryFind(destination, out InMemoryTransport? server) && !server.IsAddressLost ? server : null;
     }
 
     // Returns whether a connection request and its answer arrive.

@@ -1,3 +1,4 @@
+using Gossip.Links;
 using Gossip.Members;
 using Gossip.Scheduling;
 
@@ -5,9 +6,10 @@ namespace Gossip.Detection;
 
 /// <summary>
 /// Finds out whether the process of a member has ended. Silence has many causes, so a member that does not answer gets time. But when its machine
-/// refuses a connection, no process listens there any more, and there is nothing to wait for (protocol section 10).
+/// refuses a connection, no process listens there any more, and there is nothing to wait for. A container takes its address with it and refuses
+/// nothing. There the evidence is that its links broke before the silence began (protocol section 10).
 /// </summary>
-internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pinger pinger, Errands errands)
+internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pinger pinger, MemberLinks links, Errands errands)
 {
     /// <summary>The maximum number of concurrent checks. The members beyond this are found by the usual suspicion.</summary>
     private const int Maximum = 256;
@@ -17,6 +19,9 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
 
     /// <summary>How often others are asked. They may have ended at the same moment, and are known as suspects the next time.</summary>
     private const int Rounds = 3;
+
+    /// <summary>How often a member whose link broke must be unreachable, for half a probe timeout each. It is tried at most twice as often.</summary>
+    private const int SilentRounds = 3;
 
     /// <summary>
     /// After a failed probe, a member is checked at most once in this time. If it is still there afterwards, its refusals come from a firewall.
@@ -28,6 +33,9 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
 
     /// <summary>The members being checked, and how long they get to answer: no time if another node has declared them failed.</summary>
     private readonly HashSet<(string Member, TimeSpan? Patience)> _underWay = [];
+
+    /// <summary>The links that have just broken, while their members have not been heard since.</summary>
+    private readonly Dictionary<NodeAddress, MemberLink> _broken = [];
 
     /// <summary>Raised for a member that has refused a connection, and then answered on another one.</summary>
     public event Action<Member>? Restarted;
@@ -56,6 +64,28 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
 
     /// <summary>Checks a member that another node has declared failed, and believes that if its machine refuses this node too.</summary>
     public void Confirm(Member member) => Start(member, patience: null);
+
+    /// <summary>Checks whether the address of a member is gone, unless the link that broke is soon replaced.</summary>
+    public void CheckBroken(MemberLink link)
+    {
+        if (node.DetectsCrashes && _broken.Count < Maximum && node.Table.Find(link.Member.Address) is { IsLive: true } member)
+        {
+            _broken[member.Address] = link;
+            errands.Start("checking whether an address is gone", stopping => CheckBrokenAsync(member, link, stopping));
+        }
+    }
+
+    /// <summary>Whether the link with a member has just broken, and the member has not been heard since.</summary>
+    public bool HasLostLink(NodeAddress member) => _broken.ContainsKey(member) && links.Find(member) is null;
+
+    /// <summary>Believes that a member's address is gone, unless this node still has a link with it: an ended process has none.</summary>
+    public void Believe(Member member)
+    {
+        if (node.DetectsCrashes && links.Find(member.Address) is null)
+        {
+            mailbox.Post(new MembershipCommand.DeclareEnded(member.Name, member.Incarnation, IsWitnessed: true));
+        }
+    }
 
     private void Start(Member member, TimeSpan? patience)
     {
@@ -111,12 +141,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
 
     private async Task<StreamAnswer> ConfirmAsync(Member member, CancellationToken cancellationToken)
     {
-        // A refutation shows that the member is alive. New metadata does not: it may be the last thing that the process sent.
-        if (node.Table.Find(member.Address) is { } current && !current.MetadataArray.AsSpan().SequenceEqual(member.MetadataArray))
-        {
-            member = current;
-        }
-
+        member = WithLastMetadata(member);
         StreamAnswer answer = await PingAsync(member, cancellationToken);
         if (answer.IsRefused)
         {
@@ -141,6 +166,70 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
             return isReached || (probe.Nacks >= witnesses && !cancellationToken.IsCancellationRequested) ? isReached : (bool?)null;
         },
         cancellationToken);
+
+    private async Task CheckBrokenAsync(Member member, MemberLink link, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Usually the member is linked again by then, or known to refuse.
+            TimeSpan restart = node.Options.Limits.RestartTime, timeout = node.Health.Stretch(node.Options.ProbeTimeout);
+            await node.Time.DelayAsync(restart > timeout ? restart : timeout, cancellationToken);
+            member = WithLastMetadata(member);
+            if (IsMissing(link) && await pinger.Streams.MayPingAsync(member)
+                && await pinger.ExpectAsync(member.Address, probe => IsGoneAsync(member, link, probe, cancellationToken), cancellationToken))
+            {
+                mailbox.Post(new MembershipCommand.DeclareEnded(member.Name, member.Incarnation, IsWitnessed: true));
+            }
+        }
+        finally
+        {
+            if (_broken.GetValueOrDefault(member.Address) == link)
+            {
+                _broken.Remove(member.Address);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Tries a packet, a stream and the member's neighbours, several times. One link can break for many reasons, and this node may be cut off
+    /// itself. So a neighbour must have lost its link too, unless the cluster has no third member.
+    /// </summary>
+    private async Task<bool> IsGoneAsync(Member member, MemberLink link, PendingProbe probe, CancellationToken cancellationToken)
+    {
+        TimeSpan time = node.Options.ProbeTimeout / 2;
+        HashSet<string> neighbours = WatchRings.NeighboursOf(member.Name, node.Table.Snapshot.Where(other => !links.IsForeign(other)));
+        for (int round = 0, silent = 0; round < 2 * SilentRounds; round++)
+        {
+            long started = node.Time.GetTimestamp();
+            pinger.SendProbe(member, probe);
+            pinger.Relays.Ask(member, probe, neighbours);
+            StreamAnswer answer = await pinger.Streams.PingAsync(member.Address, probe.SequenceNumber, time, cancellationToken);
+            if (!answer.IsUnreachable || await probe.WaitAsync(time - node.Time.GetElapsedTime(started)) || !IsMissing(link))
+            {
+                return false;
+            }
+
+            // A round that took too long shows that this node did not run, and answers may be waiting.
+            if (node.Time.GetElapsedTime(started) < 2 * time && ++silent > 1 && (probe.IsWitnessed || node.Table.LiveCount == 2))
+            {
+                if (silent >= SilentRounds)
+                {
+                    return !cancellationToken.IsCancellationRequested;
+                }
+
+                mailbox.Post(new MembershipCommand.SuspectUnresponsive(member.Name, member.Incarnation, SuspicionReason.ProcessEnded));
+            }
+        }
+
+        return false;
+    }
+
+    private bool IsMissing(MemberLink link) => link.Member.Address is var address
+        && _broken.GetValueOrDefault(address) == link && links.Find(address) is null && !node.Local.IsLeaving && node.Table.Find(address) is { IsLive: true };
+
+    /// <summary>A refutation shows that the member is alive. New metadata does not: it may be the last thing that the process sent.</summary>
+    private Member WithLastMetadata(Member member) =>
+        node.Table.Find(member.Address) is { } current && !current.MetadataArray.AsSpan().SequenceEqual(member.MetadataArray) ? current : member;
 
     private Task<StreamAnswer> PingAsync(Member member, CancellationToken cancellationToken) =>
         pinger.Streams.PingAsync(member.Address, pinger.Pending.NextSequenceNumber(), node.Options.ProbeTimeout, cancellationToken);

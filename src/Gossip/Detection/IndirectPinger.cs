@@ -27,6 +27,9 @@ internal sealed class IndirectPinger(
     /// <summary>The number of pings that wait for an answer.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Whether this node's link with a member has just broken. The nack then says so.</summary>
+    public Predicate<NodeAddress> HasLostLink { get; init; } = _ => false;
+
     /// <summary>Handles a member's request for a ping.</summary>
     public void Ping(IndirectPingRequest request)
     {
@@ -95,7 +98,7 @@ internal sealed class IndirectPinger(
     private void SendNack(in IndirectPingRequest request)
     {
         sender.Begin();
-        AckMessage.WriteNack(sender.Message, request.SequenceNumber);
+        AckMessage.WriteNack(sender.Message, request.SequenceNumber, HasLostLink(request.Target));
         sender.AddMessage();
         TellVerdict(request);
         Send(request.Asker);

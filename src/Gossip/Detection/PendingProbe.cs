@@ -87,6 +87,9 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
         }
     }
 
+    /// <summary>Whether one of them also reported that its own link with the node has just broken.</summary>
+    public bool IsWitnessed { get; private set; }
+
     /// <summary>Whether all relays, and the stream if it counts, have failed to get an answer. Read under the lock.</summary>
     private bool IsRefused => _relays > 0 && _nacks >= _relays && (_streamFailed || !_streamMustFail);
 
@@ -99,6 +102,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
             _asked.Clear();
             _acknowledged = false;
             _nacks = 0;
+            IsWitnessed = false;
             _streamFailed = false;
         }
     }
@@ -175,7 +179,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
         _source.SetResult(true);
     }
 
-    public void Nack(uint sequenceNumber)
+    public void Nack(uint sequenceNumber, bool isWitness = false)
     {
         lock (_gate)
         {
@@ -185,6 +189,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
             }
 
             _nacks++;
+            IsWitnessed |= isWitness;
             if (!IsRefused || !TryEndWait())
             {
                 return;

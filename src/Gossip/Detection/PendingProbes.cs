@@ -76,10 +76,10 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
     }
 
     /// <returns>Whether a ping was waiting for it.</returns>
-    public bool TryNack(uint sequenceNumber)
+    public bool TryNack(uint sequenceNumber, bool isWitness = false)
     {
         PendingProbe? probe = Find(sequenceNumber);
-        probe?.Nack(sequenceNumber);
+        probe?.Nack(sequenceNumber, isWitness);
         return probe is not null;
     }
 

@@ -12,13 +12,15 @@ internal sealed class ProbeRelays(NodeContext node, PacketSender sender, Random 
     /// <summary>Sends the requests. Does not wait for answers.</summary>
     /// <param name="target">The member to ping.</param>
     /// <param name="probe">The probe that waits for the answers, under its sequence number.</param>
+    /// <param name="among">The names of the members that may be asked; by default all.</param>
     /// <returns>The number of members asked, and how many of them send a nack when they get no answer.</returns>
-    public (int Relays, int ExpectedNacks) Ask(Member target, PendingProbe probe)
+    public (int Relays, int ExpectedNacks) Ask(Member target, PendingProbe probe, IReadOnlySet<string>? among = null)
     {
         Member[] relays =
         [
             .. node.Table.Snapshot.InRandomOrder(random)
                 .Where(member => member.State == MemberState.Alive && !node.Local.IsHere(member) && member.Name != target.Name)
+                .Where(member => among?.Contains(member.Name) ?? true)
                 .Take(node.Options.IndirectChecks),
         ];
         int expectedNacks = 0;

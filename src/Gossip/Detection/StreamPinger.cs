@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
@@ -93,9 +94,14 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
         {
             node.Diagnostics.TellUnexpected("a ping over a stream", exception);
             await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
-            return (StreamAnswer.None with { IsRefused = exception is TransportException { IsConnectionRefused: true } }, null);
+            bool isUnreachable = stream is null && IsUnreachable(exception) && !cancellationToken.IsCancellationRequested;
+            return (StreamAnswer.None with { IsRefused = exception is TransportException { IsConnectionRefused: true }, IsUnreachable = isUnreachable }, null);
         }
     }
+
+    private static bool IsUnreachable(Exception exception) =>
+        exception is OperationCanceledException and not HandshakeCanceledException
+        || exception.GetBaseException() is SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostDown };
 
     private static StreamAnswer AnswerOf(ReadOnlyMemory<byte> body, uint sequenceNumber) =>
         AckMessage.TryRead(body, out AckMessage ack) && ack.SequenceNumber == sequenceNumber
@@ -110,6 +116,9 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
 internal readonly record struct StreamAnswer(ulong? Instance, bool IsRefused, byte[]? Payload)
 {
     public static StreamAnswer None => default;
+
+    /// <summary>Whether no machine accepted or refused the connection. The machine of a paused process accepts it.</summary>
+    public bool IsUnreachable { get; init; }
 
     public bool IsAnswered => Instance is not null;
 }

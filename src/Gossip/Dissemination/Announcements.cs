@@ -72,7 +72,8 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
     private ReadOnlySpan<byte> Write(in Accusation accusation, bool dead)
     {
         _message.ResetWrittenCount();
-        AccusationMessage.Write(_message, dead ? MessageType.Dead : MessageType.Suspect, accusation.Incarnation, accusation.Name, accusation.Accuser);
+        AccusationMessage.Write(
+            _message, dead ? MessageType.Dead : MessageType.Suspect, accusation.Incarnation, accusation.Name, accusation.Accuser, dead && accusation.IsWitnessed);
         return _message.WrittenSpan;
     }
 

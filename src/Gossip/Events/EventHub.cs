@@ -12,6 +12,9 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
     private bool _completed;
     private Exception? _error;
 
+    /// <summary>Whether all watchers get suspicions and refutations. Otherwise only those that ask for them do.</summary>
+    public bool ReportsSuspicions { get; init; } = true;
+
     /// <summary>Raised in the membership loop after changes have been passed to the watchers.</summary>
     public event Action? Changed;
 
@@ -43,18 +46,22 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
         {
             foreach (EventSubscription subscription in _subscriptions)
             {
-                subscription.Offer(_raised);
+                subscription.Offer(subscription.WantsSuspicions ? _raised : _raised.Where(IsForAll));
             }
         }
 
+        bool hasChanged = _raised.Exists(IsForAll);
         _raised.Clear();
-        Changed?.Invoke();
+        if (hasChanged)
+        {
+            Changed?.Invoke();
+        }
     }
 
     /// <summary>Adds a watcher. It gets the current members first, then each change.</summary>
-    public EventSubscription Subscribe()
+    public EventSubscription Subscribe(bool wantsSuspicions = false)
     {
-        var subscription = new EventSubscription();
+        var subscription = new EventSubscription { WantsSuspicions = wantsSuspicions };
         lock (_gate)
         {
             // A change that is in the snapshot but not yet flushed is offered twice; the subscription merges the two.
@@ -101,4 +108,6 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
             _subscriptions.Clear();
         }
     }
+
+    private bool IsForAll(NodeEvent change) => ReportsSuspicions || change is not (MemberSuspected or MemberRefuted);
 }

@@ -20,6 +20,9 @@ internal sealed class EventSubscription
     private readonly Dictionary<string, NodeEvent> _told = new(StringComparer.Ordinal);
     private int _unreadConflicts;
 
+    /// <summary>Whether the watcher has asked for suspicions and refutations.</summary>
+    public bool WantsSuspicions { get; init; }
+
     public void Offer(IEnumerable<NodeEvent> changes)
     {
         lock (_gate)

@@ -35,6 +35,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>Receives a packet that came over a link. Its bytes are valid only during the call.</summary>
     public Action<ReadOnlyMemory<byte>, IPEndPoint> ReceivePacket { get; set; } = (_, _) => { };
 
+    /// <summary>Raised when the latest link with a member has ended although neither side announced that.</summary>
+    public event Action<MemberLink>? Broken;
+
     public int Count { get; private set; }
 
     /// <summary>Whether any link carries packets.</summary>
@@ -254,6 +257,10 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             partner.Link = null;
             Update(link.Member.Name, partner);
+            if (link.HasBroken)
+            {
+                Broken?.Invoke(link);
+            }
         }
     }
 
@@ -308,9 +315,14 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         if (partner.Link is { } link)
         {
             // A connection with a former address may stay silent for minutes.
-            if (_isClosed || member?.State == MemberState.Failed || HasMoved(link.Member) || !link.LocalEndPoint.Equals(node.Local.EndPoint))
+            if (_isClosed || member?.State == MemberState.Failed || HasMoved(link.Member))
             {
                 link.Abort();
+            }
+            else if (!link.LocalEndPoint.Equals(node.Local.EndPoint))
+            {
+                // A link that broke, and an address that is gone, would look like the end of a container.
+                link.Close(node.Options.ProbeTimeout / 10);
             }
             else if (partner.Users == 0 && !isLive)
             {

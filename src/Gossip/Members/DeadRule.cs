@@ -26,10 +26,10 @@ internal sealed class DeadRule(RuleContext node, RefuteRule refute, SuspectRule 
     }
 
     /// <summary>Declares a member dead because its process has ended. Each member that believes it passes it on immediately.</summary>
-    public void DeclareEnded(MemberRecord record)
+    public void DeclareEnded(MemberRecord record, bool isWitnessed)
     {
         string accuser = record.Suspicion?.DeclaredBy ?? node.Local.Name;
-        var verdict = new Accusation(record.Current.Name, accuser, record.Current.Incarnation);
+        var verdict = new Accusation(record.Current.Name, accuser, record.Current.Incarnation) { IsWitnessed = isWitnessed };
         Bury(record, verdict, FailureReason.ProcessEnded);
         node.Effects.Spread(verdict);
     }
@@ -65,6 +65,10 @@ internal sealed class DeadRule(RuleContext node, RefuteRule refute, SuspectRule 
         else
         {
             suspect.ApplyVerdict(record, accusation);
+            if (accusation.IsWitnessed)
+            {
+                node.Effects.Witnessed(record.Current);
+            }
         }
     }
 

@@ -32,6 +32,9 @@ internal interface IMembershipEffects
     /// </summary>
     void Doubted(Member member);
 
+    /// <summary>The same, for a verdict that is <see cref="Accusation.IsWitnessed"/>.</summary>
+    void Witnessed(Member member);
+
     /// <summary>Tells some members immediately that a process has ended, in addition to the gossip.</summary>
     void Spread(in Accusation accusation);
 

@@ -73,7 +73,7 @@ internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbo
             return DropReason.Malformed;
         }
 
-        if (!mailbox.TryPostDead(accusation))
+        if (!mailbox.TryPostDead(accusation with { IsWitnessed = message.IsWitnessed }))
         {
             return DropReason.Overload;
         }

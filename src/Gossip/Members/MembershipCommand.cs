@@ -30,7 +30,7 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     public sealed record SuspectUnresponsive(string Name, uint Incarnation, SuspicionReason Reason) : MembershipCommand;
 
     /// <summary>Declares a member failed because its process has ended.</summary>
-    public sealed record DeclareEnded(string Name, uint Incarnation) : MembershipCommand;
+    public sealed record DeclareEnded(string Name, uint Incarnation, bool IsWitnessed = false) : MembershipCommand;
 
     /// <summary>Reports which node answers to a name that two addresses claim.</summary>
     public sealed record SettleClaim(string Name, IPEndPoint Asked, ClaimOutcome Outcome) : MembershipCommand;

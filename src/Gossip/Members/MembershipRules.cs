@@ -92,7 +92,7 @@ internal sealed class MembershipRules
                 break;
             case MembershipCommand.DeclareEnded ended when _node.Table.TryFind(ended.Name, out MemberRecord? record)
                 && record.Current.IsLive && record.Current.Incarnation == ended.Incarnation: // it has not announced itself since
-                Dead.DeclareEnded(record);
+                Dead.DeclareEnded(record, ended.IsWitnessed);
                 break;
             case MembershipCommand.SettleClaim settled:
                 Alive.Settle(settled);

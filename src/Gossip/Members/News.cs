@@ -23,6 +23,9 @@ internal readonly record struct Accusation(string Name, string Accuser, uint Inc
 {
     /// <summary>Why the member is suspected.</summary>
     public SuspicionReason Reason { get; init; }
+
+    /// <summary>Whether a verdict rests on links that broke before the member fell silent, which only its linked members can see.</summary>
+    public bool IsWitnessed { get; init; }
 }
 
 /// <summary>One member of another node's state, from a push/pull, and what that node believes of it.</summary>

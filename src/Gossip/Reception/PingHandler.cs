@@ -102,7 +102,7 @@ internal sealed class PingHandler(
             return DropReason.Malformed;
         }
 
-        pendingProbes.TryNack(nack.SequenceNumber);
+        pendingProbes.TryNack(nack.SequenceNumber, nack.IsWitness);
         return null;
     }
 

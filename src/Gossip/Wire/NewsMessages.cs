@@ -59,20 +59,29 @@ internal ref struct AccusationMessage : IFields
     /// <summary>The accusing member. The same as <see cref="Node"/> in a dead message when the member left on purpose.</summary>
     public ReadOnlySpan<byte> From;
 
+    /// <summary>Dead messages only: whether the member's links broke before it fell silent. An extension of this library; others ignore it.</summary>
+    public bool IsWitnessed;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out AccusationMessage message) => FieldReader.TryRead(body.Span, out message, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("From"u8) ? reader.TryReadName(out From)
         : key.SequenceEqual("Incarnation"u8) ? reader.TryReadInteger(out Incarnation)
         : key.SequenceEqual("Node"u8) ? reader.TryReadName(out Node)
+        : key.SequenceEqual("Witness"u8) ? reader.TryReadBoolean(out IsWitnessed)
         : reader.TrySkip();
 
-    public static void Write(IBufferWriter<byte> output, MessageType type, uint incarnation, string node, string from)
+    public static void Write(IBufferWriter<byte> output, MessageType type, uint incarnation, string node, string from, bool isWitnessed = false)
     {
-        var writer = FieldWriter.Start(output, type, 3);
+        var writer = FieldWriter.Start(output, type, isWitnessed ? 4 : 3);
         writer.Write("From"u8, from);
         writer.Write("Incarnation"u8, incarnation);
         writer.Write("Node"u8, node);
+        if (isWitnessed)
+        {
+            writer.Write("Witness"u8, true);
+        }
+
         writer.Flush();
     }
 }

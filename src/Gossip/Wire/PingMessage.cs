@@ -135,6 +135,9 @@ internal ref struct AckMessage : IFields
     /// <summary>The data added by the application of the answering node.</summary>
     public ReadOnlySpan<byte> Payload;
 
+    /// <summary>Nacks only: whether the relay's own link with the target has just broken. An extension of this library; others ignore it.</summary>
+    public bool IsWitness;
+
     /// <summary>The instance of the answering node if the ping asked for it, otherwise 0. An extension of this library; others ignore it.</summary>
     public readonly ulong Instance => _instance.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(_instance) : 0;
 
@@ -144,6 +147,7 @@ internal ref struct AckMessage : IFields
         key.SequenceEqual("Payload"u8) ? reader.TryReadRaw(out Payload)
         : key.SequenceEqual("SeqNo"u8) ? reader.TryReadInteger(out SequenceNumber)
         : key.SequenceEqual("Who"u8) ? reader.TryReadRaw(out _instance)
+        : key.SequenceEqual("Witness"u8) ? reader.TryReadBoolean(out IsWitness)
         : reader.TrySkip();
 
     /// <summary>Encodes an ack. A <see langword="default"/> payload is written as nil. An instance of 0 is omitted.</summary>
@@ -162,10 +166,15 @@ internal ref struct AckMessage : IFields
         writer.Flush();
     }
 
-    public static void WriteNack(IBufferWriter<byte> output, uint sequenceNumber)
+    public static void WriteNack(IBufferWriter<byte> output, uint sequenceNumber, bool isWitness = false)
     {
-        var writer = FieldWriter.Start(output, MessageType.Nack, 1);
+        var writer = FieldWriter.Start(output, MessageType.Nack, isWitness ? 2 : 1);
         writer.Write("SeqNo"u8, sequenceNumber);
+        if (isWitness)
+        {
+            writer.Write("Witness"u8, true);
+        }
+
         writer.Flush();
     }
 }
