@@ -10,14 +10,17 @@ namespace Gossip.Messaging;
 internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh mesh, RequestExchange requests)
 {
     /// <summary>Waits until each peer has handled everything so far, or the token is cancelled.</summary>
+    /// <param name="isLast">Whether this is the last chance, so that peers which are given up are waited for too.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>What has not been confirmed; <see langword="null"/> if all is well.</returns>
-    public async Task<FlushFailedException?> ConfirmAllAsync(CancellationToken cancellationToken)
+    public async Task<FlushFailedException?> ConfirmAllAsync(bool isLast, CancellationToken cancellationToken)
     {
         string[] unsettled = mesh.FindUnsettled();
 
         // A peer that is linked now must not wait for a member that is not.
         Peer[] known = [.. peers.All.Where(peer => peer.End is null)];
-        Task<bool[]> first = Task.WhenAll(known.Select(peer => ConfirmAsync(peer, cancellationToken)));
+        Task<bool[]> first = Task.WhenAll(known.Select(peer =>
+            !isLast && peer.IsGivenUp(context.Time, context.Cluster) ? Task.FromResult(false) : ConfirmAsync(peer, cancellationToken)));
         await TryAsync(() => mesh.WaitForMembersAsync(cancellationToken));
         Peer[] later = [.. peers.All.Where(peer => peer.End is null).Except(known)];
         bool[] confirmed = [.. await first, .. await Task.WhenAll(later.Select(peer => ConfirmAsync(peer, cancellationToken)))];

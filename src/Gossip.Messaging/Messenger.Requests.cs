@@ -29,7 +29,10 @@ public sealed partial class Messenger
     public IDisposable Answer<TRequest, TAnswer>(Func<TRequest, Member, CancellationToken, ValueTask<TAnswer>> answer) =>
         ByType<TRequest, TAnswer>().Answer(answer);
 
-    /// <summary>Sends a request to one member, and waits for its answer. If there is no connection at the moment, waits for that too.</summary>
+    /// <summary>
+    /// Sends a request to one member, and waits for its answer. If there is no connection at the moment, waits for that too. Fails immediately if
+    /// the member has ended, or is suspected and has been silent for a second.
+    /// </summary>
     /// <typeparam name="TRequest">The type of the request.</typeparam>
     /// <typeparam name="TAnswer">The type of the answer.</typeparam>
     /// <param name="member">The member to ask. It may be this node.</param>

@@ -111,7 +111,8 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when all have confirmed it. Their subscribers may not have read the messages yet.</returns>
     /// <exception cref="FlushFailedException">
-    /// A member has not confirmed it within <see cref="MessengerOptions.FlushTimeout"/>, or the node has seeds and has never reached a member.
+    /// A member has not confirmed it within <see cref="MessengerOptions.FlushTimeout"/>, or was silent and suspected before the call, or the node has
+    /// seeds and has never reached a member.
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>

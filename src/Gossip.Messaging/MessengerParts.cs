@@ -110,7 +110,7 @@ internal sealed class MessengerParts
     public async Task<FlushFailedException?> FlushAsync(CancellationToken cancellationToken)
     {
         using var deadline = new Deadline(Context.Options.FlushTimeout, Context.Time, cancellationToken);
-        return await _confirmations.ConfirmAllAsync(deadline.Token);
+        return await _confirmations.ConfirmAllAsync(isLast: _isClosing, deadline.Token);
     }
 
     /// <summary>Refuses further work, delivers what was accepted, says goodbye to the peers, and ends all loops.</summary>

@@ -26,7 +26,7 @@ public sealed class Subscription<T> : IAsyncDisposable
     /// <param name="cancellationToken">Stops waiting; the topic is followed all the same.</param>
     /// <returns>
     /// A task that completes when all linked members know. What they publish from then on arrives, or is reported as missed. A member that does
-    /// not answer within a second is not waited for. Before the host starts, the task completes immediately.
+    /// not answer within a second is not waited for, until it is heard again. Before the host starts, the task completes immediately.
     /// </returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     /// <exception cref="InvalidOperationException">This node follows 500,000 other topics already, or this one with another scope.</exception>

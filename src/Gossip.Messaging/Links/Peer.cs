@@ -1,9 +1,18 @@
 namespace Gossip.Messaging.Links;
 
-/// <summary>One run of another member's messenger. It outlives its connections. Only <see cref="Peers"/> changes it.</summary>
+/// <summary>One run of another member's messenger. It outlives its connections. Only <see cref="Peers"/> links and ends it.</summary>
 internal sealed class Peer(ulong instance, Member member)
 {
+    /// <summary>How long a peer may leave this node waiting without sending anything. After that it is silent, until it is heard again.</summary>
+    public static readonly TimeSpan TimeToAnswer = TimeSpan.FromSeconds(1);
+
+    private const long Never = long.MaxValue;
+
     private readonly Dictionary<Type, object> _notes = [];
+
+    /// <summary>Since when this node has waited for anything from the peer, and for something that needs no code of its application.</summary>
+    private long _awaited = Never;
+    private long _awaitedPromptly = Never;
 
     public ulong Instance => instance;
 
@@ -27,6 +36,33 @@ internal sealed class Peer(ulong instance, Member member)
 
     public bool IsIn(MessageScope scope) => scope == MessageScope.Cluster || IsOfApplication;
 
+    /// <summary>Notes that this node waits for the peer. Must come before the question is sent.</summary>
+    /// <param name="time">The clock.</param>
+    /// <param name="isPrompt">Whether a peer that runs answers immediately. The handler of a request may take its time.</param>
+    public void Await(TimeProvider time, bool isPrompt)
+    {
+        long now = time.GetTimestamp();
+        Interlocked.CompareExchange(ref _awaited, now, Never);
+        Interlocked.CompareExchange(ref _awaitedPromptly, isPrompt ? now : Never, Never);
+    }
+
+    /// <summary>Notes that something has arrived from the peer.</summary>
+    public void Hear()
+    {
+        Volatile.Write(ref _awaited, Never);
+        Volatile.Write(ref _awaitedPromptly, Never);
+    }
+
+    /// <summary>Returns how much longer it is worth waiting for a prompt answer; zero or less if the peer is silent.</summary>
+    public TimeSpan TimeLeft(TimeProvider time) => TimeLeft(time, Volatile.Read(ref _awaitedPromptly));
+
+    /// <summary>
+    /// Whether calls that need the peer should fail without waiting. That takes more than silence, which may be a short pause or a slow
+    /// handler: the cluster must suspect the member too.
+    /// </summary>
+    public bool IsGivenUp(TimeProvider time, Cluster cluster) => (End is not null || TimeLeft(time, Volatile.Read(ref _awaited)) <= TimeSpan.Zero)
+        && !(cluster.TryGetMember(Member.Name, out Member? current) && current.State == MemberState.Alive);
+
     /// <summary>Returns what an exchange remembers of this peer from one connection to the next. It is forgotten with the peer.</summary>
     public T Notes<T>()
         where T : class, new()
@@ -36,6 +72,8 @@ internal sealed class Peer(ulong instance, Member member)
             return (T)(_notes.TryGetValue(typeof(T), out object? notes) ? notes : _notes[typeof(T)] = new T());
         }
     }
+
+    private static TimeSpan TimeLeft(TimeProvider time, long since) => since == Never ? TimeToAnswer : TimeToAnswer - time.GetElapsedTime(since);
 }
 
 /// <summary>Why a peer has ended.</summary>

@@ -211,6 +211,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     public void Receive(ReadOnlySpan<byte> bytes)
     {
         Volatile.Write(ref _heard, time.GetTimestamp());
+        Peer?.Hear();
         for (bytes = Collect(bytes); !bytes.IsEmpty;)
         {
             if (bytes.Length < SendQueue.HeaderLength || BinaryPrimitives.ReadInt32LittleEndian(bytes) is not (>= 0 and <= LongestMessage and var length))

@@ -45,6 +45,10 @@ internal sealed class Peers(TimeProvider time, string application)
     /// <summary>Returns the connection with the latest peer of a member, if there is one.</summary>
     public Connection? FindConnection(string name) => Array.FindLast(_all, peer => peer.Connection is not null && peer.Member.Name == name)?.Connection;
 
+    /// <summary>Whether a member has had peers, and none of them is worth waiting for.</summary>
+    public bool IsGivenUp(string name, Cluster cluster) =>
+        (FindConnection(name)?.Peer ?? Array.FindLast(_all, peer => peer.Member.Name == name))?.IsGivenUp(time, cluster) ?? false;
+
     public bool HasSentAll(Connection connection) => Exchanges.Values.All(exchange => exchange.HasSentAll(connection));
 
     /// <summary>A connection was greeted.</summary>
@@ -62,6 +66,7 @@ internal sealed class Peers(TimeProvider time, string application)
                     || string.Equals(greeting.Application, application, StringComparison.OrdinalIgnoreCase),
             };
             connection.Peer = peer;
+            peer.Hear();
             connection.FollowsGap = isNew ? time.GetElapsedTime(Math.Max(peer.Started, _started)) > Patience : peer.End is not null;
             (peer.Connection, peer.Member, peer.Since, peer.End) = (connection, member, peer.End is null ? peer.Since : null, null);
             _all = isNew ? [.. _all, peer] : _all;
@@ -100,6 +105,7 @@ internal sealed class Peers(TimeProvider time, string application)
                 peer.Since = connection.HasCaughtUp || peer.Since is null ? time.GetTimestamp() : peer.Since;
                 saidGoodbye = connection.HasClosed && TryEnd(peer, PeerEnd.Goodbye);
                 peer.Connection = null;
+                peer.Await(time, isPrompt: false);
             }
         }
 

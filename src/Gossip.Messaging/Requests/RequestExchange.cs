@@ -50,7 +50,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
     public ValueTask WaitForRenewalsAsync(CancellationToken cancellationToken) =>
         peers.Changes.UntilAsync(() => !peers.Connections.Any(connection => connection.IsOutdated), cancellationToken);
 
-    /// <summary>Asks a member, which may be this node. If it has no connection, waits for one.</summary>
+    /// <summary>Asks a member, which may be this node. If it has no connection, waits for one, unless it is given up.</summary>
     /// <returns>The bytes of the answer.</returns>
     public async Task<ReadOnlyMemory<byte>> AskAsync(Member member, Question question, CancellationToken cancellationToken)
     {
@@ -65,10 +65,17 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
             }
 
             Connection? connection = null;
+            bool isGivenUp = false;
             await peers.Changes.UntilAsync(
-                () => _isClosed || ((connection = peers.FindConnection(member.Name)) is not null && !(question.IsSecret && connection.IsOutdated)),
+                () => _isClosed || (isGivenUp = peers.IsGivenUp(member.Name, context.Cluster))
+                    || ((connection = peers.FindConnection(member.Name)) is not null && !(question.IsSecret && connection.IsOutdated)),
                 deadline.Token);
-            ObjectDisposedException.ThrowIf(_isClosed || connection is null, typeof(Messenger));
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            if (isGivenUp || connection is null)
+            {
+                throw new RequestFailedException(member, RequestFailure.NotConnected, $"{member.Name} was not asked: it has ended, or is suspected and silent.");
+            }
+
             return connection.Peer.IsIn(question.Scope)
                 ? Read(member, await AskAsync(connection, question, deadline.Token) ?? throw new RequestFailedException(
                     member, RequestFailure.NotConnected, $"The connection to {member.Name} ended before it answered. It may have carried out the request."))
@@ -187,6 +194,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
             request.Span[0] = (byte)RequestOperation.Ask;
             BinaryPrimitives.WriteUInt64LittleEndian(request.Span[1..], number);
             BinaryPrimitives.WriteUInt64LittleEndian(request.Span[(1 + sizeof(ulong))..], question.Type);
+            connection.Peer.Await(context.Time, isPrompt: question.Type == Unknown);
             await SendAsync(connection, request, question.Trace, cancellationToken);
             return connection.Peer.Connection == connection ? await waiting.Answer.AwaitAsync(cancellationToken) : null;
         }

@@ -38,7 +38,7 @@ internal sealed class LocalTopic(string name, ulong id, ulong firstNumber)
     /// <summary>The members that have not confirmed this process's subscription yet.</summary>
     public HashSet<Publisher> Unconfirmed { get; } = [];
 
-    /// <summary>Announces when <see cref="Unconfirmed"/> has become empty. Created by the first wait.</summary>
+    /// <summary>Announces when <see cref="Unconfirmed"/> has become empty, or has only silent peers. Created by the first wait.</summary>
     public Changes? Confirmed { get; set; }
 
     /// <summary>The members whose messages the subscriptions in this process get.</summary>

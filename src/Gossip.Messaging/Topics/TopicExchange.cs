@@ -14,9 +14,6 @@ internal sealed class TopicExchange : IExchange
 
     private static readonly TimeSpan BetweenBursts = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>How long a new subscription waits for members that do not answer.</summary>
-    private static readonly TimeSpan TimeToConfirm = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
     private readonly TopicTable _topics;
@@ -69,7 +66,7 @@ internal sealed class TopicExchange : IExchange
         }
     }
 
-    /// <summary>Completes a subscription when all linked members know of it. What a slower member publishes meanwhile is reported when it answers.</summary>
+    /// <summary>Completes a subscription when all peers that are not silent know of it. What a slower member publishes meanwhile is reported when it answers.</summary>
     /// <param name="name">The name of the topic.</param>
     /// <param name="linked">Waits until this node is linked with others.</param>
     /// <param name="cancellationToken">Stops waiting. The topic is followed all the same.</param>
@@ -78,9 +75,10 @@ internal sealed class TopicExchange : IExchange
         try
         {
             await linked(cancellationToken);
-            if (FindUnconfirmed(name) is { } confirmed)
+            long began = _time.GetTimestamp();
+            while (FindWait(name, began) is var (confirmed, longest))
             {
-                await confirmed.UntilAsync(() => FindUnconfirmed(name) is null, TimeToConfirm, _time, cancellationToken);
+                await confirmed.UntilAsync(() => FindWait(name, began) is null, longest, _time, cancellationToken);
             }
         }
         finally
@@ -275,11 +273,14 @@ internal sealed class TopicExchange : IExchange
         return _writesInBurst <= MostOwnWrites;
     }
 
-    private Changes? FindUnconfirmed(string name)
+    /// <summary>A subscription waits for no silent peer, and for a busy one no longer than for one that falls silent.</summary>
+    private (Changes Confirmed, TimeSpan Longest)? FindWait(string name, long began)
     {
         lock (_gate)
         {
-            return _topics.Find(name) is { Unconfirmed.Count: > 0 } topic ? topic.Confirmed ??= new Changes() : null;
+            return Peer.TimeToAnswer - _time.GetElapsedTime(began) is { Ticks: > 0 } rest && _topics.Find(name) is { } topic && _receiver.TimeToWait(topic) is { } left
+                ? (topic.Confirmed ??= new Changes(), TimeSpan.FromMilliseconds(Math.Ceiling((left < rest ? left : rest).TotalMilliseconds)))
+                : null;
         }
     }
 }

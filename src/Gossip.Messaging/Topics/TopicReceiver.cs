@@ -109,6 +109,10 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
         }
     }
 
+    /// <summary>Returns how soon the next peer that has not confirmed a subscription is silent; <see langword="null"/> if all of them are.</summary>
+    public TimeSpan? TimeToWait(LocalTopic topic) =>
+        topic.Unconfirmed.Select(publisher => publisher.Connection?.Peer.TimeLeft(time)).Where(left => left > TimeSpan.Zero).Min();
+
     /// <summary>Tells all subscribers that messages of a publisher may be missing.</summary>
     public void TellGap(Member publisher, bool isOfApplication)
     {
@@ -149,6 +153,7 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
         {
             TimeSpan age = topic.SubscribedAt is { } began ? time.GetElapsedTime(began) + OnItsWay : TimeSpan.Zero;
             topic.Unconfirmed.Add(publisher);
+            connection.Peer.Await(time, isPrompt: true);
             connection.Send(
                 ExchangeKind.Topics,
                 TopicMessage.Create(TopicOperation.Subscribe, [topic.Subscription, publisher.Next(topic), (ulong)age.TotalMilliseconds], topic.Name));
@@ -197,11 +202,12 @@ internal sealed class TopicReceiver(TopicTable topics, TimeProvider time)
     private static void TellEstimate(Member publisher, LocalTopic topic) =>
         topic.Deliver(0, new QueuedMessage(topic.Name, publisher, default, Missed: 1) { IsEstimate = true });
 
-    private static void Confirm(LocalTopic topic, Publisher publisher)
+    private void Confirm(LocalTopic topic, Publisher publisher)
     {
-        if (topic.Unconfirmed.Remove(publisher) && topic.Unconfirmed.Count == 0)
+        if (topic.Unconfirmed.Remove(publisher) && topic.Confirmed is { } confirmed
+            && !topic.Unconfirmed.Any(other => other.Connection?.Peer.TimeLeft(time) > TimeSpan.Zero))
         {
-            topic.Confirmed?.Announce();
+            confirmed.Announce();
         }
     }
 }
