@@ -46,7 +46,7 @@ public static class GossipServiceDiscoveryExtensions
 
         services.AddKeyedSingleton(name, (_, _) => new ServiceCatalog());
         services.AddSingleton<IHostedService>(provider => new CatalogFeeder(
-            (name.Length > 0 ? provider.GetKeyedService<IClusterView>(name) : provider.GetService<IClusterView>())
+            (name.Length > 0 ? provider.GetKeyedService<IClusterAccessor>(name) : provider.GetService<IClusterAccessor>())
                 ?? throw new InvalidOperationException(
                     $"Service discovery needs a cluster. Also call AddGossip({(name.Length > 0 ? $"\"{name}\"" : "")})."),
             provider.GetRequiredKeyedService<ServiceCatalog>(name)));

@@ -51,6 +51,25 @@ public sealed class ResolutionTests
     }
 
     [Test]
+    public async Task A_suspected_member_is_left_out_until_it_refutes()
+    {
+        // This client suspects quickly, and gives a suspect 100 s to refute.
+        IHost client = await StartClientAsync(options =>
+            (options.ProbeInterval, options.ProbeTimeout, options.SuspicionMultiplier) = (TimeSpan.FromSeconds(0.4), TimeSpan.FromSeconds(0.2), 255));
+        IHost healthy = await StartAsync(client, builder => builder.PublishService("orders", 8080));
+        IHost silent = await StartAsync(client, builder => builder.PublishService("orders", 8080));
+        string[] both = [$"http://{AddressOf(healthy)}:8080", $"http://{AddressOf(silent)}:8080"];
+        await Resolved.ToAsync(client, "http://orders", both);
+
+        _hosts.CutOff(silent.Cluster());
+        await Resolved.ToAsync(client, "http://orders", both[0]);
+        Assert.That(client.Cluster().Members, Has.Count.EqualTo(3), "the suspect has not failed");
+
+        _hosts.Network.Heal();
+        await Resolved.ToAsync(client, "http://orders", both);
+    }
+
+    [Test]
     public async Task Schemes_and_endpoint_names_choose_among_the_endpoints_of_a_service()
     {
         IHost client = await StartClientAsync();

@@ -4,10 +4,10 @@ using Microsoft.Extensions.Hosting;
 namespace Gossip.ServiceDiscovery.Catalog;
 
 /// <summary>
-/// Keeps the catalog up to date with the cluster. A member that failed or left is removed immediately. A suspected member stays, because
-/// most suspected members are alive.
+/// Keeps the catalog up to date with the cluster. A member that failed or left is removed immediately. A suspected member stays and
+/// is marked, because most suspected members are alive.
 /// </summary>
-internal sealed class CatalogFeeder(IClusterView view, ServiceCatalog catalog) : BackgroundService
+internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog catalog) : BackgroundService
 {
     /// <inheritdoc />
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -16,7 +16,7 @@ internal sealed class CatalogFeeder(IClusterView view, ServiceCatalog catalog) :
         {
             await FollowAsync(stoppingToken).ConfigureAwait(false);
         }
-        catch (Exception) when (!view.IsRunning)
+        catch (Exception) when (accessor.Current is not { Completion.IsCompleted: false })
         {
             // The node failed or did not start. The host of the node reports that. The catalog keeps its last state.
         }
@@ -24,7 +24,8 @@ internal sealed class CatalogFeeder(IClusterView view, ServiceCatalog catalog) :
 
     private async Task FollowAsync(CancellationToken stoppingToken)
     {
-        IAsyncEnumerator<NodeEvent> changes = view.WatchAsync(stoppingToken).GetAsyncEnumerator(stoppingToken);
+        Cluster cluster = await accessor.WaitUntilStartedAsync(stoppingToken).ConfigureAwait(false);
+        IAsyncEnumerator<NodeEvent> changes = cluster.WatchWithSuspicionsAsync(stoppingToken).GetAsyncEnumerator(stoppingToken);
         await using (changes.ConfigureAwait(false))
         {
             while (true)
@@ -50,8 +51,9 @@ internal sealed class CatalogFeeder(IClusterView view, ServiceCatalog catalog) :
     {
         switch (change)
         {
-            case MemberJoined or MemberUpdated:
-                catalog.Set(change.Member.Name, change.Member.EndPoint.Address, ServiceRecord.Read(change.Member.Metadata.Span));
+            case MemberJoined or MemberUpdated or MemberSuspected or MemberRefuted:
+                Member member = change.Member;
+                catalog.Set(member.Name, member.EndPoint.Address, ServiceRecord.Read(member.Metadata.Span), member.State == MemberState.Suspect);
                 break;
             case MemberLeft or MemberFailed:
                 catalog.Remove(change.Member.Name);

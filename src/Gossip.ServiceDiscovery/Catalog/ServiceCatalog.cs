@@ -48,7 +48,7 @@ internal sealed class ServiceCatalog
     }
 
     /// <summary>Adds or updates a live member and its endpoints.</summary>
-    public void Set(string member, IPAddress address, IReadOnlyList<PublishedEndpoint> endpoints)
+    public void Set(string member, IPAddress address, IReadOnlyList<PublishedEndpoint> endpoints, bool isSuspect = false)
     {
         lock (_gate)
         {
@@ -69,7 +69,7 @@ internal sealed class ServiceCatalog
                 members[member] =
                 [
                     .. service.Distinct().Select(endpoint => new ServiceLocation(
-                        member, new IPEndPoint(address, endpoint.Port), endpoint.Scheme, endpoint.Name)),
+                        member, new IPEndPoint(address, endpoint.Port), endpoint.Scheme, endpoint.Name) { IsSuspect = isSuspect }),
                 ];
                 _changed.Add(service.Key);
             }

@@ -5,7 +5,7 @@ namespace Gossip.ServiceDiscovery.Resolution;
 
 /// <summary>
 /// Resolves a service to the live members that offer it. If there are several schemes (<c>https+http://orders</c>), the first one that any
-/// member offers is used.
+/// member offers is used. Suspected members are left out, unless there are no others.
 /// </summary>
 internal sealed class GossipEndpointProvider(ServiceSubscription subscription, ServiceEndpointQuery query, GossipServiceDiscoveryOptions options)
     : IServiceEndpointProvider, IHostNameFeature
@@ -21,7 +21,9 @@ internal sealed class GossipEndpointProvider(ServiceSubscription subscription, S
         endpoints.AddChangeToken(changed);
         if (endpoints.Endpoints.Count == 0)
         {
-            foreach (ServiceLocation location in Choose(locations))
+            ServiceLocation[] chosen = [.. Choose(locations)];
+            bool areAllSuspect = Array.TrueForAll(chosen, location => location.IsSuspect);
+            foreach (ServiceLocation location in chosen.Where(location => areAllSuspect || !location.IsSuspect))
             {
                 endpoints.Endpoints.Add(EndpointOf(location));
             }
