@@ -46,7 +46,7 @@ public static class GossipDataProtectionExtensions
         return builder;
     }
 
-    private static bool IsDesignTime(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.DesignTime;
+    internal static bool IsDesignTime(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.DesignTime;
 
     /// <summary>Adds the repository and what keeps it current. These stay idle unless the repository is in use.</summary>
     internal static void AddKeys(IServiceCollection services, Func<IServiceProvider, string> folder, Func<IServiceProvider, bool> isInUse)

@@ -55,6 +55,7 @@ public sealed class LoginKeysTests
         WebApplication copy = await apps.StartAsync(WithProtection, [.. settings, $"contentRoot={TemporaryFolder.Create("content")}"]);
 
         Assert.That(Protector(second).Unprotect(login), Is.EqualTo("ann"));
+        Assert.That(Protector(apps.Build(WithProtection, [.. settings, "Gossip:DesignTime=true"])).Unprotect(login), Is.EqualTo("ann"));
         Assert.That(() => Protector(staging).Unprotect(login), Throws.InstanceOf<CryptographicException>());
         Assert.That(() => Protector(copy).Unprotect(login), Throws.InstanceOf<CryptographicException>());
         Assert.That(Directory.GetFileSystemEntries(root), Is.Empty);

@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.AspNetCore.Settings;
+using Gossip.AspNetCore.Tests.Samples;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -146,6 +147,21 @@ public sealed class PlaceTests
         await using var apps = new Applications();
 
         await Assert.ThatAsync(() => apps.StartAsync([.. apps.Production(), setting]), Throws.InstanceOf<OptionsValidationException>().With.Message.Contains(fault));
+    }
+
+    [Test]
+    public async Task Under_a_design_time_tool_nothing_is_needed_or_written([Values("Development", "Production")] string environment)
+    {
+        await using var apps = new Applications();
+        (string home, string root) = (TemporaryFolder.Create("home"), TemporaryFolder.Create("content"));
+        WebApplication app = apps.Build(
+            builder => Site.AddParts(builder.AddGossip().Services), [.. Development(home, root), $"environment={environment}", "Gossip:DesignTime=true"]);
+        Site.Map(app);
+
+        await app.StartAsync().WaitAsync(Patience.Limit);
+
+        Assert.That(await apps.GetAsync(app, "/count"), Is.EqualTo("1"));
+        Assert.That(Directory.GetFileSystemEntries(home).Concat(Directory.GetFileSystemEntries(root)), Is.Empty);
     }
 
     [Test]

@@ -17,6 +17,9 @@ internal sealed class LocalFolder(Application application) : IDisposable
 
     public string FullName => _folder.Value.Path;
 
+    /// <summary>Where it is if it lasts, without creating it; otherwise empty.</summary>
+    public string PlannedName => LastingPathOf(application) ?? "";
+
     /// <summary>Whether it ends with this instance.</summary>
     public bool IsTemporary => _folder.Value.IsTemporary;
 
@@ -74,31 +77,42 @@ internal sealed class LocalFolder(Application application) : IDisposable
 
     private static (string Path, bool IsTemporary) Choose(Application application)
     {
-        string? chosen = string.IsNullOrWhiteSpace(application.Options.KeyFolder) ? null : application.Options.KeyFolder;
+        bool isSet = !string.IsNullOrWhiteSpace(application.Options.KeyFolder);
         try
         {
-            return chosen is not null ? (Create(Path.GetFullPath(chosen, application.Environment.ContentRootPath)), false)
-                : application.Place != Place.Test && TryCreateDefault(application) is { } lasting ? (lasting, false)
+            return LastingPathOf(application) is { } path && (isSet ? Create(path) : TryCreate(path)) is { } lasting
+                ? (lasting, false)
                 : (Directory.CreateTempSubdirectory("gossip-").FullName, true);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new InvalidOperationException(
-                $"Gossip cannot write its keys to {(chosen is null ? "the user's folder or a temporary one" : $"'{chosen}'")}. Set Gossip:KeyFolder to a writable "
-                + $"folder, or mount a volume there. {exception.Message}",
+                $"Gossip cannot write its keys to {(isSet ? $"'{application.Options.KeyFolder}'" : "the user's folder or a temporary one")}. Set Gossip:KeyFolder to a "
+                + $"writable folder, or mount a volume there. {exception.Message}",
                 exception);
         }
     }
 
-    private static string? TryCreateDefault(Application application)
+    private static string? LastingPathOf(Application application)
     {
+        if (!string.IsNullOrWhiteSpace(application.Options.KeyFolder))
+        {
+            return Path.GetFullPath(application.Options.KeyFolder, application.Environment.ContentRootPath);
+        }
+
         // App Service keeps only its home folder.
-        string? framework = application.Configuration["WEBSITE_INSTANCE_ID"] is { Length: > 0 } && application.Configuration["HOME"] is { Length: > 0 } home
+        string? framework = application.Place == Place.Test ? null
+            : application.Configuration["WEBSITE_INSTANCE_ID"] is { Length: > 0 } && application.Configuration["HOME"] is { Length: > 0 } home
             ? Path.Combine(home, "ASP.NET", "DataProtection-Keys")
             : FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName;
+        return framework is null ? null : Path.Combine(framework, NameOf(application));
+    }
+
+    private static string? TryCreate(string path)
+    {
         try
         {
-            return framework is null ? null : Create(Path.Combine(framework, NameOf(application)));
+            return Create(path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -112,7 +112,7 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
 
     /// <summary>A registry that is set in code is meant for real instances, like one in a file.</summary>
     private static string? RegistryOf(Application application, GossipHostingOptions options, LocalFolder folder) =>
-        application.Place is Place.Test or Place.Alone && !Has(application, nameof(options.Registry)) ? null
+        options.DesignTime || (application.Place is Place.Test or Place.Alone && !Has(application, nameof(options.Registry))) ? null
         : FindsOthersInFolder(application) && string.IsNullOrWhiteSpace(options.Registry) ? folder.Registry
         : options.Registry;
 
@@ -122,7 +122,7 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
 
     /// <summary>An empty text, or "none", takes back what an earlier source has set.</summary>
     private static bool Has(Application application, string setting) =>
-        application.Section[setting]?.Trim().ToUpperInvariant() is { } text ? text is not ("" or "NONE") : application.Section.GetSection(setting).Exists();
+        application.Section[setting] is { } text ? SettingText.Clean(text).ToUpperInvariant() is not ("" or "NONE") : application.Section.GetSection(setting).Exists();
 
     private string? FindMissing(GossipOptions options)
     {

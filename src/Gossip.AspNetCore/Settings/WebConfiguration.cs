@@ -20,7 +20,7 @@ internal static class WebConfiguration
     {
         var options = new GossipWebOptions
         {
-            KeyFolder = section[nameof(GossipWebOptions.KeyFolder)]?.Trim().Trim('"', '\''),
+            KeyFolder = section[nameof(GossipWebOptions.KeyFolder)] is { } folder ? SettingText.Clean(folder) : null,
             Alone = Flag(section.GetSection(nameof(GossipWebOptions.Alone)), faults) ?? false,
         };
         IConfigurationSection share = section.GetSection(nameof(options.Share));
@@ -46,17 +46,16 @@ internal static class WebConfiguration
 
     private static bool? Flag(IConfigurationSection setting, List<string> faults)
     {
-        switch (setting.Value?.Trim().Trim('"', '\'').ToUpperInvariant())
+        if (SettingText.TryParseFlag(SettingText.Clean(setting.Value ?? ""), out bool value))
         {
-            case "TRUE" or "YES" or "ON" or "1":
-                return true;
-            case "FALSE" or "NO" or "OFF" or "0":
-                return false;
-            case null when !setting.Exists():
-                return null;
-            default:
-                faults.Add($"{setting.Path} is {(setting.Value is { } text ? $"'{text}'" : "a section")}, allowed is true or false");
-                return null;
+            return value;
         }
+
+        if (setting.Exists())
+        {
+            faults.Add($"{setting.Path} is {(setting.Value is { } text ? $"'{SettingText.Show(text)}'" : "a section")}, allowed is true or false");
+        }
+
+        return null;
     }
 }

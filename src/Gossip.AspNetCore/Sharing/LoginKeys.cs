@@ -3,7 +3,9 @@ using Gossip.DataProtection;
 using Gossip.Hosting;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Sharing;
@@ -16,6 +18,9 @@ internal sealed class LoginKeys(IServiceProvider services)
 
     /// <summary>Whether the keys are in the <see cref="LocalFolder"/>.</summary>
     public bool IsInUse => OptionsOf(services).XmlRepository is KeyRepository;
+
+    /// <summary>A design-time tool reads the same keys, and writes none.</summary>
+    private bool AreRead => OptionsOf(services).XmlRepository is KeyRepository or UnsavedKeys;
 
     /// <returns>A function that tells what has become of the keys; <see langword="null"/> if the application protects no data.</returns>
     public static Func<IServiceProvider, Part>? Add(IServiceCollection services, Application application)
@@ -34,7 +39,7 @@ internal sealed class LoginKeys(IServiceProvider services)
 
         return provider => new Part("login keys", nameof(GossipSharingOptions.LoginKeys), OptionsOf(provider) switch
         {
-            { XmlRepository: KeyRepository } => PartState.Shared,
+            { XmlRepository: KeyRepository or UnsavedKeys } => PartState.Shared,
             var options => isDefault && HasNoStore(options) ? PartState.SwitchedOff : PartState.Chosen,
         });
     }
@@ -45,7 +50,7 @@ internal sealed class LoginKeys(IServiceProvider services)
         GossipDataProtectionExtensions.AddKeys(
             services, provider => provider.GetRequiredService<LocalFolder>().FullName, provider => provider.GetRequiredService<LoginKeys>().IsInUse);
         services.AddOptions<KeyManagementOptions>().PostConfigure<IServiceProvider>(
-            (options, provider) => options.XmlRepository = HasNoStore(options) ? provider.GetRequiredService<KeyRepository>() : options.XmlRepository);
+            (options, provider) => options.XmlRepository = HasNoStore(options) ? RepositoryOf(provider) : options.XmlRepository);
         services.AddOptions<DataProtectionOptions>().PostConfigure<LoginKeys>((options, keys) => keys.Name(options, application));
         services[services.IndexOf(protection)] = ServiceDescriptor.Singleton(
             provider => provider.GetRequiredService<LoginKeys>().KeepFormerData((IDataProtectionProvider)protection.ImplementationFactory!(provider)));
@@ -54,18 +59,22 @@ internal sealed class LoginKeys(IServiceProvider services)
     /// <summary>An application that makes no keys gets them from somewhere.</summary>
     private static bool HasNoStore(KeyManagementOptions options) => options is { XmlRepository: null, AutoGenerateKeys: true };
 
+    private static IXmlRepository RepositoryOf(IServiceProvider provider) => GossipDataProtectionExtensions.IsDesignTime(provider)
+        ? new UnsavedKeys(provider.GetRequiredService<LocalFolder>().PlannedName, provider.GetRequiredService<ILoggerFactory>())
+        : provider.GetRequiredService<KeyRepository>();
+
     private static KeyManagementOptions OptionsOf(IServiceProvider provider) => provider.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
 
     /// <summary>The framework's name is the path of the application, which may differ between instances.</summary>
     private void Name(DataProtectionOptions options, Application application)
     {
         _formerName = options.ApplicationDiscriminator;
-        if (IsInUse && _formerName == services.GetApplicationUniqueIdentifier())
+        if (AreRead && _formerName == services.GetApplicationUniqueIdentifier())
         {
             string? name = services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.Application;
             options.ApplicationDiscriminator = (string.IsNullOrWhiteSpace(name) ? application.Environment.ApplicationName : name).ToLowerInvariant();
         }
     }
 
-    private IDataProtectionProvider KeepFormerData(IDataProtectionProvider current) => IsInUse ? new FormerLoginKeys(current, _formerName, services) : current;
+    private IDataProtectionProvider KeepFormerData(IDataProtectionProvider current) => AreRead ? new FormerLoginKeys(current, _formerName, services) : current;
 }
