@@ -45,7 +45,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         Own(ReceiveAsync());
         Own(CompareWhenInDoubtAsync());
         keys.Changed += Publish;
-        messenger.LoadBeforeReady("the data protection keys", LoadAsync);
+        messenger.LoadBeforeReady("the data protection keys", timeout => LoadAsync(cluster, timeout));
     }
 
     /// <inheritdoc />
@@ -73,12 +73,12 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
 
     private void Doubt() => _doubt.Writer.TryWrite(true);
 
-    private async Task LoadAsync(CancellationToken timeout)
+    private async Task LoadAsync(Cluster cluster, CancellationToken timeout)
     {
         bool isComplete = false;
         try
         {
-            isComplete = await CompareAsync(timeout).ConfigureAwait(false);
+            isComplete = cluster.Members.Count == 1 || await CompareAsync(timeout).ConfigureAwait(false);
         }
         finally
         {

@@ -197,7 +197,7 @@ internal enum Repetition
 /// <summary>
 /// One kind of a cause, where its kinds must not hide each other. The number of kinds is the maximum number of messages in an interval.
 /// </summary>
-internal readonly record struct LogKind(LogCause Cause, string Name, LogLevel Level, Repetition Repetition = Repetition.Counted)
+internal sealed record LogKind(LogCause Cause, string Name, LogLevel Level, Repetition Repetition = Repetition.Counted)
 {
     public static readonly LogKind[] All = [.. Enum.GetValues<LogCause>().SelectMany(KindsOf)];
 

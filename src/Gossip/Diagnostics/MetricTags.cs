@@ -27,14 +27,26 @@ internal static class MetricTags
     /// <summary>Returns the value of a tag in the form that the conventions of OpenTelemetry require.</summary>
     public static string NameOf<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.SnakeCaseLower.ConvertName($"{value}");
+
+    /// <summary>Returns a tag for each value of an enumeration. It is not generic, so that a start compiles it only once.</summary>
+    public static KeyValuePair<string, object?>[] Of(string key, Type enumeration)
+    {
+        string[] names = Enum.GetNames(enumeration);
+        var tags = new KeyValuePair<string, object?>[names.Length];
+        for (int i = 0; i < names.Length; i++)
+        {
+            tags[i] = new(key, JsonNamingPolicy.SnakeCaseLower.ConvertName(names[i]));
+        }
+
+        return tags;
+    }
 }
 
 /// <summary>The tags with one key: one for each value of an enumeration that counts from zero.</summary>
 internal sealed class EnumTags<T>(string key)
     where T : struct, Enum
 {
-    private readonly KeyValuePair<string, object?>[] _tags =
-        [.. Enum.GetValues<T>().Select(value => new KeyValuePair<string, object?>(key, MetricTags.NameOf(value)))];
+    private readonly KeyValuePair<string, object?>[] _tags = MetricTags.Of(key, typeof(T));
 
     public KeyValuePair<string, object?> this[int index] => _tags[index];
 }
