@@ -22,6 +22,20 @@ internal static class LocalFeed
     /// <summary>Packs, unless that was done, and tells the folder.</summary>
     public static Task<string> FolderAsync() => s_packed.Value;
 
+    /// <summary>Creates a folder in which projects get the packages from this feed.</summary>
+    public static async Task<string> CreateWorkspaceAsync(string purpose)
+    {
+        string folder = TemporaryFolder.Create(purpose);
+
+        // Not into the packages of this machine: there, the next version with the same number would not replace them.
+        await File.WriteAllTextAsync(
+            Path.Combine(folder, "Directory.Build.props"),
+            $"<Project><PropertyGroup><RestorePackagesPath>{Path.Combine(folder, "packages")}</RestorePackagesPath></PropertyGroup></Project>");
+        await File.WriteAllTextAsync(
+            Path.Combine(folder, "nuget.config"), $"""<configuration><packageSources><add key="local" value="{await FolderAsync()}" /></packageSources></configuration>""");
+        return folder;
+    }
+
     /// <summary>Opens a package.</summary>
     /// <param name="id">Its name.</param>
     /// <param name="extension">Of the package, or of its symbols.</param>

@@ -92,8 +92,8 @@ public sealed partial class ManifestTests
         V1EnvVar key = Container.Env.Single(variable => variable.ValueFrom is not null);
         V1VolumeMount mount = Container.VolumeMounts.Single();
 
-        Assert.That(_settings["Gossip:Keys"], Is.EqualTo($"env:{key.Name}"));
-        Assert.That(Container.Env.Single(variable => variable.Name == "KeyFolder").Value, Is.EqualTo(mount.MountPath));
+        Assert.That(key.Name, Is.EqualTo("GOSSIP_KEY"));
+        Assert.That(Container.Env.Single(variable => variable.Name == "Gossip__KeyFolder").Value, Is.EqualTo(mount.MountPath));
         Assert.That(Pod.Volumes.Single().Name, Is.EqualTo(mount.Name));
     }
 

@@ -1,20 +1,14 @@
 using Gossip.Hosting;
-using Gossip.Messaging;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.SignalR;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 
-// The instances find each other through any one of them: "Seeds" in appsettings.json.
-builder.Services.AddGossip(builder.Configuration.GetSection("Gossip")).AddMessaging();
+// The instances find each other, and share what the application uses: login keys, sessions, SignalR and caches.
+builder.AddGossip();
 
-// A login is valid on every instance. Each keeps the keys in a folder of its own.
-builder.Services.AddDataProtection().SetApplicationName("gossip-web-app").PersistKeysToGossip(builder.Configuration["KeyFolder"] ?? "keys");
-
-// A message reaches the clients of every instance, and a change the caches of all.
-builder.Services.AddSignalR().AddGossip();
-builder.Services.AddHybridCache().AddGossipInvalidation();
-builder.Services.AddHealthChecks().AddGossip();
+builder.Services.AddDataProtection();
+builder.Services.AddSignalR();
+builder.Services.AddHybridCache();
 
 WebApplication app = builder.Build();
 app.MapGet("/", (IClusterView cluster) => $"{cluster.LocalMember?.Name} is one of {cluster.Members.Count(member => member.IsLive)} instances.");

@@ -48,8 +48,9 @@ spec:
             - name: GOSSIP_KEY
               valueFrom:
                 secretKeyRef: { name: gossip-web-app, key: key }
+            - { name: Gossip__Seeds, value: gossip-web-app-nodes }
             - { name: Gossip__DrainTime, value: "00:00:05" } # requests still come for a moment after a pod begins to stop
-            - { name: KeyFolder, value: /keys }
+            - { name: Gossip__KeyFolder, value: /keys }
           readinessProbe:
             httpGet: { path: /health, port: 8080 }
             periodSeconds: 2
