@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using Gossip;
-using Gossip.Hosting;
-using Gossip.Security;
 using Yarp.ReverseProxy;
 using Yarp.ReverseProxy.Configuration;
 using Yarp.ReverseProxy.Model;
@@ -14,8 +11,7 @@ internal static class Front
     public static async Task RunAsync(string[] args)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
-        builder.Configuration.AddInMemoryCollection([new("Gossip:NodeName", "front"), new("Key", Convert.ToBase64String(Keyring.GenerateKey()))]);
-        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip"));
+        builder.AddGossip();
         builder.Services.AddGossipServiceDiscovery();
         builder.Services.AddHostedService<Instances>();
         builder.Services.AddReverseProxy()
@@ -30,12 +26,11 @@ internal static class Front
     }
 
     /// <summary>Keeps three instances running, each a process of its own.</summary>
-    private sealed class Instances(IClusterAccessor cluster, IProxyStateLookup proxy, IConfiguration configuration) : BackgroundService
+    private sealed class Instances(IProxyStateLookup proxy, IConfiguration configuration) : BackgroundService
     {
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
-            Cluster own = await cluster.WaitUntilStartedAsync(stoppingToken);
-            Task[] running = [.. Enumerable.Range(1, 3).Select(number => KeepRunningAsync($"shop-{number}", $"{own.LocalMember.EndPoint}", stoppingToken))];
+            Task[] running = [.. Enumerable.Range(1, 3).Select(number => KeepRunningAsync($"shop-{number}", stoppingToken))];
             while (!proxy.TryGetCluster("shop", out ClusterState? shop) || shop.DestinationsState.AvailableDestinations.Count < running.Length)
             {
                 await Task.Delay(50, stoppingToken);
@@ -45,11 +40,11 @@ internal static class Front
             await Task.WhenAll(running);
         }
 
-        private async Task KeepRunningAsync(string name, string seed, CancellationToken stoppingToken)
+        private static async Task KeepRunningAsync(string name, CancellationToken stoppingToken)
         {
             while (!stoppingToken.IsCancellationRequested)
             {
-                using Process process = Start(name, seed);
+                using Process process = Start(name);
                 Console.WriteLine($"{name} runs as process {process.Id}.");
                 await process.WaitForExitAsync(stoppingToken);
                 Console.WriteLine($"{name} has ended, and comes back in 10 seconds.");
@@ -57,13 +52,10 @@ internal static class Front
             }
         }
 
-        private Process Start(string name, string seed)
+        private static Process Start(string name)
         {
             var start = new ProcessStartInfo(Environment.ProcessPath!, ["instance", "--urls", "http://127.0.0.1:0"]) { RedirectStandardInput = true };
-            start.Environment["Gossip__NodeName"] = name;
-            start.Environment["Gossip__Seeds"] = seed;
-            start.Environment["Key"] = configuration["Key"];
-            start.Environment["Folder"] = Path.Combine(Path.GetTempPath(), "gossip-shop", name);
+            start.Environment["Gossip__NodeName"] = name; // for the page to show
             return Process.Start(start)!;
         }
     }

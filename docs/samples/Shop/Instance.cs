@@ -4,7 +4,6 @@ using Gossip.Messaging;
 using Gossip.ServiceDiscovery;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.RateLimiting;
 
 namespace Shop;
@@ -16,30 +15,27 @@ internal static class Instance
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 
-        // The instances find each other, and exchange messages.
-        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip")).PublishService("shop").AddMessaging().AddRateLimiting();
+        // The instances find each other, and share the logins, the carts in the session, the chat and the evictions of the cached price list.
+        GossipBuilder gossip = builder.AddGossip();
+        builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
+        builder.Services.AddAuthorization();
+        builder.Services.AddSession();
+        builder.Services.AddSignalR();
+        builder.Services.AddOutputCache();
 
-        // A login is valid on every instance.
-        builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(builder.Configuration["Folder"]!);
+        // The front finds this instance as http://shop.
+        gossip.PublishService("shop");
+
+        // A new price reaches all instances before the price list is evicted.
+        gossip.AddMap<decimal>("prices", new ReplicatedMapOptions { ConfirmWrites = true });
 
         // One instance announces the offers.
         builder.Services.AddScheduledJob<Offer>("*/10 * * * * *");
 
-        // A cart in the session is the same on every instance.
-        builder.Services.AddGossipDistributedCache().AddSession();
-
-        // A chat message reaches the visitors of every instance.
-        builder.Services.AddSignalR().AddGossip();
-
-        // Each instance caches the price list. A new price reaches all instances, and then evicts it on all.
-        builder.Services.AddGossip().AddMap<decimal>("prices", new ReplicatedMapOptions { ConfirmWrites = true });
-        builder.Services.AddGossipOutputCache();
-
         // The shop accepts 30 logins a minute, whichever instances get them.
+        gossip.AddRateLimiting();
         builder.Services.AddRateLimiter(limiters => limiters.AddGossipFixedWindowLimiter("login", limit => (limit.PermitLimit, limit.Window) = (30, TimeSpan.FromMinutes(1))));
 
-        builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
-        builder.Services.AddAuthorization();
         builder.Services.AddHostedService<EndWithFront>();
 
         WebApplication app = builder.Build();

@@ -1,24 +1,19 @@
-using Gossip.Hosting;
-using Gossip.Messaging;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Gossip.SignalR.Tests.Samples;
 
 /// <summary>The first code of the README.</summary>
 internal static class SecondInstanceSample
 {
-    public static void Add(WebApplicationBuilder builder)
+    public static void Add(string[] args)
     {
         #region second instance: everything
-        builder.Services.AddGossip(builder.Configuration.GetSection("Gossip")).AddMessaging(); // the instances find each other
-        builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip("keys"); // a login is valid on each of them
-        builder.Services.AddSignalR().AddGossip(); // a message reaches the clients of all
-        builder.Services.AddHybridCache().AddGossipInvalidation(); // a change reaches the caches of all
+        WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+        builder.AddGossip(); // the instances share logins, sessions, SignalR messages and changes of caches
 
         WebApplication app = builder.Build();
-        app.MapGossip("/cluster"); // a live page of the cluster
+        app.MapGossip("/cluster"); // optional: a live page of the cluster
         #endregion
     }
 }

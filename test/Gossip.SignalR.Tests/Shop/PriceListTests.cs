@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using System.Globalization;
-using System.Net;
 using System.Net.Http.Json;
-using Gossip.Security;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR.Client;
 
@@ -13,7 +10,7 @@ namespace Gossip.SignalR.Tests.Shop;
 [Category("Long")]
 internal sealed class PriceListTests
 {
-    private readonly string _key = Convert.ToBase64String(Keyring.GenerateKey());
+    private readonly string _folder = TemporaryFolder.Create("shop");
     private readonly Queue<Server> _servers = new();
     private readonly List<ChildProcess> _processes = [];
     private int _turn;
@@ -98,24 +95,13 @@ internal sealed class PriceListTests
     private async Task StartAsync()
     {
         const string Listening = "Now listening on: ";
-        IPEndPoint node = FreePort.Next();
-        var start = new ProcessStartInfo(ShopProcess.Program(), ["instance", "--urls", "http://127.0.0.1:0"])
-        {
-            Environment =
-            {
-                ["Logging__LogLevel__Microsoft.Hosting.Lifetime"] = "Information",
-                ["Gossip__NodeName"] = string.Create(CultureInfo.InvariantCulture, $"shop-{_processes.Count + 1}"),
-                ["Gossip__BindEndPoints"] = $"{node}",
-                ["Gossip__Seeds"] = $"{_servers.LastOrDefault()?.Node}",
-                ["Key"] = _key,
-                ["Folder"] = TemporaryFolder.Create("shop"),
-            },
-        };
+        ProcessStartInfo start = ShopProcess.Command(_folder, "instance", "--urls", "http://127.0.0.1:0");
+        start.Environment["Logging__LogLevel__Microsoft.Hosting.Lifetime"] = "Information";
         var process = ChildProcess.Start(start);
         _processes.Add(process);
         string line = await process.Output.WaitForAsync(line => line.Contains(Listening, StringComparison.Ordinal), Patience.Limit, "the instance listens");
-        _servers.Enqueue(new Server(process, node, line.Split(Listening)[1]));
+        _servers.Enqueue(new Server(process, line.Split(Listening)[1]));
     }
 
-    private sealed record Server(ChildProcess Process, IPEndPoint Node, string Address);
+    private sealed record Server(ChildProcess Process, string Address);
 }

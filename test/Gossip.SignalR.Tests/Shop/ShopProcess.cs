@@ -20,7 +20,7 @@ internal sealed partial class ShopProcess : IAsyncDisposable
         string address = $"http://{FreePort.Next()}";
         var shop = new ShopProcess(new Process
         {
-            StartInfo = new ProcessStartInfo(Program(), ["--urls", address]) { RedirectStandardOutput = true, RedirectStandardInput = true },
+            StartInfo = Command(TemporaryFolder.Create("shop"), "--urls", address),
         })
         {
             Address = address,
@@ -59,8 +59,16 @@ internal sealed partial class ShopProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns what the shop's launch profile starts. Only processes with the same folder find each other.</summary>
+    public static ProcessStartInfo Command(string folder, params string[] arguments) => new(Program(), arguments)
+    {
+        RedirectStandardOutput = true,
+        RedirectStandardInput = true,
+        Environment = { ["ASPNETCORE_ENVIRONMENT"] = "Development", ["Gossip__KeyFolder"] = folder },
+    };
+
     /// <summary>Returns the program that was built together with these tests.</summary>
-    public static string Program()
+    private static string Program()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         string output = Path.Combine("bin", folder.Parent!.Name, folder.Name);
