@@ -21,6 +21,7 @@ public sealed class AspireTests
         using JsonDocument settings = JsonDocument.Parse(await File.ReadAllTextAsync(Path.Combine(start.WorkingDirectory, "Properties", "launchSettings.json")));
         JsonElement profile = settings.RootElement.GetProperty("profiles").GetProperty("http");
         start.Environment["ASPNETCORE_URLS"] = profile.GetProperty("applicationUrl").GetString();
+        start.Environment["Gossip__KeyFolder"] = TemporaryFolder.Create("aspire"); // apart from the replicas of other runs
         foreach (JsonProperty variable in profile.GetProperty("environmentVariables").EnumerateObject())
         {
             start.Environment[variable.Name] = variable.Value.GetString();
