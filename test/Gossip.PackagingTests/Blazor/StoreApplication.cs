@@ -1,0 +1,56 @@
+namespace Gossip.PackagingTests.Blazor;
+
+/// <summary>Microsoft's Blazor template with accounts, to which a cart, a cached page and the one line are added.</summary>
+internal static class StoreApplication
+{
+    private const string Services = """
+        builder.AddGossip();
+        builder.Services.AddSession();
+        builder.Services.AddOutputCache();
+
+        // For Gossip:Registry=database.
+        builder.Services.AddSingleton(Microsoft.Data.Sqlite.SqliteFactory.Instance.CreateDataSource(connectionString));
+        """;
+
+    /// <summary>A file stands for the table of prices.</summary>
+    private const string Pages = """
+        app.UseSession();
+        app.UseOutputCache();
+        app.MapHealthChecks("/health");
+        app.MapGet("/cart/add", async (HttpContext context) =>
+        {
+            await context.Session.LoadAsync();
+            int items = (context.Session.GetInt32("items") ?? 0) + 1;
+            context.Session.SetInt32("items", items);
+            return $"{context.User.Identity!.Name} has {items} items, says {Environment.ProcessId}";
+        }).RequireAuthorization();
+        app.MapGet("/prices", () => File.ReadAllTextAsync("price.txt")).CacheOutput(page => page.Tag("prices").Expire(TimeSpan.FromHours(1)));
+        app.MapPut("/prices/{price}", async (string price, Microsoft.AspNetCore.OutputCaching.IOutputCacheStore pages) =>
+        {
+            await File.WriteAllTextAsync("price.txt", price);
+            await pages.EvictByTagAsync("prices", CancellationToken.None);
+        });
+        """;
+
+    /// <summary>Creates and publishes the application, and returns the folder with Store.dll.</summary>
+    public static async Task<string> PublishAsync()
+    {
+        string workspace = await LocalFeed.CreateWorkspaceAsync("blazor");
+        string source = Path.Combine(workspace, "Store"), published = Path.Combine(workspace, "published");
+        await LocalFeed.DotnetAsync("new", "blazor", "--auth", "Individual", "--name", "Store", "--output", source, "--no-restore", "--no-update-check");
+        await InsertAsync(Path.Combine(source, "Store.csproj"), """<ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="0.1.*" /></ItemGroup>""", before: "</Project>");
+        await InsertAsync(Path.Combine(source, "Program.cs"), Services, before: "var app = builder.Build();");
+        await InsertAsync(Path.Combine(source, "Program.cs"), Pages, before: "app.MapStaticAssets();");
+
+        // Compressing Bootstrap and analyzing the template would double the time.
+        await LocalFeed.DotnetAsync("publish", source, "--output", published, "-p:CompressionEnabled=false", "-p:RunAnalyzers=false");
+        return published;
+    }
+
+    private static async Task InsertAsync(string file, string text, string before)
+    {
+        string content = await File.ReadAllTextAsync(file);
+        Assert.That(content, Does.Contain(before), "the template has changed");
+        await File.WriteAllTextAsync(file, content.Replace(before, $"{text}\n{before}", StringComparison.Ordinal));
+    }
+}
