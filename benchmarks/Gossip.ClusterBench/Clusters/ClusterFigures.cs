@@ -24,7 +24,7 @@ internal sealed record ClusterFigures
 
     public double RssMb { get; set; }
 
-    /// <summary>The highest resident memory until every node sees all.</summary>
+    /// <summary>The highest resident memory of the whole run.</summary>
     public double PeakMb { get; set; }
 
     /// <summary>From the shutdown of some nodes until every other one says so.</summary>

@@ -27,6 +27,7 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
             await DetectAsync(group, figures, cancellationToken);
         }
 
+        figures.PeakMb = Figures.Round(ProcessUsage.PeakMegabytes(), 1);
         await output.WriteLineAsync(Figures.ToJson(figures));
         return 0;
     }
@@ -56,7 +57,6 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         figures.CpuUntilConvergedS = Figures.Round(used.Cpu.TotalSeconds);
         figures.AllocatedMbUntilConverged = Figures.Round(used.AllocatedBytes / 1e6, 1);
         figures.RssMb = Figures.Round(ProcessUsage.ResidentMegabytes(), 1);
-        figures.PeakMb = Figures.Round(ProcessUsage.PeakMegabytes(), 1);
         return converged;
     }
 

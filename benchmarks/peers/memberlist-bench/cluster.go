@@ -44,6 +44,7 @@ func measure(o clusterOptions) (*clusterFigures, error) {
 		rest(o, f)
 		detect(&g, o, f)
 	}
+	f.PeakMB = round(peakMegabytes())
 	return f, nil
 }
 
@@ -63,7 +64,6 @@ func converge(g *group, o clusterOptions, f *clusterFigures) bool {
 	f.CPUUntilConvergedS = round(used.cpu.Seconds())
 	f.AllocatedMBUntilConverged = round(float64(used.allocated) / 1e6)
 	f.RssMB = round(residentMegabytes())
-	f.PeakMB = round(peakMegabytes())
 	return converged
 }
 
