@@ -334,6 +334,9 @@ public sealed partial record GossipOptions
     /// <summary>Observes every change of the member table. None by default.</summary>
     internal IMembershipObserver? MembershipObserver { get; set; }
 
+    /// <summary>Observes the packets that go over links, which the transport does not see. None by default.</summary>
+    internal Action<IPEndPoint, ReadOnlySpan<byte>>? DetourObserver { get; set; }
+
     /// <summary>
     /// Members that this node knows from the start, as if it had been in their cluster for a long time. They are not asked, verified or
     /// passed on. The simulation uses this to begin with thousands of nodes at rest.

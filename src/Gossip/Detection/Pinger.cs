@@ -86,12 +86,12 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         },
         cancellationToken);
 
-    /// <summary>Whether a node answers one of three pings that are sent as datagrams, even if its packets take a detour.</summary>
+    /// <summary>Whether a node answers one of five pings that are sent as datagrams, even if its packets take a detour.</summary>
     public Task<bool> AnswersDatagramsAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
         address,
         async probe =>
         {
-            const int Pings = 3;
+            const int Pings = 5;
             for (int i = 0; i < Pings && !probe.IsAcknowledged; i++)
             {
                 Send(address, probe, asDatagram: true);

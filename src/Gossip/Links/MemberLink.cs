@@ -44,7 +44,11 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
         return CanCarryPackets;
     }
 
-    public bool TrySend(ReadOnlySpan<byte> packet) => packet.Length <= FrameStream.LongestPayload && TrySend(new Frame(FrameKind.Datagram, packet.ToArray()));
+    public bool TrySend(ReadOnlySpan<byte> packet)
+    {
+        node.Options.DetourObserver?.Invoke(member.EndPoint, packet);
+        return packet.Length <= FrameStream.LongestPayload && TrySend(new Frame(FrameKind.Datagram, packet.ToArray()));
+    }
 
     protected override void OnStart(Stream stream) => (stream as IPacketStream)?.Share(this);
 

@@ -12,7 +12,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
     /// <summary>The maximum number of members that this node keeps a link with for packets. Others stay alive through pings over streams.</summary>
     private const int Maximum = 64;
 
-    /// <summary>Datagrams are tried again after this many probe intervals.</summary>
+    /// <summary>Datagrams are tried again after at most this many probe intervals.</summary>
     private const int ProbesBetweenTests = 10;
 
     /// <summary>The members whose datagrams are missed, and since when.</summary>
@@ -92,9 +92,12 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
         Task keeping = links.KeepAsync(member.Name, use, end.Token);
         try
         {
+            // Soon at first: under heavy loss, a link delays packets for longer than it takes a datagram to get through.
+            TimeSpan wait = node.Options.ProbeTimeout;
             do
             {
-                await node.Time.DelayAsync(interval, stopping);
+                await node.Time.DelayAsync(wait, stopping);
+                wait = use.After(wait);
             }
             while (await IsBlockedAsync(member, stopping));
         }

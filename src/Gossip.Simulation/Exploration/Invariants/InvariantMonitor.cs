@@ -77,7 +77,7 @@ internal sealed class InvariantMonitor : INetworkObserver
         var node = new WatchedNode(this, options, transport, lives.Count + 1);
         lives.Add(node.Life);
         _byTransport.Add(transport, node);
-        return options with { MembershipObserver = node };
+        return options with { MembershipObserver = node, DetourObserver = (destination, payload) => Check(transport, destination, payload) };
     }
 
     /// <summary>Watches the events of a node that has started.</summary>
@@ -110,6 +110,12 @@ internal sealed class InvariantMonitor : INetworkObserver
     /// <inheritdoc />
     public void PacketSent(InMemoryTransport sender, IPEndPoint destination, ReadOnlySpan<byte> payload)
     {
+        Check(sender, destination, payload);
+        _next?.PacketSent(sender, destination, payload);
+    }
+
+    private void Check(InMemoryTransport sender, IPEndPoint destination, ReadOnlySpan<byte> payload)
+    {
         if (_byTransport.TryGetValue(sender, out WatchedNode? node))
         {
             _packet.Read(destination, payload);
@@ -126,8 +132,6 @@ internal sealed class InvariantMonitor : INetworkObserver
                 }
             }
         }
-
-        _next?.PacketSent(sender, destination, payload);
     }
 
     /// <summary>Reports a change of a node's member table.</summary>
