@@ -23,7 +23,7 @@ public sealed class SharingSummary(IEnumerable<string> shared, IEnumerable<strin
         List<string> lines =
         [
             $"Gossip shares {(Shared.Count == 0 ? "none of the framework's parts" : string.Join(", ", Shared))}. "
-                + (instances == 1 ? "This is the only instance so far." : $"There are {instances} instances."),
+                + (instances == 1 ? "No other instance is connected so far." : $"There are {instances} instances."),
         ];
         if (Chosen.Count > 0)
         {

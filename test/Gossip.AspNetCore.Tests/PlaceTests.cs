@@ -119,6 +119,7 @@ public sealed class PlaceTests
             builder => builder.AddGossip().UseRegistry(_ => throw new AssertionException("The registry was used.")),
             [.. apps.Production(first), "Gossip:Keys=env:GOSSIP_TEST_UNSET", "Gossip:Alone=yes"]);
 
+        Assert.That(alone.Summary().Local, Has.One.StartsWith("Everything: Gossip:Alone is true"));
         Assert.That(alone.Options().Seeds, Is.Empty);
         Assert.That(alone.Options().SeedProvider, Is.Null);
         Assert.That(alone.Cluster().LocalMember.EndPoint.Address, Is.EqualTo(IPAddress.Loopback));

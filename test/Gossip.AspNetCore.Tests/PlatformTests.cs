@@ -62,7 +62,7 @@ public sealed class PlatformTests
     [TestCase("APP_POOL_ID=shop", "Gossip:Seeds=web-1")]
     [TestCase("ASPNETCORE_IIS_PHYSICAL_PATH=shop", "Gossip:Seeds=web-1")]
     [TestCase("ASPNETCORE_TOKEN=1", "Gossip:Seeds=web-1")]
-    [TestCase("Gossip:Registry=./registry")]
+    [TestCase("Gossip:Registry=/mnt/registry")]
     public async Task Under_IIS_or_with_a_registry_instances_can_share_a_machine(params string[] settings)
     {
         GossipOptions[] both = [(await ReadAsync(settings)).Options, (await ReadAsync(settings)).Options];

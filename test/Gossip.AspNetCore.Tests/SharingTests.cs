@@ -76,7 +76,7 @@ public sealed class SharingTests
 
         Type[] parts = [typeof(IDataProtectionProvider), typeof(IDistributedCache), typeof(HubLifetimeManager<Site.News>), typeof(HybridCache), typeof(IOutputCacheStore)];
         Assert.That(parts.Select(app.Services.GetService), Is.All.Null);
-        Assert.That(app.Summary().Describe(1).Single(), Is.EqualTo("Gossip shares none of the framework's parts. This is the only instance so far."));
+        Assert.That(app.Summary().Describe(1).Single(), Is.EqualTo("Gossip shares none of the framework's parts. No other instance is connected so far."));
     }
 
     [Test]

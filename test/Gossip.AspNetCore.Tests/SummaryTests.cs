@@ -29,7 +29,7 @@ public sealed class SummaryTests
         const string Shared = "Gossip shares login keys, sessions.";
         Assert.That(
             apps.Log.Entries.Select(entry => entry.Text.Trim()).Where(text => text.StartsWith("Gossip shares", StringComparison.Ordinal)),
-            Is.EqualTo(new[] { $"{Shared} This is the only instance so far.", $"{Shared} There are 2 instances." }));
+            Is.EqualTo(new[] { $"{Shared} No other instance is connected so far.", $"{Shared} There are 2 instances." }));
         Assert.That(page.GetProperty("sharing").EnumerateArray().Single().GetString(), Is.EqualTo($"{Shared} There are 2 instances."));
 
         static void WithSessions(WebApplicationBuilder builder) => builder.AddGossip().Services.AddSession();

@@ -18,8 +18,14 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
     public const string SectionName = "Gossip";
     public const string KeyVariable = "GOSSIP_KEY";
 
+    /// <summary>The settings by which an instance finds others.</summary>
+    private static readonly string[] Finding = ["Seeds", "SeedFile", "PeerFile", "Registry"];
+
     /// <summary>The settings that connect an instance with others.</summary>
-    private static readonly string[] Connecting = ["Seeds", "SeedFile", "PeerFile", "Registry", "Keys", "BindEndPoints", "AdvertiseEndPoint", "AdvertiseHost", "NodeName"];
+    private static readonly string[] Connecting = [.. Finding, "Keys", "BindEndPoints", "AdvertiseEndPoint", "AdvertiseHost", "NodeName"];
+
+    /// <summary>Whether <see cref="GossipWebOptions.Alone"/> overrides a configured way to find other instances.</summary>
+    public bool IgnoresOthers { get; private init; }
 
     public IConfigurationSection Section => Configuration.GetSection(SectionName);
 
@@ -41,7 +47,10 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
         }
 
         Place place = isTest ? Place.Test : options.Alone ? Place.Alone : builder.Environment.IsDevelopment() ? Place.Development : Place.Production;
-        return new(builder.Environment, options.Alone ? Without(Connecting, configuration, kept: []) : configuration, place, options, faults);
+        return new(builder.Environment, options.Alone ? Without(Connecting, configuration, kept: []) : configuration, place, options, faults)
+        {
+            IgnoresOthers = options.Alone && Finding.Any(setting => configuration.GetSection($"{SectionName}:{setting}").Exists()),
+        };
     }
 
     /// <summary>A <c>WebApplicationFactory</c> with Kestrel shows only in that it adds services.</summary>

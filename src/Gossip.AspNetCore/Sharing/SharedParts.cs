@@ -16,7 +16,8 @@ internal static class SharedParts
     public static void Add(IServiceCollection services, Application application)
     {
         GossipSharingOptions share = application.Options.Share;
-        string[] local = [.. LocalParts.Find(services, application.Environment.ApplicationName)];
+        string[] alone = application.IgnoresOthers ? ["Everything: Gossip:Alone is true, so the seeds and the registry are ignored. To share, set it to false."] : [];
+        string[] local = [.. alone, .. LocalParts.Find(services, application.Environment.ApplicationName)];
         Func<IServiceProvider, Part>? keys = LoginKeys.Add(services, application);
         Part?[] others =
         [

@@ -72,7 +72,7 @@ internal static partial class KeyReference
             throw new FormatException(
                 SettingText.Clean(text) is "" ? $"refers to {place}, which is empty. {Cure}"
                 : None.Equals(SettingText.Clean(text), StringComparison.OrdinalIgnoreCase) ? $"refers to {place}, which is none. That word belongs in place of the reference. Otherwise: {Cure}"
-                : $"does not refer to a key. {exception.Message.TrimEnd('.')}",
+                : $"refers to {(MayBeKey(place) ? "a place" : place)}, which holds no key. {exception.Message.TrimEnd('.')}",
                 exception);
         }
     }

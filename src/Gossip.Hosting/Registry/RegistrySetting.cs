@@ -63,10 +63,10 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
             return $"Registry looks like a connection string or a URL. Set it to the path of a shared folder, or set it to '{Database}' and {Cure}";
         }
 
-        // A mistyped word would become a folder that no other instance sees.
-        return Value.AsSpan().ContainsAny('/', '\\') && !Value.Contains('\0', StringComparison.Ordinal)
+        // A mistyped word, or a path relative to one release, would become a folder that no other instance sees.
+        return Path.IsPathFullyQualified(Value) && !Value.Contains('\0', StringComparison.Ordinal)
             ? null
-            : $"Registry is '{Value}', allowed is '{Database}' or the path of a folder that all instances share, such as /mnt/shared/gossip or ./gossip";
+            : $"Registry is '{Value}', allowed is '{Database}' or the full path of a folder that all instances share, such as /mnt/shared/gossip";
     }
 
     private bool HasDataSource() =>

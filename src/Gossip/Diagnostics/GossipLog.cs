@@ -123,7 +123,7 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(40, LogLevel.Warning, "No node joined yet; retrying in {Wait}. Failures: {Count}, the first: {Reason}{LeftOut}")]
     public partial void JoinFailed(RoundedTime wait, int count, string reason, LeftOut leftOut);
 
-    [LoggerMessage(41, LogLevel.Information, "This node is alone: it knows of no other node. If there are others, add some of them to Seeds. It keeps looking, next in {Wait}{LeftOut}")]
+    [LoggerMessage(41, LogLevel.Information, "This node is alone: it knows of no other node. If there are others, check its Seeds or registry. It keeps looking, next in {Wait}{LeftOut}")]
     public partial void IsAlone(RoundedTime wait, LeftOut leftOut);
 
     [LoggerMessage(42, LogLevel.Warning, "The seed provider failed: {Reason}{LeftOut}")]

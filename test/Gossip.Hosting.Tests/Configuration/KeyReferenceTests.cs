@@ -51,7 +51,7 @@ public sealed class KeyReferenceTests
     public void An_invalid_key_is_refused_and_not_repeated()
     {
         string tooShort = Convert.ToBase64String(_key[..8]);
-        AssertRefused(tooShort, "Keys:0 does not refer to a key. The key is 8 bytes long", ("Gossip:Keys:0", "config:Secret"), ("Secret", tooShort));
+        AssertRefused(tooShort, "Keys:0 refers to Secret, which holds no key. The key is 8 bytes long", ("Gossip:Keys:0", "config:Secret"), ("Secret", tooShort));
     }
 
     [TestCase("env:GOSSIP_TEST_NO_SUCH_VARIABLE", "refers to the environment variable")]

@@ -103,7 +103,7 @@ public sealed class MistakeTests
         IPEndPoint own = FreePort.Next();
         await _hosts.StartAsync(services => services.AddGossip(options => (options.NodeName, options.BindEndPoints, options.Seeds) = ("a", [own], [$"{own}"])));
 
-        await LoggedAsync(41, "add some of them to Seeds");
+        await LoggedAsync(41, "check its Seeds");
     }
 
     [Test]
