@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Gossip.Wire;
 
@@ -51,6 +53,7 @@ internal ref struct CompressedMessage : IFields
 /// <remarks>
 /// Both sides count codes from <see cref="EndCode"/> + 1 after a clear. The width grows as soon as the next free code does not fit,
 /// which is one code earlier than in TIFF's variant. The encoder clears the table when the last 12-bit code would be next.
+/// The two loops are compiled with optimizations from the start, because a node needs them most while it joins, just after its process has started.
 /// </remarks>
 internal static class Lzw
 {
@@ -60,19 +63,18 @@ internal static class Lzw
     private const int MaximumWidth = 12;
     private const int TableSize = 1 << MaximumWidth;
 
-    /// <summary>The binary logarithm of the number of slots in the encoder's hash table, which is at most half full.</summary>
-    private const int HashBits = MaximumWidth + 1;
-
     /// <summary>Compresses bytes. Stops as soon as the result does not fit.</summary>
     /// <returns>Whether the result fits.</returns>
     public static bool TryEncode(ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
-        uint[] slots = ArrayPool<uint>.Shared.Rent(1 << HashBits);
+        // The hash table is at most half full. Tables are no larger than the input needs, because the pool keeps them for each thread.
+        int size = 2 * (int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(input.Length, TableSize));
+        uint[] slots = ArrayPool<uint>.Shared.Rent(size);
         var codes = new CodeWriter(output);
         codes.Write(ClearCode);
         if (!input.IsEmpty)
         {
-            Encode(input, slots.AsSpan(0, 1 << HashBits), ref codes);
+            Encode(input, slots.AsSpan(0, size), ref codes);
         }
 
         ArrayPool<uint>.Shared.Return(slots);
@@ -89,14 +91,15 @@ internal static class Lzw
     public static bool TryDecode(ReadOnlySpan<byte> input, Span<byte> output, out int written) => TryDecode(input, output, output.Length, out written);
 
     /// <summary>A slot has the prefix code and the next byte (20 bits), then the code (12 bits). It is zero if free, as no code is zero.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Encode(ReadOnlySpan<byte> input, Span<uint> slots, ref CodeWriter codes)
     {
         slots.Clear();
-        int prefix = input[0];
+        int prefix = input[0], shift = 32 - BitOperations.Log2((uint)slots.Length);
         foreach (byte next in input[1..])
         {
             uint key = ((uint)prefix << 8) | next;
-            int slot = (int)((key * 0x9E3779B1u) >> (32 - HashBits));
+            int slot = (int)((key * 0x9E3779B1u) >> shift);
             while (slots[slot] != 0 && slots[slot] >> MaximumWidth != key)
             {
                 slot = (slot + 1) & (slots.Length - 1);
@@ -130,7 +133,8 @@ internal static class Lzw
 
     private static bool TryDecode(ReadOnlySpan<byte> input, Span<byte> output, int maximumLength, out int written)
     {
-        (int Start, int Length)[] sequences = ArrayPool<(int Start, int Length)>.Shared.Rent(TableSize + 1);
+        // A code takes more than one byte.
+        (int Start, int Length)[] sequences = ArrayPool<(int Start, int Length)>.Shared.Rent(EndCode + 1 + Math.Min(input.Length, TableSize - EndCode));
         int length = Decode(input, output, maximumLength, sequences);
         ArrayPool<(int Start, int Length)>.Shared.Return(sequences);
         written = Math.Max(length, 0);
@@ -143,6 +147,7 @@ internal static class Lzw
     /// than there are codes is written when the table is full.
     /// </summary>
     /// <returns>The length of the result, or -1 if the input is invalid or the result too long.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int Decode(ReadOnlySpan<byte> input, Span<byte> output, int maximumLength, Span<(int Start, int Length)> sequences)
     {
         int written = 0, position = 0, bitCount = 0, width = InitialWidth, known = EndCode + 1;
@@ -173,8 +178,13 @@ internal static class Lzw
                 continue;
             }
 
+            if (code >= known)
+            {
+                return -1;
+            }
+
             (int start, int length) = code < ClearCode ? (0, 1) : sequences[code];
-            if (code >= known || length > maximumLength - written)
+            if (length > maximumLength - written)
             {
                 return -1;
             }
@@ -209,6 +219,7 @@ internal static class Lzw
         public readonly bool IsFull => _position > _output.Length;
 
         /// <summary>Writes a code that adds no sequence to the table.</summary>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Write(int code)
         {
             _bits |= (uint)code << _bitCount;
@@ -220,6 +231,7 @@ internal static class Lzw
 
         /// <summary>Writes a code and counts the sequence that it adds. If the table is full, writes a clear code and starts again.</summary>
         /// <returns>Whether there was room in the table.</returns>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public bool WriteAndCount(int code)
         {
             Write(code);
@@ -246,6 +258,7 @@ internal static class Lzw
             return !IsFull;
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         private void WriteByte()
         {
             if (_position < _output.Length)

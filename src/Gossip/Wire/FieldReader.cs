@@ -12,6 +12,7 @@ namespace Gossip.Wire;
 /// <remarks>
 /// This type does not use MessagePackReader, which throws on truncated input: every malformed packet would cost microseconds. MessagePack 3
 /// has <c>MessagePackPrimitives</c>, which return a result instead. They can replace the private methods here once that version is used.
+/// What reads members is compiled with optimizations from the start: a node reads thousands of them while it joins, just after its process has started.
 /// </remarks>
 internal ref struct FieldReader(ReadOnlySpan<byte> data)
 {
@@ -29,7 +30,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
     /// <param name="message">The message.</param>
     /// <param name="length">The length of the message, in bytes.</param>
     /// <returns>Whether the bytes are a well-formed message.</returns>
-    [MethodImpl(MethodImplOptions.NoInlining)] // within a caller, the compiler runs out of budget before it has inlined the comparisons of keys
+    [MethodImpl(MethodImplOptions.NoInlining | MethodImplOptions.AggressiveOptimization)] // within a caller, the compiler runs out of budget before it has inlined the comparisons of keys
     public static bool TryRead<T>(ReadOnlySpan<byte> body, out T message, out int length)
         where T : struct, IFields, allows ref struct
     {
@@ -64,6 +65,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
     public bool TryReadKey(out ReadOnlySpan<byte> key) => TryReadRaw(out key) || TrySkip();
 
     /// <summary>Reads bytes, written as a string or as binary. Nil is returned as <see langword="default"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryReadRaw(out ReadOnlySpan<byte> value)
     {
         byte code = Code;
@@ -81,6 +83,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
     }
 
     /// <summary>Reads the name of a node: UTF-8, at most <see cref="WireLimits.MaximumNameLength"/> bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryReadName(out ReadOnlySpan<byte> value) =>
         TryReadRaw(out value) && value.Length <= WireLimits.MaximumNameLength && Utf8.IsValid(value);
 
@@ -116,6 +119,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
     }
 
     /// <summary>Reads the six version bytes, written raw or as an array of small integers. Nil and empty mean that there are none.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryReadVersions(out MemberVersions? versions)
     {
         versions = null;
@@ -152,6 +156,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
         return bytes.Length is 0 or 6;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryReadInteger(ulong maximum, out ulong value)
     {
         value = 0;

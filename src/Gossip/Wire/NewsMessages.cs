@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace Gossip.Wire;
 
@@ -17,6 +18,7 @@ internal ref struct AliveMessage : IFields
 
     public static bool TryRead(ReadOnlyMemory<byte> body, out AliveMessage message) => FieldReader.TryRead(body.Span, out message, out _);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Addr"u8) ? reader.TryReadAddress(out Address)
         : key.SequenceEqual("Incarnation"u8) ? reader.TryReadInteger(out Incarnation)

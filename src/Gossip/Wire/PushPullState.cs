@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace Gossip.Wire;
 
@@ -61,6 +62,7 @@ internal ref struct PushPullNode : IFields
     /// <inheritdoc cref="FieldReader.TryRead"/>
     public static bool TryRead(ReadOnlySpan<byte> body, out PushPullNode node, out int length) => FieldReader.TryRead(body, out node, out length);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Addr"u8) ? reader.TryReadAddress(out Address)
         : key.SequenceEqual("Incarnation"u8) ? reader.TryReadInteger(out Incarnation)
