@@ -1,5 +1,3 @@
-using System.IO.Hashing;
-using System.Text;
 using Gossip.Links;
 using Gossip.Scheduling;
 
@@ -12,11 +10,15 @@ namespace Gossip.Detection;
 /// </summary>
 internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamPinger pinger, CrashCheck crashes, Errands errands)
 {
-    private const int Rings = 4;
-
     /// <summary>The first pause between two attempts to open a link. The member may not know this node yet.</summary>
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// How much each new member delays the next choice. While many join, nearly every choice is soon outdated, and its links are opened in vain.
+    /// </summary>
+    private static readonly TimeSpan DelayOfNewcomer = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(15);
 
     /// <summary>The chosen members, and what ends the watch of each.</summary>
     private readonly Dictionary<NodeAddress, CancellationTokenSource> _watches = [];
@@ -25,6 +27,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     private readonly HashSet<string> _excluded = new(StringComparer.Ordinal);
     private long _excludedSince;
     private MemberSnapshot? _seen;
+    private int _sizeSeen = node.Options.KnownMembers.Count;
     private bool _isLookPlanned;
 
     /// <summary>The number of members that are watched.</summary>
@@ -49,7 +52,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         }
     }
 
-    /// <summary>Chooses the members to watch. Costs nothing if the membership has not changed.</summary>
+    /// <summary>Chooses the members to watch, unless that is planned. Costs nothing if the membership has not changed.</summary>
     public void Update()
     {
         if (_excluded.Count > 0 && node.Time.GetElapsedTime(_excludedSince) > TimeSpan.FromHours(1))
@@ -58,18 +61,31 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
             _seen = null;
         }
 
-        if (node.DetectsCrashes && !ReferenceEquals(node.Table.Snapshot, _seen))
+        if (node.DetectsCrashes && !_isLookPlanned && !node.Local.AwaitsFirstState && !ReferenceEquals(node.Table.Snapshot, _seen))
         {
             _seen = node.Table.Snapshot;
+            _sizeSeen = _seen.Count;
             Watch(Choose(_seen));
         }
     }
 
     private async Task LookSoonAsync(CancellationToken cancellationToken)
     {
-        await node.Time.DelayAsync(TimeSpan.FromMilliseconds(50 + node.Table.Snapshot.Count), cancellationToken);
+        for (TimeSpan waited = TimeSpan.Zero; Delay() is var delay && delay > waited; waited = delay)
+        {
+            await node.Time.DelayAsync(delay - waited, cancellationToken);
+        }
+
         _isLookPlanned = false;
         Update();
+    }
+
+    /// <summary>Returns the time from the first change to the next choice.</summary>
+    private TimeSpan Delay()
+    {
+        int size = node.Table.Snapshot.Count;
+        TimeSpan delay = TimeSpan.FromMilliseconds(50 + Math.Min(size, 1000)) + (Math.Max(0, size - _sizeSeen) * DelayOfNewcomer);
+        return delay < LongestDelay ? delay : LongestDelay;
     }
 
     private Member[] Choose(MemberSnapshot snapshot)
@@ -78,18 +94,13 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         [
             .. from member in snapshot
                where !node.Local.IsHere(member) && !links.IsForeign(member) && !_excluded.Contains(member.Name)
-               select (member, PlacesOf(member.Name)),
+               select (member, WatchRings.PlacesOf(member.Name)),
         ];
-        UInt128 own = PlacesOf(node.Local.Name);
-        return others.Length <= Rings
+        UInt128 own = WatchRings.PlacesOf(node.Local.Name);
+        return others.Length <= WatchRings.Count
             ? [.. others.Select(other => other.Member)]
-            : [.. Enumerable.Range(0, Rings).Select(ring => others.MinBy(other => Distance(own, other.Places, ring)).Member)];
+            : [.. Enumerable.Range(0, WatchRings.Count).Select(ring => others.MinBy(other => WatchRings.Distance(own, other.Places, ring)).Member)];
     }
-
-    /// <summary>Returns a member's places, 32 bits for each ring, which are the same at every node.</summary>
-    private static UInt128 PlacesOf(string name) => XxHash128.HashToUInt128(Encoding.UTF8.GetBytes(name));
-
-    private static uint Distance(UInt128 from, UInt128 to, int ring) => unchecked((uint)(to >> (32 * ring)) - (uint)(from >> (32 * ring)));
 
     private void Watch(Member[] chosen)
     {

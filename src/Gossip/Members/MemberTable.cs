@@ -25,6 +25,9 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     /// <summary>The number of times that a live member has turned up at a new address.</summary>
     public int Moves { get; private set; }
 
+    /// <summary>The number of live members when the view was last compared with another node's. Only for the node's loops.</summary>
+    public int SizeLastCompared { get; set; } = 1;
+
     /// <summary>The number of live members, including this node. Only for the writer.</summary>
     public int LiveCount { get; private set; }
 

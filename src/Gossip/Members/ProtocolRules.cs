@@ -44,7 +44,10 @@ internal sealed record ProtocolRules
     /// <summary>The health score stretches the probe interval and the probe timeout (Lifeguard §IV-A), not only the current probe.</summary>
     public bool ScaleProbing { get; init; } = true;
 
-    /// <summary>While many nodes join, the state is exchanged with random members soon and repeatedly, until that brings little new.</summary>
+    /// <summary>
+    /// While many nodes join, a seed answers them together, and the state is exchanged with random members soon and repeatedly, until that brings
+    /// little new.
+    /// </summary>
     public bool FollowUpJoins { get; init; } = true;
 
     /// <summary>A live member whose name is claimed at another address is asked whether it is there. Without this rule that is assumed.</summary>

@@ -22,6 +22,13 @@ internal sealed class PushPullMerge(RuleContext node, AliveRule alive, SuspectRu
             Apply(member, passOn);
         }
 
+        if (node.Local.AwaitsFirstState && !passOn)
+        {
+            // A join that brings this many is followed up only if the view goes on growing: each exchange with a large cluster is costly.
+            node.Table.SizeLastCompared = node.Table.LiveCount;
+        }
+
+        node.Local.AwaitsFirstState = false;
         return null;
     }
 

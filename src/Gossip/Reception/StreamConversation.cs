@@ -157,11 +157,19 @@ internal sealed class StreamConversation(
         Allowance.Share turn = await WaitForTurnAsync(reader, cancellationToken);
         try
         {
-            await pushPull.AnswerAsync(connection, reader, cancellationToken);
+            await pushPull.AnswerAsync(connection, reader, YieldTurnAsync, cancellationToken);
         }
         finally
         {
             pushPulls.Return(turn);
+        }
+
+        async Task YieldTurnAsync(Task meanwhile)
+        {
+            pushPulls.Return(turn);
+            turn = turn with { Amount = 0 };
+            await meanwhile;
+            turn = await WaitForTurnAsync(reader, cancellationToken);
         }
     }
 

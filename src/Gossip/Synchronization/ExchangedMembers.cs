@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Scheduling;
@@ -17,20 +16,38 @@ internal sealed class ExchangedMembers(
     /// <inheritdoc cref="LongPause.ToTell"/>
     public MemberSnapshot ToTell() => pause.ToTell();
 
+    /// <summary>Reads the members of the other side's state. Malformed ones are counted and left out.</summary>
+    public List<RemoteMember> Read(PushPullState state)
+    {
+        var members = new List<RemoteMember>(state.Header.NodeCount);
+        foreach (PushPullNode other in state.Nodes)
+        {
+            if (news.TryRead(other, out RemoteMember member))
+            {
+                members.Add(member);
+            }
+            else
+            {
+                node.Diagnostics.Metrics.Dropped(DropReason.Malformed, TrafficKind.PushPull);
+            }
+        }
+
+        return members;
+    }
+
     /// <summary>
     /// Returns the members of the other side's state that have said goodbye, and that the table has forgotten since. A node that is back counts
     /// from 1 again, and is not believed until it hears of its goodbye. Packets alone may not bring it that news.
     /// </summary>
-    public List<Member> FindGoodbyes(PushPullState state)
+    public List<Member> FindGoodbyes(List<RemoteMember> members)
     {
         var goodbyes = new List<Member>();
-        foreach (PushPullNode other in state.Nodes)
+        foreach ((AliveNews other, MemberState state) in members)
         {
-            if (other.State == MemberState.Alive && !node.Table.TryFind(other.Name, out _)
-                && absent.FindGoodbye(Encoding.UTF8.GetString(other.Name)) is > 0 and var incarnation && other.Incarnation <= incarnation
-                && news.TryRead(other, out RemoteMember member))
+            if (state == MemberState.Alive && absent.FindGoodbye(other.Name) is > 0 and var incarnation && other.Incarnation <= incarnation
+                && !node.Table.TryFind(other.Name, out _))
             {
-                goodbyes.Add(new Member(member.News.Name, member.News.EndPoint, [], member.News.Versions ?? default, incarnation, MemberState.Left));
+                goodbyes.Add(new Member(other.Name, other.EndPoint, [], other.Versions ?? default, incarnation, MemberState.Left));
             }
         }
 
@@ -42,14 +59,14 @@ internal sealed class ExchangedMembers(
     /// would take the others for itself. The destination may also be this node under another address, for example behind NAT. Its state then
     /// contains this node at the advertised address, and nothing is thrown.
     /// </summary>
-    public void ThrowIfNamesake(PushPullState state, in NodeAddress destination)
+    public void ThrowIfNamesake(List<RemoteMember> members, in NodeAddress destination)
     {
         if (!node.Table.TryFind(node.Options.NodeName, out MemberRecord? own) || own.Current.EndPoint.Equals(destination.EndPoint))
         {
             return;
         }
 
-        List<string> names = NamesAt(state, destination.EndPoint);
+        List<string> names = NamesAt(members, destination.EndPoint);
         if (names.Count > 0 && names.TrueForAll(node.Local.Is))
         {
             throw new MergeRefusedException(
@@ -61,17 +78,16 @@ internal sealed class ExchangedMembers(
     }
 
     /// <summary>Finds out whether the other side knows a different node by this node's name.</summary>
-    public void LookForNamesake(PushPullState state)
+    public void LookForNamesake(List<RemoteMember> members)
     {
-        foreach (PushPullNode other in state.Nodes)
+        foreach ((AliveNews other, MemberState state) in members)
         {
-            if (other.State == MemberState.Alive && node.Local.Is(other.Name))
+            if (state == MemberState.Alive && node.Local.Is(other.Name))
             {
-                node.Local.HasNamesake = !NetworkAddresses.Matches(node.Local.EndPoint, other.Address, other.Port);
-                if (node.Local.HasNamesake && NetworkAddresses.FromWire(other.Address, other.Port) is { } elsewhere
-                    && node.Diagnostics.Throttle.Allows(LogCause.NameTaken, out LeftOut leftOut))
+                node.Local.HasNamesake = !IsAt(other, node.Local.EndPoint);
+                if (node.Local.HasNamesake && node.Diagnostics.Throttle.Allows(LogCause.NameTaken, out LeftOut leftOut))
                 {
-                    node.Diagnostics.Log.NameTaken(node.Local.Name, elsewhere, leftOut);
+                    node.Diagnostics.Log.NameTaken(node.Local.Name, other.EndPoint, leftOut);
                 }
             }
         }
@@ -81,9 +97,9 @@ internal sealed class ExchangedMembers(
     /// Throws if the address was given with a name, but has passed to another node. Behind NAT no member is known at that address, and nothing is
     /// thrown.
     /// </summary>
-    public static void ThrowIfAnother(PushPullState state, in NodeAddress destination)
+    public static void ThrowIfAnother(List<RemoteMember> members, in NodeAddress destination)
     {
-        List<string> names = NamesAt(state, destination.EndPoint);
+        List<string> names = NamesAt(members, destination.EndPoint);
         if (names.Count > 0 && !names.Contains(destination.Name))
         {
             throw new MergeRefusedException($"the node at {destination.EndPoint} is '{names[^1]}', not '{destination.Name}'.");
@@ -91,19 +107,12 @@ internal sealed class ExchangedMembers(
     }
 
     /// <summary>Returns the names of the members that the other side believes to be alive at an address.</summary>
-    private static List<string> NamesAt(PushPullState state, IPEndPoint endPoint)
-    {
-        var names = new List<string>();
-        foreach (PushPullNode other in state.Nodes)
-        {
-            if (other.State == MemberState.Alive && NetworkAddresses.Matches(endPoint, other.Address, other.Port))
-            {
-                names.Add(Encoding.UTF8.GetString(other.Name));
-            }
-        }
+    private static List<string> NamesAt(List<RemoteMember> members, IPEndPoint endPoint) =>
+        members.FindAll(member => member.State == MemberState.Alive && IsAt(member.News, endPoint)).ConvertAll(member => member.News.Name);
 
-        return names;
-    }
+    /// <summary>Compares as much of the addresses as the wire carries: not the scope of an IPv6 address.</summary>
+    private static bool IsAt(in AliveNews member, IPEndPoint endPoint) =>
+        member.EndPoint.Port == endPoint.Port && NetworkAddresses.Matches(endPoint, member.EndPoint.Address.GetAddressBytes(), (ushort)endPoint.Port);
 
     /// <summary>Throws if the application refuses to merge this cluster with the other side's.</summary>
     public async ValueTask ThrowIfVetoedAsync(PushPullState state, bool join)
@@ -119,19 +128,19 @@ internal sealed class ExchangedMembers(
     /// The number of live members that are news: this node did not know them, or did not know whether they had outlived a long pause of its own.
     /// </returns>
     /// <exception cref="MergeRefusedException">The members are not compatible with this node's.</exception>
-    public async Task<int> MergeAnswerAsync(PushPullState state, long asked, CancellationToken cancellationToken)
+    public async Task<int> MergeAnswerAsync(PushPullState state, List<RemoteMember> members, long asked, CancellationToken cancellationToken)
     {
         int known = node.Table.Snapshot.Count;
-        ThrowIfRefused(await TryMergeAsync(state, only: null, cancellationToken));
+        ThrowIfRefused(await TryMergeAsync(members, cancellationToken));
         int unknown = Math.Max(0, node.Table.Snapshot.Count - known);
         return unknown + pause.Heard(state.Nodes, asked);
     }
 
-    /// <summary>Merges all members of a state, or only the one with the given name.</summary>
+    /// <summary>Merges members of a state. Those that are not admitted are counted, and removed from the list.</summary>
     /// <returns>The reason why the state was refused, or <see langword="null"/>.</returns>
-    public async Task<string?> TryMergeAsync(PushPullState state, string? only, CancellationToken cancellationToken)
+    public async Task<string?> TryMergeAsync(List<RemoteMember> members, CancellationToken cancellationToken)
     {
-        List<RemoteMember> members = node.Options.MemberFilter is null ? Read(state, only) : await Aside.CallAsync(() => Read(state, only));
+        _ = node.Options.MemberFilter is null ? RemoveRefused(members) : await Aside.CallAsync(() => RemoveRefused(members));
         TaskCompletionSource<string?> done = Completions.New<string?>();
         mailbox.Post(new MembershipCommand.Merge(members, done));
         return await done.AwaitAsync(cancellationToken);
@@ -155,22 +164,5 @@ internal sealed class ExchangedMembers(
         return new MergeRefusedException($"The state was refused: {fault}.") { IsToldByState = isToldByState };
     }
 
-    /// <summary>Reads the members. Malformed and refused members are counted and left out.</summary>
-    private List<RemoteMember> Read(PushPullState state, string? only)
-    {
-        var members = new List<RemoteMember>(state.Header.NodeCount);
-        foreach (PushPullNode other in state.Nodes)
-        {
-            if (!news.TryRead(other, out RemoteMember member))
-            {
-                node.Diagnostics.Metrics.Dropped(DropReason.Malformed, TrafficKind.PushPull);
-            }
-            else if ((only is null || member.News.Name == only) && admission.Admits(member))
-            {
-                members.Add(member);
-            }
-        }
-
-        return members;
-    }
+    private int RemoveRefused(List<RemoteMember> members) => members.RemoveAll(member => !admission.Admits(member));
 }

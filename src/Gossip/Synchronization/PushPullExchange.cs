@@ -14,6 +14,8 @@ internal sealed class PushPullExchange(
     NodeContext node, ITransport transport, StreamCodec codec, AddressWatch addressWatch, Introductions introductions, ExchangedMembers members)
 {
     private readonly ApplicationState _application = new(node.Options, node.Diagnostics);
+    private readonly JoinBurst _burst = new(node.Options);
+    private readonly SharedAnswer _sharedAnswer = new(node.Options.EnableCompression);
 
     /// <summary>The node that last answered an exchange started by this node.</summary>
     public NodeAddress? LastPartner { get; private set; }
@@ -30,6 +32,8 @@ internal sealed class PushPullExchange(
     {
         long started = node.Time.GetTimestamp();
         using GuardedActivity activity = node.Diagnostics.Activities.StartPushPull(destination, join);
+        bool isFirst = join && node.Table.Snapshot.Count == 1 && node.Options.Rules.FollowUpJoins;
+        node.Local.AwaitsFirstState |= isFirst;
         try
         {
             int news = await DialCoreAsync(destination, join, activity, cancellationToken);
@@ -46,14 +50,23 @@ internal sealed class PushPullExchange(
             Fail(activity, ExchangeRole.Initiator, join, started, exception, cancellationToken);
             throw;
         }
+        finally
+        {
+            if (isFirst)
+            {
+                node.Local.AwaitsFirstState = false;
+                node.SyncWanted.Set(); // the view may have grown by packets alone
+            }
+        }
     }
 
     /// <summary>
     /// Answers an exchange that another node started. The other node's state is merged first; then this node's state from before the merge is
-    /// sent. So as soon as the other node knows this one, this one knows it too, and can tell it when it leaves.
+    /// sent. So as soon as the other node knows this one, this one knows it too, and can tell it when it leaves. The caller's turn is free for
+    /// others while the exchange waits for a task that it has passed to <c>yieldTurn</c>.
     /// </summary>
     /// <exception cref="MergeRefusedException">The members of the two nodes are not compatible.</exception>
-    public async Task AnswerAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
+    public async Task AnswerAsync(StreamConnection connection, MessageStreamReader reader, Func<Task, Task> yieldTurn, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
         using GuardedActivity activity = node.Diagnostics.Activities.StartAnswer(connection.Source);
@@ -63,7 +76,17 @@ internal sealed class PushPullExchange(
             PushPullState state = await reader.ReadPushPullAsync(cancellationToken);
             join = state.Header.Join;
             activity.SetTag("gossip.join", join).SetTag("gossip.members.received", state.Header.NodeCount);
-            await AnswerCoreAsync(connection, reader, state, cancellationToken);
+            await members.ThrowIfVetoedAsync(state, join);
+            await (state.Header.NodeCount > 0 ? addressWatch.MeetAsync(connection.Stream) : Task.CompletedTask);
+            bool isOneOfMany = join && state.Header.NodeCount == 1 && _burst.Add();
+            if (isOneOfMany)
+            {
+                // The answers to the others should name this node. If it is refused, the merge below says so.
+                await members.TryMergeAsync(members.Read(state), cancellationToken);
+                await yieldTurn(_burst.WaitAsync(cancellationToken));
+            }
+
+            await AnswerCoreAsync(connection, reader, state, isOneOfMany, cancellationToken);
             node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Responder, join, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
         }
         catch (Exception exception)
@@ -85,7 +108,7 @@ internal sealed class PushPullExchange(
             await using Stream stream = await ConnectAsync(suspect, cancellationToken);
             using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
             PushPullState state = await AskAsync(stream, reader, codec, cancellationToken);
-            members.ThrowIfRefused(await members.TryMergeAsync(state, only: suspect.Name, cancellationToken));
+            members.ThrowIfRefused(await members.TryMergeAsync(members.Read(state).FindAll(member => member.News.Name == suspect.Name), cancellationToken));
             return true;
         }
         catch (Exception exception)
@@ -125,27 +148,30 @@ internal sealed class PushPullExchange(
             writer => writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken));
         PushPullState state = await ReadAnswerAsync(reader, cancellationToken);
         activity.SetTag("gossip.members.received", state.Header.NodeCount);
-        members.ThrowIfNamesake(state, destination);
-        members.LookForNamesake(state);
-        int news = await members.MergeAnswerAsync(state, asked, cancellationToken);
+        List<RemoteMember> received = members.Read(state);
+        members.ThrowIfNamesake(received, destination);
+        members.LookForNamesake(received);
+        int news = await members.MergeAnswerAsync(state, received, asked, cancellationToken);
         introductions.Remove(destination);
         LastPartner = destination;
         await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);
         return news;
     }
 
-    private async Task AnswerCoreAsync(StreamConnection connection, MessageStreamReader reader, PushPullState state, CancellationToken cancellationToken)
+    private async Task AnswerCoreAsync(
+        StreamConnection connection, MessageStreamReader reader, PushPullState state, bool isOneOfMany, CancellationToken cancellationToken)
     {
         bool join = state.Header.Join;
-        await members.ThrowIfVetoedAsync(state, join);
-        await (state.Header.NodeCount > 0 ? addressWatch.MeetAsync(connection.Stream) : Task.CompletedTask);
         ReadOnlyMemory<byte> localState = await _application.GetLocalStateAsync(join, cancellationToken);
-        var before = new OutgoingState(members.ToTell(), members.FindGoodbyes(state), localState, Join: false);
+        var before = new OutgoingState(members.ToTell(), [], localState, Join: false);
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
-        string? fault = await members.TryMergeAsync(state, only: null, cancellationToken);
+        List<RemoteMember> received = members.Read(state);
+        before = before with { Goodbyes = members.FindGoodbyes(received) };
+        string? fault = await members.TryMergeAsync(received, cancellationToken);
         // Sent even if the merge was refused: the other side finds the same fault in this state.
-        await SendStateAsync(
-            StreamRole.Listener, before, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));
+        await (isOneOfMany && before is { Goodbyes: [], UserState.IsEmpty: true }
+            ? codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, await _sharedAnswer.GetAsync(before.Members), compress: false, cancellationToken)
+            : SendStateAsync(StreamRole.Listener, before, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken)));
         members.ThrowIfRefused(fault);
         await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);
     }
@@ -162,7 +188,7 @@ internal sealed class PushPullExchange(
         PushPullState state = await AskAsync(stream, reader, codec, cancellationToken);
         if (destination.Name.Length > 0)
         {
-            ExchangedMembers.ThrowIfAnother(state, destination);
+            ExchangedMembers.ThrowIfAnother(members.Read(state), destination);
         }
 
         await members.ThrowIfVetoedAsync(state, join: true);

@@ -42,7 +42,6 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
     /// </summary>
     private const int MostClaims = 120;
 
-    private int _sizeLastCompared = 1;
     private int _movesLastCompared;
     private int _followUps;
     private int _failures;
@@ -108,8 +107,8 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
     {
         int size = node.Table.Snapshot.Count;
         // Members that are forgotten, and then return together, are growth too.
-        _sizeLastCompared = Math.Min(_sizeLastCompared, size);
-        return node.Options.Rules.FollowUpJoins && size > _sizeLastCompared && (size - _sizeLastCompared) * FastGrowth >= size;
+        int before = node.Table.SizeLastCompared = Math.Min(node.Table.SizeLastCompared, size);
+        return node.Options.Rules.FollowUpJoins && !node.Local.AwaitsFirstState && size > before && (size - before) * FastGrowth >= size;
     }
 
     /// <summary>Counts an exchange. A series of exchanges continues until several in a row have brought little new.</summary>
@@ -125,7 +124,7 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
         int moves = node.Table.Moves;
         bool isQuiet = (news ?? 0) * FewNews < size && (moves - _movesLastCompared) * FewNews < size;
         _followUps = _followUps == 0 ? 0 : isQuiet ? Math.Max(0, _followUps - (news > 0 ? 1 : 2)) : QuietExchanges;
-        _sizeLastCompared = size;
+        node.Table.SizeLastCompared = size;
         _movesLastCompared = moves;
     }
 
