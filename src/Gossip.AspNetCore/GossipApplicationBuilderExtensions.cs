@@ -28,6 +28,7 @@ public static class GossipApplicationBuilderExtensions
     public static GossipBuilder AddGossip(this IHostApplicationBuilder builder, Action<GossipWebOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        WarmUp.Begin(builder.Services);
         GossipBuilder gossip = builder.Services.AddGossip().AddMessaging();
         if (!builder.Properties.TryGetValue(typeof(GossipWebOptions), out object? changes))
         {
