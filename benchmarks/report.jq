@@ -109,10 +109,12 @@ def maps:
 
 def start:
   "## Start", "",
-  "What `builder.AddGossip()` adds to the start of a lone instance with logins, a session, a hub and two caches, without ReadyToRun. In milliseconds from the start of the process.",
+  "What `builder.AddGossip()` adds to the start of a lone instance with logins, a session, a hub and two caches. In milliseconds from the start of the process.",
   heading(["", "Development, without", "added", "Production, without", "added"]),
-  (["a page is served", "first_request_ms"], ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
-    | .[1] as $figure | [.[0], ($results[0] | .development, .production | .[$figure] | .without, .added | short)] | line),
+  ($results[] as $result
+    | ["**\(if $result.who == "precompiled" then "with `PublishReadyToRun`" else "as built" end):** a page is served", "first_request_ms"],
+      ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
+    | .[1] as $figure | [.[0], ($result | .development, .production | .[$figure] | .without, .added | short)] | line),
   source(empty);
 
 def joins: (["memberlist", "earlier"] + with_akka) as $peers |
