@@ -10,12 +10,15 @@ namespace Gossip.Detection;
 /// </summary>
 internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamPinger pinger, CrashCheck crashes, Errands errands)
 {
+    /// <summary>This many new members are watched without an added delay.</summary>
+    private const int FewNewcomers = 8;
+
     /// <summary>The first pause between two attempts to open a link. The member may not know this node yet.</summary>
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// How much each new member delays the next choice. While many join, nearly every choice is soon outdated, and its links are opened in vain.
+    /// How much each further new member delays the next choice. While many join, nearly every choice is soon outdated, and its links are opened in vain.
     /// </summary>
     private static readonly TimeSpan DelayOfNewcomer = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(15);
@@ -84,7 +87,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     private TimeSpan Delay()
     {
         int size = node.Table.Snapshot.Count;
-        TimeSpan delay = TimeSpan.FromMilliseconds(50 + Math.Min(size, 1000)) + (Math.Max(0, size - _sizeSeen) * DelayOfNewcomer);
+        TimeSpan delay = TimeSpan.FromMilliseconds(50 + Math.Min(size, 1000)) + (Math.Max(0, size - _sizeSeen - FewNewcomers) * DelayOfNewcomer);
         return delay < LongestDelay ? delay : LongestDelay;
     }
 
