@@ -20,6 +20,8 @@ internal sealed class JoinBurst(GossipOptions options)
 
     private readonly TimeProvider _time = options.TimeProvider;
     private readonly Signal _changed = new();
+    private readonly List<string> _early = [];
+    private string[] _outdated = [];
     private TaskCompletionSource _released = Completions.New();
     private long _end;
     private int _joins;
@@ -32,7 +34,29 @@ internal sealed class JoinBurst(GossipOptions options)
         long now = _time.GetTimestamp();
         _joins = now < _end ? Math.Min(_joins, Few) + 1 : 1;
         _end = _time.After(now, _gap);
+        if (_joins == 1)
+        {
+            _early.Clear();
+        }
+
         return _joins > Few && options.Rules.FollowUpJoins;
+    }
+
+    /// <summary>Notes a node whose answer did not wait.</summary>
+    public void AnsweredEarly(string name)
+    {
+        if (_early.Count < Few)
+        {
+            _early.Add(name);
+        }
+    }
+
+    /// <summary>Returns, once, the nodes that were answered before the others of their burst had come.</summary>
+    public string[] TakeOutdated()
+    {
+        string[] outdated = _outdated;
+        _outdated = [];
+        return outdated;
     }
 
     /// <summary>Waits until the burst ends, the first caller has waited long enough, or too many wait.</summary>
@@ -60,6 +84,8 @@ internal sealed class JoinBurst(GossipOptions options)
         }
         finally
         {
+            _outdated = _early.Count > 0 ? [.. _early] : _outdated;
+            _early.Clear();
             TaskCompletionSource released = _released;
             (_released, _waiting) = (Completions.New(), 0);
             released.TrySetResult();

@@ -20,6 +20,9 @@ internal sealed class PushPullExchange(
     /// <summary>The node that last answered an exchange started by this node.</summary>
     public NodeAddress? LastPartner { get; private set; }
 
+    /// <inheritdoc cref="JoinBurst.TakeOutdated"/>
+    public string[] TakeOutdatedJoiners() => _burst.TakeOutdated();
+
     /// <summary>Starts an exchange with another node. The two are new to each other if one joins through the other.</summary>
     /// <returns>
     /// The number of live members that are news: this node did not know them, or did not know whether they had outlived a long pause of its own.
@@ -84,6 +87,7 @@ internal sealed class PushPullExchange(
                 // The answers to the others should name this node. If it is refused, the merge below says so.
                 await members.TryMergeAsync(members.Read(state), cancellationToken);
                 await yieldTurn(_burst.WaitAsync(cancellationToken));
+                node.SyncWanted.Set();
             }
 
             await AnswerCoreAsync(connection, reader, state, isOneOfMany, cancellationToken);
@@ -167,6 +171,11 @@ internal sealed class PushPullExchange(
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
         List<RemoteMember> received = members.Read(state);
         before = before with { Goodbyes = members.FindGoodbyes(received) };
+        if (join && !isOneOfMany && received is [var joiner])
+        {
+            _burst.AnsweredEarly(joiner.News.Name);
+        }
+
         string? fault = await members.TryMergeAsync(received, cancellationToken);
         // Sent even if the merge was refused: the other side finds the same fault in this state.
         await (isOneOfMany && before is { Goodbyes: [], UserState.IsEmpty: true }

@@ -71,6 +71,12 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
         {
             timer.Set(Math.Min(next, nextFollowUp));
             await node.SyncWanted.WaitAsync(cancellationToken);
+            if (exchange.TakeOutdatedJoiners() is [_, ..] outdated)
+            {
+                await Task.WhenAll(node.Table.Snapshot.Where(member => outdated.Contains(member.Name) && !node.Local.IsHere(member))
+                    .Select(member => SynchronizeAsync(member.Address, cancellationToken)));
+            }
+
             if (nextFollowUp == long.MaxValue && HasGrownFast())
             {
                 _followUps = QuietExchanges;
@@ -96,7 +102,7 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
                 continue;
             }
 
-            CountFollowUp(await SynchronizeAsync(cancellationToken));
+            CountFollowUp(ChoosePartner() is { } partner ? await SynchronizeAsync(partner, cancellationToken) : 0);
             _claims = node.Local.HasNamesake ? _claims + 1 : 0;
             nextFollowUp = _followUps > 0 || _claims is > 0 and < MostClaims ? AfterFollowUp() : long.MaxValue;
             next = now < next ? next : After(ClusterScale.PushPullInterval(node.Options.PushPullInterval, node.Table.Snapshot.Count));
@@ -135,13 +141,8 @@ internal sealed class PushPullSyncer(NodeContext node, PushPullExchange exchange
     private long After(TimeSpan wait) => node.Time.After(node.Time.GetTimestamp(), wait);
 
     /// <returns>The number of members that the partner brought news of; <see langword="null"/> if it did not answer.</returns>
-    private async Task<int?> SynchronizeAsync(CancellationToken cancellationToken)
+    private async Task<int?> SynchronizeAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
-        if (ChoosePartner() is not { } partner)
-        {
-            return 0;
-        }
-
         try
         {
             int news = await exchange.DialAsync(partner, join: false, cancellationToken);

@@ -23,6 +23,17 @@ public sealed class JoinBurstTests
     }
 
     [Test]
+    public void The_first_few_know_every_node_right_after_the_last_join()
+    {
+        using VirtualCluster cluster = Strangers(Nodes);
+        Join(cluster, apart: TimeSpan.FromMilliseconds(1));
+
+        cluster.Advance(TimeSpan.FromMilliseconds(50));
+
+        Assert.That(cluster.Nodes.Select(node => node.Cluster.Members.Count), Has.All.EqualTo(Nodes));
+    }
+
+    [Test]
     public void No_answer_waits_for_longer_than_a_fifth_of_the_stream_timeout()
     {
         using VirtualCluster cluster = Strangers(Nodes);
