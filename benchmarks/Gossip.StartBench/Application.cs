@@ -36,7 +36,9 @@ internal static class Application
         app.MapHub<NewsHub>("/news");
         app.MapHealthChecks("/health");
         await app.StartAsync();
-        await Task.Run(Console.In.ReadToEnd);
+
+        // Not on the thread pool, which has only one thread on one processor.
+        await Task.Factory.StartNew(Console.In.ReadToEnd, TaskCreationOptions.LongRunning);
         await app.StopAsync();
     }
 

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
 
 namespace Gossip.PackagingTests;
@@ -60,6 +61,19 @@ public sealed class PackageContentTests
         Assert.That(Below(symbols, "lib/"), Is.EqualTo(new[] { $"lib/net10.0/{id}.pdb" }));
     }
 
+    [TestCaseSource(nameof(Libraries))]
+    public async Task A_library_for_production_has_precompiled_code_for_the_usual_platforms(string id)
+    {
+        using ZipArchive package = await LocalFeed.OpenAsync(id);
+        string[] runtimes = id is "Gossip.Simulation" or "Gossip.TransportConformance" ? [] : ["linux-x64", "linux-arm64", "win-x64", "osx-arm64"];
+
+        Assert.That(Below(package, "runtimes/"), Is.EquivalentTo(runtimes.Select(runtime => $"runtimes/{runtime}/lib/net10.0/{id}.dll")));
+        PEHeaders[] copies = [.. Below(package, "runtimes/").Select(name => Headers(package, name))];
+        Assert.That(copies.Select(copy => copy.CorHeader!.ManagedNativeHeaderDirectory.Size), Has.None.Zero);
+        Assert.That(copies.Select(copy => copy.CoffHeader.Machine), Is.Unique);
+        Assert.That(Headers(package, $"lib/net10.0/{id}.dll").CorHeader!.Flags.HasFlag(CorFlags.ILOnly), "Other platforms need plain IL.");
+    }
+
     [TestCase("Gossip", "DnsClient MessagePack Microsoft.Extensions.Logging.Abstractions Microsoft.NET.StringTools System.IO.Hashing")]
     [TestCase("Gossip.Simulation", "Gossip System.IO.Hashing")]
     [TestCase("Gossip.Tls", "Gossip Microsoft.Extensions.Logging.Abstractions")]
@@ -110,6 +124,15 @@ public sealed class PackageContentTests
     [TestCaseSource(nameof(Packages))]
     public void A_package_compiles_no_files_of_another(string id) =>
         Assert.That(Items(id, "Compile"), Has.None.Contains(".."));
+
+    private static PEHeaders Headers(ZipArchive package, string name)
+    {
+        using var image = new MemoryStream();
+        using Stream packed = package.GetEntry(name)!.Open();
+        packed.CopyTo(image);
+        image.Position = 0;
+        return new PEHeaders(image);
+    }
 
     private static IEnumerable<string> Friends(string id) => Items(id, "InternalsVisibleTo");
 

@@ -26,6 +26,12 @@ public sealed class TemplateTests
             await Eventually.Async(async () => (await client.GetStringAsync(instance.Address)).EndsWith(" is one of 2 instances.", StringComparison.Ordinal));
         }
 
+        if (OperatingSystem.IsLinux())
+        {
+            string[] mapped = await File.ReadAllLinesAsync($"/proc/{first.Process.Id}/maps");
+            Assert.That(mapped.Where(line => line.EndsWith("/Gossip.dll", StringComparison.Ordinal)), Is.Not.Empty.And.All.Contains("/runtimes/linux-"));
+        }
+
         string name = (await client.GetStringAsync(second.Address)).Split(' ')[0];
         await second.Process.SignalAsync("TERM");
         Assert.That(await second.Process.ExitAsync(Patience), Is.Zero);
