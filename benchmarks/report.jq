@@ -107,12 +107,19 @@ def maps:
   ($results[] | [(.entries | grouped), (.heap_mb, .bytes_beyond_key_and_value, .ready_s, .processor_s | short)] | line),
   source(empty);
 
+def dashboard:
+  "## Dashboard", "",
+  "A node with 500 made-up members, without tiered compilation. Another process answers its questions and reads the page.",
+  heading(["page", "processor time, % of a core", "kB a second"]),
+  (("closed", "open") as $who | [$who, (figure(true; $who; .core_percent), figure(true; $who; .kb_per_second) | short)] | line),
+  source(empty);
+
 def start:
   "## Start", "",
   "What `builder.AddGossip()` adds to the start of a lone instance with logins, a session, a hub and two caches. In milliseconds from the start of the process.",
   heading(["", "Development, without", "added", "Production, without", "added"]),
   ($results[] as $result
-    | ["**\(if $result.who == "precompiled" then "with `PublishReadyToRun`" else "as built" end):** a page is served", "first_request_ms"],
+    | ["**\(if $result.who == "packages" then "from the packages" else "without their precompiled code" end):** a page is served", "first_request_ms"],
       ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
     | .[1] as $figure | [.[0], ($result | .development, .production | .[$figure] | .without, .added | short)] | line),
   source(empty);
@@ -175,6 +182,7 @@ elif $part == "signalr" then signalr
 elif $part == "sessions" then sessions
 elif $part == "rate-limits" then rate_limits
 elif $part == "maps" then maps
+elif $part == "dashboard" then dashboard
 elif $part == "start" then start
 elif $part == "joins" then joins
 elif $part == "rest" then rest

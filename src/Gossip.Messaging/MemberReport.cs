@@ -21,6 +21,7 @@ public sealed class MemberReport
     {
         ArgumentNullException.ThrowIfNull(roundTrips);
         (HealthScore, LinkCount) = (healthScore, linkCount);
+        _roundTrips.EnsureCapacity(roundTrips.TryGetNonEnumeratedCount(out int count) ? count : 0);
         foreach ((string name, TimeSpan roundTrip) in roundTrips)
         {
             _roundTrips[NumberOf(name)] = (uint)Math.Max(1, roundTrip.TotalMicroseconds);
@@ -74,6 +75,7 @@ public sealed class MemberReport
         }
 
         var report = new MemberReport(BinaryPrimitives.ReadInt32LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(int)..]), []) { Maps = maps };
+        report._roundTrips.EnsureCapacity(bytes.Length / EntryLength);
         for (bytes = bytes[HeaderLength..]; !bytes.IsEmpty; bytes = bytes[EntryLength..])
         {
             report._roundTrips[BinaryPrimitives.ReadUInt64LittleEndian(bytes)] = BinaryPrimitives.ReadUInt32LittleEndian(bytes[sizeof(ulong)..]);
@@ -98,5 +100,9 @@ public sealed class MemberReport
         return includesMaps ? [.. MapReports.Write(Maps), .. bytes] : bytes;
     }
 
-    private static ulong NumberOf(string name) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name));
+    private static ulong NumberOf(string name)
+    {
+        Span<byte> bytes = stackalloc byte[128];
+        return XxHash3.HashToUInt64(Encoding.UTF8.TryGetBytes(name, bytes, out int length) ? bytes[..length] : Encoding.UTF8.GetBytes(name));
+    }
 }

@@ -92,6 +92,19 @@ internal sealed class FeedTests
     }
 
     [Test]
+    public async Task A_page_with_500_members_asks_at_most_25_of_them_in_a_second()
+    {
+        var node = new MadeUpNode(500);
+        DateTimeOffset opened = _time.GetUtcNow();
+        await using SharedFeed.Visit visit = Share(node).Enter();
+
+        Part[] all = await AdvanceUntilAsync(visit, 0, parts => parts.Count(part => part.Key.Kind == "report") == 500);
+
+        Assert.That(node.Questions, Is.InRange(499, 25 * (1 + (_time.GetUtcNow() - opened).TotalSeconds)));
+        Assert.That(all.Where(part => part.Key.Kind == "report").Max(part => part.Json.Length), Is.LessThan(3000));
+    }
+
+    [Test]
     public async Task The_page_shows_only_the_nodes_own_round_trips_without_a_messenger()
     {
         await using SharedFeed.Visit visit = Share(new MadeUpNode(5, hasMessenger: false)).Enter();

@@ -46,9 +46,6 @@ internal sealed class MadeUpNode : INode
     /// <summary>How often members were asked.</summary>
     public int Questions { get; private set; }
 
-    /// <summary>What asking a member involves.</summary>
-    public Func<CancellationToken, Task> Asking { get; init; } = _ => Task.CompletedTask;
-
     /// <summary>The maps of a member, by its name.</summary>
     public Func<string, MapStatistics[]> MapsOf { get; init; } = _ => [];
 
@@ -57,11 +54,10 @@ internal sealed class MadeUpNode : INode
 
     public MemberReport Report() => ReportOf(Self);
 
-    public async Task<MemberReport?> AskAsync(Member member, CancellationToken cancellationToken)
+    public Task<MemberReport?> AskAsync(Member member, CancellationToken cancellationToken)
     {
         Questions++;
-        await Asking(cancellationToken);
-        return ReportOf(member);
+        return Task.FromResult<MemberReport?>(ReportOf(member));
     }
 
     public void Tell(NodeEvent change) => _changes.Writer.TryWrite(change);
