@@ -1,7 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
-using System.Threading.Channels;
-using Gossip.Messaging;
 using Gossip.SignalR.Clients;
 using Gossip.SignalR.Presence;
 using Gossip.SignalR.Servers;
@@ -20,9 +18,6 @@ namespace Gossip.SignalR;
 internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>, IAsyncDisposable
     where THub : Hub
 {
-    /// <summary>How long the other clients wait for one that takes nothing although its backlog is full. Then it is disconnected.</summary>
-    private static readonly TimeSpan s_patienceWithClients = TimeSpan.FromSeconds(1);
-
     /// <summary>How long a group change waits for an answer, which could be missed. The messenger gives up a silent server before that.</summary>
     private static readonly TimeSpan s_patienceWithServers = TimeSpan.FromMinutes(1);
 
@@ -35,19 +30,12 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     private readonly HubBus _bus;
     private readonly HubAudiences _audiences;
     private readonly HubRequests _requests;
-    private readonly HubPieces _pieces;
+    private readonly HubReceiver<THub> _receiver;
     private readonly HubPresence _presence;
     private readonly HubFormats<THub> _formats;
     private readonly TimeProvider _time;
     private readonly SignalRLog _log;
     private readonly CancellationToken _hostStopping;
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Channel<(HubNotice.GroupChange Request, Task Change)> _groupChanges =
-        Channel.CreateBounded<(HubNotice.GroupChange, Task)>(new BoundedChannelOptions(1000) { SingleReader = true, SingleWriter = true });
-
-    private readonly Task _receiving;
-    private readonly Task _answering;
-    private bool _isProtocolMissing;
     private bool _hasSentOutsideHost;
 
     public GossipHubLifetimeManager(
@@ -61,9 +49,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         _requests = new HubRequests(IsConnected, _time);
         _bus = new HubBus(messenger, _topics.Server(_requests.ServerId));
         _audiences = new HubAudiences(_bus);
-        _pieces = new HubPieces(_time);
-        _receiving = ReceiveAsync(_stopping.Token);
-        _answering = AnswerAsync(_stopping.Token);
+        _receiver = new HubReceiver<THub>(_bus, _audiences, _requests, formats, _time, _log);
     }
 
     /// <inheritdoc />
@@ -233,7 +219,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
 
         if (!IsOfOtherServer(result.InvocationId!, out string? server))
         {
-            Complete(connectionId, result);
+            _requests.Complete(connectionId, result);
             return Task.CompletedTask;
         }
 
@@ -247,12 +233,9 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync();
-        await _receiving;
-        await _answering;
+        await _receiver.DisposeAsync();
         await _requests.DisposeAsync();
         await _bus.DisposeAsync();
-        _stopping.Dispose();
     }
 
     /// <summary>The identifiers of a list, each once and without <see langword="null"/>.</summary>
@@ -363,187 +346,6 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
 
     /// <summary>A client counts while its server is expected back, so a call or a group change survives a broken link.</summary>
     private bool IsConnected(string connectionId) => _audiences.Find(connectionId) is not null || _bus.HasOtherSubscribers(_topics.Connection(connectionId));
-
-    private async Task ReceiveAsync(CancellationToken stopping)
-    {
-        try
-        {
-            await foreach (Received<ReadOnlyMemory<byte>> message in _bus.ReadAsync(stopping))
-            {
-                if (message.IsEstimate)
-                {
-                    _log.MayHaveMissed(message.Publisher.Name, s_hub);
-                }
-                else if (message.Missed > 0)
-                {
-                    _log.Missed(message.Missed, message.Publisher.Name, s_hub);
-                    continue;
-                }
-
-                try
-                {
-                    await HandleAsync(message, stopping);
-                }
-                catch (Exception exception)
-                {
-                    stopping.ThrowIfCancellationRequested();
-                    _log.MessageFailed(message.Publisher.Name, s_hub, exception);
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            return; // the hub is disposed, or the host has failed to start
-        }
-        catch (Exception exception)
-        {
-            if (!stopping.IsCancellationRequested)
-            {
-                _log.ReceivingFailed(s_hub, exception);
-            }
-        }
-    }
-
-    private async Task HandleAsync(Received<ReadOnlyMemory<byte>> message, CancellationToken stopping)
-    {
-        switch (_pieces.Read(message.Publisher.Name, message.Message))
-        {
-            case HubNotice.Invocation invocation:
-                await DeliverAsync(message, invocation);
-                break;
-            case HubNotice.GroupChange request:
-                // Other servers have to know of the change before the answer. Messages do not wait for that.
-                Task? change = _audiences.ChangeAsync(request.ConnectionId, _topics.Group(request.Group), request.IsAdded);
-                await _groupChanges.Writer.WriteAsync((request, change ?? Task.CompletedTask), stopping);
-                break;
-            case HubNotice.Answer { Protocol: { } protocol } answer:
-                Complete(answer, protocol);
-                break;
-            case HubNotice.Answer { Error: { } error } answer:
-                _requests.Fail(answer.RequestId, answer.ConnectionId, new HubException(error));
-                break;
-            case HubNotice.Answer answer:
-                _requests.Complete(answer.RequestId, answer.ConnectionId, null);
-                break;
-        }
-    }
-
-    /// <summary>Passes on a message of another server. A client that takes nothing is disconnected, because all others wait.</summary>
-    private async Task DeliverAsync(Received<ReadOnlyMemory<byte>> source, HubNotice.Invocation invocation)
-    {
-        var message = new SerializedHubMessage([.. invocation.Formats.Select(format => new SerializedMessage(format.Key, format.Value))]);
-        var full = new List<(HubClient Client, Task HasRoom)>();
-        foreach (HubClient client in _audiences.Of(source.Topic))
-        {
-            if (invocation.Excluded.Contains(client.Id))
-            {
-                continue;
-            }
-
-            string? failure = invocation.Failures?.GetValueOrDefault(client.Protocol.Name);
-            if (failure is null && !invocation.Formats.ContainsKey(client.Protocol.Name))
-            {
-                if (!_isProtocolMissing)
-                {
-                    _isProtocolMissing = true;
-                    _log.ProtocolIsMissing(s_hub, client.Protocol.Name, source.Publisher.Name);
-                }
-
-                continue;
-            }
-
-            Task hasRoom = failure is null ? client.WriteAsync(message) : client.FailAsync($"{source.Publisher.Name} says: {failure}");
-            if (!hasRoom.IsCompleted)
-            {
-                full.Add((client, hasRoom));
-            }
-        }
-
-        if (full.Count == 0)
-        {
-            return;
-        }
-
-        try
-        {
-            await Task.WhenAll(full.Select(slow => slow.HasRoom)).WaitAsync(s_patienceWithClients, _time);
-        }
-        catch (TimeoutException)
-        {
-            foreach ((HubClient client, _) in full.Where(slow => !slow.HasRoom.IsCompleted))
-            {
-                _log.ClientTooSlow(client.Id, s_hub);
-                client.Close();
-            }
-        }
-    }
-
-    /// <summary>Answers the group changes of other servers, in their order.</summary>
-    private async Task AnswerAsync(CancellationToken stopping)
-    {
-        try
-        {
-            await foreach ((HubNotice.GroupChange request, Task change) in _groupChanges.Reader.ReadAllAsync(stopping))
-            {
-                try
-                {
-                    string? error = null;
-                    try
-                    {
-                        await change;
-                    }
-                    catch (Exception exception)
-                    {
-                        error = exception.Message;
-                    }
-
-                    if (HubRequests.ServerOf(request.RequestId) is { } server)
-                    {
-                        await PublishAsync(_topics.Server(server), new HubNotice.Answer(request.RequestId, request.ConnectionId, error, null, default));
-                    }
-                }
-                catch (Exception exception)
-                {
-                    stopping.ThrowIfCancellationRequested();
-                    _log.AnswerFailed(request.ConnectionId, s_hub, exception);
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The hub is disposed.
-        }
-    }
-
-    /// <summary>Reads the result of a client on another server.</summary>
-    private void Complete(HubNotice.Answer answer, string protocol)
-    {
-        if (!_requests.TryGetAnswerType(answer.RequestId, out Type? type))
-        {
-            return;
-        }
-
-        try
-        {
-            Complete(answer.ConnectionId, _formats.ReadResult(protocol, answer.Result, answer.RequestId, type));
-        }
-        catch (HubException exception)
-        {
-            _requests.Fail(answer.RequestId, answer.ConnectionId, exception);
-        }
-    }
-
-    private void Complete(string connectionId, CompletionMessage result)
-    {
-        if (result.HasResult)
-        {
-            _requests.Complete(result.InvocationId!, connectionId, result.Result);
-        }
-        else
-        {
-            _requests.Fail(result.InvocationId!, connectionId, new HubException(result.Error));
-        }
-    }
 
     private bool IsOfOtherServer(string invocationId, [NotNullWhen(true)] out string? server)
     {

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace Gossip.SignalR.Servers;
 
@@ -84,7 +86,20 @@ internal sealed class HubRequests : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="Complete"/>
+    /// <summary>Ends a call with the result or the error of its client.</summary>
+    public void Complete(string connectionId, CompletionMessage result)
+    {
+        if (result.HasResult)
+        {
+            Complete(result.InvocationId!, connectionId, result.Result);
+        }
+        else
+        {
+            Fail(result.InvocationId!, connectionId, new HubException(result.Error));
+        }
+    }
+
+    /// <inheritdoc cref="Complete(string, string, object)"/>
     public void Fail(string requestId, string connectionId, Exception reason)
     {
         if (_requests.TryGetValue(requestId, out Request? request) && request.ConnectionId == connectionId)
