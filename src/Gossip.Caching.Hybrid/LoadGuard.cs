@@ -26,13 +26,9 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
         return reading.IsCompletedSuccessfully && invalidations.Count == began ? reading : FinishAsync(read, began, reading, cancellationToken);
     }
 
-    private ValueTask<T> StartAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) => cache.GetOrCreateAsync(
-        read.Key,
-        (Guard: this, Read: read, Began: began),
-        static (load, token) => load.Guard.LoadAsync(load.Read, load.Began, token),
-        read.Options,
-        read.Tags,
-        cancellationToken);
+    // A closure, because a state that holds TState would make the overrides of GetOrCreateAsync an endless chain of types for the AOT compiler.
+    private ValueTask<T> StartAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) =>
+        cache.GetOrCreateAsync(read.Key, token => LoadAsync(read, began, token), read.Options, read.Tags, cancellationToken);
 
     /// <summary>An exception is the only way for a factory to have nothing stored. It reaches all calls that share the load.</summary>
     private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)

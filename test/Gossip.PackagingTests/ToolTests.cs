@@ -32,7 +32,7 @@ public sealed class ToolTests
             "publish", "src/Gossip.Cli", "--use-current-runtime", "-p:PublishAot=true", "-p:RunAnalyzers=false",
             "--artifacts-path", Path.Combine(folder, "artifacts"), "--output", folder);
 
-        Assert.That(output, Does.Not.Contain("warning"));
+        Assert.That(output, Does.Not.Contain("warning").And.Not.Contain("will always throw"));
         Assert.That(File.Exists(Path.Combine(folder, "Gossip.Cli.dll")), Is.False, "nothing is left to compile at run time");
         await AssertRunsAsync(program);
         if (Environment.GetEnvironmentVariable("GOSSIP_NATIVE") is { } kept)

@@ -8,14 +8,15 @@ internal sealed class WebInstance : IAsyncDisposable
     private readonly HttpClient _client = new();
 
     /// <summary>Starts the process.</summary>
-    /// <param name="program">The application's assembly.</param>
+    /// <param name="program">The application's assembly, or its native binary.</param>
     /// <param name="folder">Its working directory.</param>
     /// <param name="home">The folder of its user. Instances with different ones are like instances on different machines.</param>
     /// <param name="variables">Its settings.</param>
     public WebInstance(string program, string folder, string home, params (string Name, string Value)[] variables)
     {
         Address = new Uri($"http://{FreePort.Next()}");
-        var start = new ProcessStartInfo("dotnet", [program, "--urls", $"{Address}"]) { WorkingDirectory = folder };
+        string[] command = [.. program.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet"] : Array.Empty<string>(), program, "--urls", $"{Address}"];
+        var start = new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = folder };
         start.Environment["HOME"] = start.Environment["LOCALAPPDATA"] = Directory.CreateDirectory(home).FullName;
         foreach ((string name, string value) in variables)
         {

@@ -10,7 +10,8 @@ namespace Gossip.Wire;
 internal sealed record PushPullState(PushPullHeader Header, ReadOnlyMemory<byte> NodeRecords, ReadOnlyMemory<byte> UserState)
 {
     /// <summary>The members that the peer knows. Can be enumerated any number of times.</summary>
-    public PushPullNodeReader Nodes => new(NodeRecords, Header.NodeCount);
+    /// <remarks>Not public, because the record would print it, which is invalid code for a ref struct.</remarks>
+    internal PushPullNodeReader Nodes => new(NodeRecords, Header.NodeCount);
 }
 
 /// <summary>The header of a push/pull, which announces how much follows.</summary>
