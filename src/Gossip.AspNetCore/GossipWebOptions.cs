@@ -7,7 +7,7 @@ public sealed class GossipWebOptions
     public GossipSharingOptions Share { get; } = new();
 
     /// <summary>
-    /// The folder of this instance's login keys, absolute or relative to the content root. In Development it also has the cluster's key and registry.
+    /// The folder of this instance's login keys, absolute, below "~", or relative to the content root. In Development it also has the cluster's key and registry.
     /// The default is a subfolder of the framework's key folder, or a temporary one if that is not writable.
     /// </summary>
     public string? KeyFolder { get; set; }

@@ -86,6 +86,33 @@ public sealed class LoginKeysTests
             Throws.Exception.With.Message.Contains(file).And.Message.Contains("Set Gossip:KeyFolder"));
     }
 
+    [TestCase(null, true)]
+    [TestCase("shop", false)]
+    public async Task An_own_key_store_gets_a_hint_unless_the_application_has_a_name(string? name, bool hasHint)
+    {
+        await using var apps = new Applications();
+
+        WebApplication app = await apps.StartAsync(
+            builder =>
+            {
+                IDataProtectionBuilder keys = builder.AddGossip().Services.AddDataProtection().PersistKeysToFileSystem(new DirectoryInfo(TemporaryFolder.Create("own")));
+                _ = name is null ? keys : keys.SetApplicationName(name);
+            },
+            Alone);
+
+        Assert.That(app.Summary().Local.Any(line => line.Contains("SetApplicationName", StringComparison.Ordinal)), Is.EqualTo(hasHint));
+    }
+
+    [Test]
+    public async Task A_key_folder_below_a_tilde_is_in_the_users_home()
+    {
+        await using var apps = new Applications();
+
+        WebApplication app = apps.Build(builder => builder.AddGossip(), Alone, "Gossip:KeyFolder=~/keys");
+
+        Assert.That(app.Get<Settings.LocalFolder>().PlannedName, Is.EqualTo(Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), "keys")));
+    }
+
     private static void WithProtection(WebApplicationBuilder builder) => builder.AddGossip().Services.AddDataProtection();
 
     private static IDataProtector Protector(WebApplication app) => app.Get<IDataProtectionProvider>().CreateProtector("login");

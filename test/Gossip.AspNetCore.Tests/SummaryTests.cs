@@ -50,7 +50,7 @@ public sealed class SummaryTests
         Assert.That(app.Summary().Local, Is.EqualTo(new[]
         {
             "IMemoryCache. For entries that a change must remove everywhere, use AddHybridCache().",
-            "Rate limits. To count together, use builder.AddGossip().AddRateLimiting() and limiters such as AddGossipFixedWindowLimiter.",
+            "The framework's own rate limiters, if you use any. Limiters such as AddGossipFixedWindowLimiter count for all instances.",
             "Mailer: runs on every instance. To run on one, use AddHostedServiceOnOneInstance<Mailer>().",
             "Blazor Server circuits. Turn on sticky sessions in the load balancer.",
         }));

@@ -33,7 +33,6 @@ internal static class Instance
         builder.Services.AddScheduledJob<Offer>("*/10 * * * * *");
 
         // The shop accepts 30 logins a minute, whichever instances get them.
-        gossip.AddRateLimiting();
         builder.Services.AddRateLimiter(limiters => limiters.AddGossipFixedWindowLimiter("login", limit => (limit.PermitLimit, limit.Window) = (30, TimeSpan.FromMinutes(1))));
 
         builder.Services.AddHostedService<EndWithFront>();

@@ -97,7 +97,10 @@ internal sealed class LocalFolder(Application application) : IDisposable
     {
         if (!string.IsNullOrWhiteSpace(application.Options.KeyFolder))
         {
-            return Path.GetFullPath(application.Options.KeyFolder, application.Environment.ContentRootPath);
+            string folder = application.Options.KeyFolder;
+            return Path.GetFullPath(
+                folder is "~" or ['~', '/' or '\\', ..] ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify) + folder[1..] : folder,
+                application.Environment.ContentRootPath);
         }
 
         // App Service keeps only its home folder.

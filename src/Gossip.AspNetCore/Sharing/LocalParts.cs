@@ -23,9 +23,9 @@ internal static class LocalParts
             yield return "IMemoryCache. For entries that a change must remove everywhere, use AddHybridCache().";
         }
 
-        if (services.Find(typeof(IConfigureOptions<RateLimiterOptions>)) is not null && services.Find(typeof(SharedRateLimits)) is null)
+        if (HasRateLimits(services) && services.Find(typeof(SharedRateLimits)) is null)
         {
-            yield return "Rate limits. To count together, use builder.AddGossip().AddRateLimiting() and limiters such as AddGossipFixedWindowLimiter.";
+            yield return "The framework's own rate limiters, if you use any. Limiters such as AddGossipFixedWindowLimiter count for all instances.";
         }
 
         if (BackgroundServices(services, application) is [var first, ..] names)
@@ -43,6 +43,8 @@ internal static class LocalParts
             yield return "SignalR connections. Turn on sticky sessions in the load balancer, or let clients use WebSockets and skip negotiation.";
         }
     }
+
+    public static bool HasRateLimits(IServiceCollection services) => services.Find(typeof(IConfigureOptions<RateLimiterOptions>)) is not null;
 
     /// <summary><c>AddHybridCache</c> adds a memory cache too. Then only a constructor shows that the application uses it.</summary>
     private static bool UsesMemoryCache(IServiceCollection services, string application) =>

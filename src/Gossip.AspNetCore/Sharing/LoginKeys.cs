@@ -44,6 +44,10 @@ internal sealed class LoginKeys(IServiceProvider services)
         });
     }
 
+    /// <summary>Whether data is protected under the path of the application, so that an instance in another folder cannot read it.</summary>
+    public static bool AreBoundToFolder(IServiceProvider provider) =>
+        provider.GetService<IOptions<DataProtectionOptions>>()?.Value.ApplicationDiscriminator is { } name && name == provider.GetApplicationUniqueIdentifier();
+
     private static void Share(IServiceCollection services, ServiceDescriptor protection, Application application)
     {
         services.AddSingleton(provider => new LoginKeys(provider));

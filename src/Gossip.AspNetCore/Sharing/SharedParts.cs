@@ -23,6 +23,13 @@ internal static class SharedParts
         [
             Sessions(services, share.Sessions), Hubs(services, share.SignalR), .. HybridCaches(services, share.HybridCache), OutputCache(services, share.OutputCache),
         ];
+
+        // Which limiters the application has chosen shows only in its requests.
+        if (LocalParts.HasRateLimits(services))
+        {
+            services.AddGossip().AddRateLimiting();
+        }
+
         StartMessage.Add(services, provider => [.. others.Prepend(keys?.Invoke(provider)).OfType<Part>().Distinct()], local);
     }
 

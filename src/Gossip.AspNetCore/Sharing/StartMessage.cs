@@ -46,6 +46,9 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
             .. services.GetService<LoginKeys>() is { IsInUse: true } && services.GetRequiredService<LocalFolder>().IsTemporary
                 ? ["The folder of the login keys is temporary, so logins end when all instances stop. To keep them, set Gossip:KeyFolder."]
                 : Array.Empty<string>(),
+            .. parts.Any(part => part is { Switch: nameof(GossipSharingOptions.LoginKeys), State: PartState.Chosen }) && LoginKeys.AreBoundToFolder(services)
+                ? ["Logins and sessions, if instances run from different folders. To share them, call AddDataProtection().SetApplicationName(...)."]
+                : Array.Empty<string>(),
             .. local,
         ]);
 

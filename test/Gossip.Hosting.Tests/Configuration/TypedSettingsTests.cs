@@ -118,6 +118,10 @@ public sealed class TypedSettingsTests : IAsyncDisposable
     [TestCase("Seed", "Seeds")]
     [TestCase("CLUSTER_NAME", "ClusterName")]
     [TestCase("BindEndPoint", "BindEndPoints")]
+    [TestCase("Registy", "Registry")]
+    [TestCase("Sedes", "Seeds")]
+    [TestCase("KeysFolder", "KeyFolder")]
+    [TestCase("Alome", "Alone")]
     public void A_name_that_is_nearly_right_leads_to_the_option(string name, string option) =>
         Assert.That(Fault(($"Gossip:{name}", Key)), Is.EqualTo($"Gossip:{name} is not an option of a cluster, but {option} is"));
 
