@@ -37,7 +37,7 @@ public sealed class ToolTests
         await AssertRunsAsync(program);
         if (Environment.GetEnvironmentVariable("GOSSIP_NATIVE") is { } kept)
         {
-            File.Copy(program, kept, overwrite: true); // for the chaos tests
+            File.Copy(program, kept, overwrite: true); // for the interop and chaos tests
         }
 
         Assert.That(await ShortestStartAsync(program, tries: 5), Is.LessThan(TimeSpan.FromMilliseconds(100)));

@@ -11,17 +11,13 @@ internal sealed class AgentNode : JsonProcess, INode
     private static readonly string[] s_environment =
         ["env", "DOTNET_TC_QuickJit=1", "DOTNET_TC_QuickJitForLoops=1", "DOTNET_TieredPGO=0", "DOTNET_GCgen0size=100000"];
 
-    // These tests start hundreds of agents. The native command saves compiling each of them.
-    private static readonly IReadOnlyList<string> s_program =
-        Environment.GetEnvironmentVariable("GOSSIP_NATIVE") is { } native && File.Exists(native) ? [native] : GossipProgram.CommandLine;
-
     // Connecting, writing and waiting for the end, each within the StreamTimeout of the most patient preset.
     private static readonly TimeSpan s_deliveryTime = 3 * GossipOptions.Wan().StreamTimeout;
 
     private AgentNode(string name, Host host, IEnumerable<string> options)
         : base(name, host.Start(
             [
-                .. s_environment, .. s_program, "agent", "--json", "--name", name, "--bind", host.EndPoint.ToString(),
+                .. s_environment, .. GossipProgram.AgentCommandLine, "agent", "--json", "--name", name, "--bind", host.EndPoint.ToString(),
                 "--delegate-versions", "2,5,4", "--log-level", "information", .. options,
             ])) => Host = host;
 

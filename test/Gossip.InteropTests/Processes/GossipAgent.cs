@@ -6,8 +6,9 @@ internal sealed class GossipAgent : JsonProcess
     private const string VersionsOption = "--delegate-versions";
 
     private GossipAgent(string name, IReadOnlyCollection<string> options)
-        : base(name, GossipProgram.Start(
+        : base(name, ChildProcess.Start(
             [
+                .. GossipProgram.AgentCommandLine,
                 "agent", "--json", "--name", name, "--bind", "127.0.0.1:0", "--log-level", "information",
                 .. options.Contains(VersionsOption) ? [] : new[] { VersionsOption, "2,5,4" },
                 .. options,

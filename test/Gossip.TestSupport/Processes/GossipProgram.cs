@@ -9,6 +9,12 @@ internal static class GossipProgram
     /// <summary>How to start the command, before its arguments.</summary>
     public static IReadOnlyList<string> CommandLine => [s_runtime, s_assembly];
 
+    /// <summary>
+    /// The native command in GOSSIP_NATIVE, if there is one. Otherwise all agents of a test compile the same code at the same moment, on one machine.
+    /// </summary>
+    public static IReadOnlyList<string> AgentCommandLine =>
+        Environment.GetEnvironmentVariable("GOSSIP_NATIVE") is { } native && File.Exists(native) ? [native] : CommandLine;
+
     /// <summary>Starts the command.</summary>
     /// <param name="arguments">Its arguments.</param>
     public static ChildProcess Start(params string[] arguments) => ChildProcess.Start(s_runtime, [s_assembly, .. arguments]);
