@@ -92,7 +92,7 @@ internal sealed class FeedTests
     }
 
     [Test]
-    public async Task A_page_with_500_members_asks_at_most_25_of_them_in_a_second()
+    public async Task A_page_with_500_members_asks_at_most_10_of_them_in_a_second()
     {
         var node = new MadeUpNode(500);
         DateTimeOffset opened = _time.GetUtcNow();
@@ -100,7 +100,7 @@ internal sealed class FeedTests
 
         Part[] all = await AdvanceUntilAsync(visit, 0, parts => parts.Count(part => part.Key.Kind == "report") == 500);
 
-        Assert.That(node.Questions, Is.InRange(499, 25 * (1 + (_time.GetUtcNow() - opened).TotalSeconds)));
+        Assert.That(node.Questions, Is.InRange(499, 10 * (1 + (_time.GetUtcNow() - opened).TotalSeconds)));
         Assert.That(all.Where(part => part.Key.Kind == "report").Max(part => part.Json.Length), Is.LessThan(3000));
     }
 

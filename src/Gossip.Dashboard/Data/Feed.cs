@@ -15,8 +15,8 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
     /// <summary>Members are numbered, and no number is used again. After this many the feed ends, and pages connect to a new one.</summary>
     private const int MostNumbers = 4 * MostMembers;
 
-    /// <summary>How many members are asked for their reports in a second. All reports of 500 members are renewed within 20 s.</summary>
-    private const int AskedInASecond = 25;
+    /// <summary>How many members are asked for their reports in a second. All reports of 500 members are renewed within 50 s.</summary>
+    private const int AskedInASecond = 10;
 
     private const int TicksInASecond = 4;
 
