@@ -135,7 +135,9 @@ def joins: (["memberlist", "earlier"] + with_akka) as $peers |
         if .converge_after_join_s == -1 then never else .join_s + .converge_after_join_s end; "less"; $run.patience),
       row($peers; "processor time, s"; .n == $n; .cpu_until_converged_s; "less"),
       row($peers; "peak memory, MB"; .n == $n; .peak_mb; "less"),
-      row($peers; "joins that were tried again"; .n == $n; .join_retries; null)),
+      row($peers; "joins that were tried again"; .n == $n; .join_retries; null),
+      (["clusters given up", (("gossip", $peers[]) as $who | [$results[] | select(.who == $who and .n == $n) | .converge_after_join_s]
+        | if length == 0 then "–" else "\(map(select(. == -1)) | length) of \(length)" end)] | line)),
   source(cluster_versions);
 
 def rest: (["memberlist"] + with_akka) as $peers | $results[0].n as $n |
