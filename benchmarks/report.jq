@@ -129,6 +129,7 @@ def joins: (["memberlist", "earlier"] + with_akka) as $peers |
   "All nodes run in one process, with real sockets and the defaults for a LAN, and join through the first at the same time. A join that fails is tried again after 100 ms.",
   "For .NET, the figures include compiling. Peak memory includes another 15 ms for each node, in which Gossip opens the connections that detect crashes.",
   "A cluster is given up after \($run.patience) s, and its other figures are then those of that moment.",
+  "A thousand nodes nearly fill two cores. If some join seconds after the rest, Gossip can need more than a minute there, and more memory than commit \($run.earlier).",
   table($peers),
   (each(.n) as $n
     | row($peers; "**\($n | grouped) nodes:** all see each other after, s"; .n == $n;
