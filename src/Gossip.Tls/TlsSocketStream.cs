@@ -7,7 +7,7 @@ namespace Gossip.Transports.Tls;
 /// The stream below TLS. Shows whether the connection itself has ended, which <see cref="System.Net.Security.SslStream"/> does not
 /// distinguish from an orderly end of TLS.
 /// </summary>
-internal sealed class TlsSocketStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
+internal sealed class TlsSocketStream(Socket socket) : SocketStream(socket)
 {
     private volatile bool _hasEnded;
 

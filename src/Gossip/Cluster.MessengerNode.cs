@@ -1,4 +1,6 @@
+using Gossip.Detection;
 using Gossip.Links;
+using Gossip.Scheduling;
 
 namespace Gossip;
 
@@ -21,14 +23,50 @@ public sealed partial class Cluster
 
         public int? RandomSeed => Options.RandomSeed;
 
+        public TimeProvider Timers => cluster.Context.Timers;
+
         public bool SetHasMessenger(bool value) => cluster.Links.SetHasMessenger(value);
 
         public Task WaitForFirstSearchAsync(CancellationToken cancellationToken) =>
             cluster.RunAsync(cluster._node.Joining.Status.WaitForFirstSearchAsync, cancellationToken);
 
-        public Task KeepLinkAsync(string member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken) =>
-            cluster.KeepLinkAsync(
-                member, new LinkUse(link => use(link.Member, link), foundForeign, ShortestPause, LongestPause) { IntroducesNode = true }, cancellationToken);
+        public Task KeepLinkAsync(Member member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken)
+        {
+            // Only nodes of this library introduce each other.
+            Member guest = member.Versions.IsPlausible ? member : new Member(member.Name, member.EndPoint, [], cluster._node.Local.Versions, member.Incarnation, member.State);
+            return cluster.KeepLinkAsync(
+                member.Name,
+                new LinkUse(link => use(link.Member, link), foundForeign, ShortestPause, LongestPause) { IntroducesNode = true, Guest = guest },
+                cancellationToken);
+        }
+
+        public void LeaveThreadPool(ActorHost messenger)
+        {
+            if (cluster.Context.Loop is { } loop)
+            {
+                loop.Start(exception => PartFailed("the thread of the links", exception));
+                cluster._host.MoveTo(loop.Post);
+                messenger.MoveTo(loop.Post);
+            }
+        }
+
+        public Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken) => cluster.RunAsync(
+            async stopping =>
+            {
+                Pinger pinger = cluster._node.Network.Pinger;
+                return await pinger.Streams.PingAsync(member.Address, pinger.Pending.NextSequenceNumber(), timeout, stopping) switch
+                {
+                    { IsAnswered: true } => Knock.Answered,
+                    { IsIgnored: true } => Knock.Ignored,
+                    { IsRefused: true } => Knock.Refused,
+                    { IsUnreachable: true } => Knock.Unreachable,
+                    _ => Knock.Failed,
+                };
+            },
+            cancellationToken);
+
+        public Task RejoinAsync(Member member, CancellationToken cancellationToken) =>
+            cluster.RunAsync(stopping => cluster._node.Joining.Joiner.TryMemberAsync(member.Address, join: false, stopping), cancellationToken);
 
         public Task<string[]> FindLostAsync() => cluster._host.RunAsync(
             () => Task.FromResult(cluster._node.Membership.Absent.FindLost(cluster.Members).Select(member => member.Address.Name).ToArray()));

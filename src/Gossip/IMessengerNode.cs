@@ -1,4 +1,5 @@
 using Gossip.Links;
+using Gossip.Scheduling;
 
 namespace Gossip;
 
@@ -20,6 +21,9 @@ internal interface IMessengerNode
     /// <summary>The seed of the node's random numbers in a simulation; otherwise <see langword="null"/>.</summary>
     int? RandomSeed { get; }
 
+    /// <summary>The clock, with timers that do not wait for the thread pool after <see cref="LeaveThreadPool"/>.</summary>
+    TimeProvider Timers { get; }
+
     /// <summary>Records whether a messenger runs. A link carries the data of only one.</summary>
     /// <returns>Whether one ran before the call.</returns>
     bool SetHasMessenger(bool value);
@@ -28,11 +32,20 @@ internal interface IMessengerNode
     Task WaitForFirstSearchAsync(CancellationToken cancellationToken);
 
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
-    /// <param name="member">The name of the member.</param>
+    /// <param name="member">The member. It may have left, and so may this node. The table need not list it.</param>
     /// <param name="use">Uses a link until it ends.</param>
     /// <param name="foundForeign">Called when the member is of another implementation, which has no links.</param>
     /// <param name="cancellationToken">Says that the link is no longer needed.</param>
-    Task KeepLinkAsync(string member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken);
+    Task KeepLinkAsync(Member member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken);
+
+    /// <summary>Moves the links, the node's loops and those of a messenger to a thread of their own, if the transport has sockets.</summary>
+    void LeaveThreadPool(ActorHost messenger);
+
+    /// <summary>Pings a member on a new connection.</summary>
+    Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken);
+
+    /// <summary>Exchanges the state with a member, so that each takes back that the other has failed. Does not throw if that fails.</summary>
+    Task RejoinAsync(Member member, CancellationToken cancellationToken);
 
     /// <summary>Returns the names of the failed members that the node still tries to reach.</summary>
     Task<string[]> FindLostAsync();
@@ -42,4 +55,22 @@ internal interface IMessengerNode
 
     /// <summary>Counts and logs an exception of the application.</summary>
     void PolicyFailed(string policy, Exception exception);
+}
+
+/// <summary>What a ping on a new connection has brought.</summary>
+internal enum Knock
+{
+    /// <summary>The connection ended without an answer. Another node may have the address.</summary>
+    Failed,
+
+    Answered,
+
+    /// <summary>The machine accepted the connection, and no process answered: so it is with one that is paused.</summary>
+    Ignored,
+
+    /// <summary>The machine says that no process listens.</summary>
+    Refused,
+
+    /// <summary>No machine has accepted or refused the connection.</summary>
+    Unreachable,
 }

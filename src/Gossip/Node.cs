@@ -28,7 +28,13 @@ internal sealed class Node
 
     public Node(GossipOptions options, ITransport transport)
     {
-        Context = ContextOf(options, transport);
+        Context = ContextOf(options, transport) with
+        {
+            Loop = options.Scheduler != TaskScheduler.Default ? null
+                : transport is SocketTransport sockets ? sockets.Loop
+                : transport is ICertifiedTransport ? new SocketLoop(options.TimeProvider)
+                : null,
+        };
         _metadata = options.MetadataWithTags;
         _errands = new Errands(Context.Diagnostics.PartFailed);
         _mailbox = new MembershipMailbox(options.Limits.HandoffQueueDepth);
@@ -178,6 +184,11 @@ internal sealed class Node
         IReadOnlyList<string> heldUp = await host.FinishAsync(CloseTransportAsync, Context.Options.Limits.LeaveTimeout)
             ? await host.StopAsync(Context.Options.Limits.LeaveTimeout)
             : ["the transport"];
+        if (Context.Loop is { } loop && !await host.FinishAsync(loop.StopAsync, heldUp.Count == 0 ? Context.Options.Limits.LeaveTimeout : TimeSpan.Zero))
+        {
+            heldUp = [.. heldUp, "the thread of the links"];
+        }
+
         Abandon();
         return heldUp;
     }

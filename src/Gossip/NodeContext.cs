@@ -4,6 +4,7 @@ using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Security;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip;
@@ -14,6 +15,12 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
     private readonly Random _seeds = Options.RandomSeed is { } seed ? new Random(seed) : new Random();
 
     public TimeProvider Time => Options.TimeProvider;
+
+    /// <summary>The thread that can take the place of the thread pool, if the transport has sockets.</summary>
+    public SocketLoop? Loop { get; init; }
+
+    /// <summary>The clock, with timers that need no thread of the pool if they are set on the <see cref="Loop"/>.</summary>
+    public TimeProvider Timers => Loop is { IsRunning: true } loop && Time == TimeProvider.System ? loop.Timers : Time;
 
     /// <summary>Whether a member is declared failed when its machine reports the end of its process, without the usual suspicion.</summary>
     public bool DetectsCrashes =>

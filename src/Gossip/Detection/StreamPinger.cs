@@ -71,12 +71,14 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             return (StreamAnswer.None, null);
         }
 
-        using var deadline = new CancellationTokenSource(timeout, node.Time);
+        using var deadline = new CancellationTokenSource(timeout, node.Timers);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         Stream? stream = null;
         try
         {
-            stream = await Aside.RunAsync(() => transport.ConnectAsync(target, both.Token));
+            stream = await (transport is SocketTransport { Loop.IsRunning: true }
+                ? transport.ConnectAsync(target, both.Token)
+                : Aside.RunAsync(() => transport.ConnectAsync(target, both.Token)));
             MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
             LocalPing.Write(writer.Message, sequenceNumber, target.Name, node.Local, asksInstance, linkSecret);
             await writer.SendAsync(stream, compress: false, both.Token);
@@ -95,7 +97,9 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             node.Diagnostics.TellUnexpected("a ping over a stream", exception);
             await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
             bool isUnreachable = stream is null && IsUnreachable(exception) && !cancellationToken.IsCancellationRequested;
-            return (StreamAnswer.None with { IsRefused = exception is TransportException { IsConnectionRefused: true }, IsUnreachable = isUnreachable }, null);
+            bool isRefused = exception is TransportException { IsConnectionRefused: true };
+            bool isIgnored = deadline.IsCancellationRequested && exception is OperationCanceledException && !isUnreachable && !cancellationToken.IsCancellationRequested;
+            return (StreamAnswer.None with { IsRefused = isRefused, IsUnreachable = isUnreachable, IsIgnored = isIgnored }, null);
         }
     }
 
@@ -119,6 +123,9 @@ internal readonly record struct StreamAnswer(ulong? Instance, bool IsRefused, by
 
     /// <summary>Whether no machine accepted or refused the connection. The machine of a paused process accepts it.</summary>
     public bool IsUnreachable { get; init; }
+
+    /// <summary>Whether the machine accepted the connection, and nothing came until the time was over.</summary>
+    public bool IsIgnored { get; init; }
 
     public bool IsAnswered => Instance is not null;
 }

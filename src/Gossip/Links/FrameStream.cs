@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Links;
@@ -37,6 +38,9 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
 
     public Stream Stream => stream;
 
+    /// <summary>Where the stream waits, if not on the thread pool.</summary>
+    public SocketLoop? Loop { get; init; }
+
     /// <summary>Counts the bytes that were written, except packets. Starts again at 0 when it overflows.</summary>
     public uint Written { get; private set; }
 
@@ -51,7 +55,7 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
             if (_readInTurn >= Turn)
             {
                 _readInTurn = 0;
-                await Task.Yield();
+                await SocketLoop.YieldTo(Loop);
             }
 
             byte[] next = _end == _received.Length && _end <= LongestFrame ? new byte[2 * _end] : _received;
@@ -102,10 +106,10 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
     public async ValueTask<bool> WriteAsync(FrameKind kind, ILinkProtocol protocol, CancellationToken cancellationToken)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(LongestFrame);
-        int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)));
+        int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)), out int urgency);
         if (length > 0)
         {
-            await stream.WriteAsync(Finish(buffer, kind, length), cancellationToken);
+            await stream.WriteAsync(Finish(buffer, urgency == 0 ? kind : FrameKind.UrgentData + (byte)(urgency - 1), length), cancellationToken);
         }
 
         // Not after a failed write: a transport may still use the buffer then.
@@ -114,7 +118,7 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         if (_writtenInTurn >= Turn)
         {
             _writtenInTurn = 0;
-            await Task.Yield();
+            await SocketLoop.YieldTo(Loop);
         }
 
         return length > 0;
@@ -217,4 +221,10 @@ internal enum FrameKind : byte
 
     /// <summary>One packet, as it would be sent in a datagram.</summary>
     Datagram = 16,
+
+    /// <summary>The next bytes of the protocol's second stream, which overtakes <see cref="Data"/>.</summary>
+    UrgentData = 17,
+
+    /// <summary>The same for its third stream, which overtakes both.</summary>
+    MostUrgentData = 18,
 }

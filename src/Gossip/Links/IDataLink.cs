@@ -12,6 +12,9 @@ internal interface IDataLink
     /// <inheritdoc cref="Link.HasMemberLeft"/>
     bool HasMemberLeft { get; }
 
+    /// <inheritdoc cref="Link.HasMemberHungUp"/>
+    bool HasMemberHungUp { get; }
+
     /// <inheritdoc cref="Link.HasMemberDeclined"/>
     bool HasMemberDeclined { get; }
 

@@ -25,7 +25,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     private readonly Channel<(Frame Frame, TaskCompletionSource? Written)> _waiting =
         Channel.CreateBounded<(Frame, TaskCompletionSource?)>(MostWaiting);
 
-    private readonly Wakeup _wake = new();
+    private readonly Wakeup _wake = new(frames.Loop is { } loop ? loop.Post : null);
     private readonly CancellationTokenSource _aborted = new(Timeout.InfiniteTimeSpan, context.Time);
     private readonly CancellationTokenSource _closeWanted = new();
     private readonly CancellationTokenSource _ended = new();
@@ -58,6 +58,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
 
     /// <summary>Whether the link has ended although neither side announced that. The other process may have ended.</summary>
     public bool HasBroken { get; private set; }
+
+    /// <summary>Like <see cref="HasBroken"/>, also after a goodbye.</summary>
+    public bool HasMemberHungUp { get; private set; }
 
     /// <summary>Whether the other side has sent its last frame.</summary>
     public bool HasMemberClosed { get; private set; }
@@ -133,10 +136,10 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         OnStart(frames.Stream);
         Task closing = CloseWhenDueAsync();
         Task checking = GuardAsync(CloseWhenInvalidAsync);
-        Task writing = GuardAsync(() => Aside.RunAsync(WriteAsync));
+        Task writing = GuardAsync(async () => await RunAsideAsync(WriteAsync));
         await GuardAsync(async () =>
         {
-            while (await Aside.RunAsync(ReadAsync) is { } frame)
+            while (await RunAsideAsync(ReadAsync) is { } frame)
             {
                 receive(frame);
             }
@@ -198,6 +201,17 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         }
     }
 
+    private async ValueTask<T> RunAsideAsync<T>(Func<ValueTask<T>> work)
+    {
+        if (frames.Loop is not { IsRunning: true } loop)
+        {
+            return await Aside.RunAsync(work);
+        }
+
+        await SocketLoop.YieldTo(loop);
+        return await work();
+    }
+
     /// <summary>Runs a part of the link. Its failure ends the others too.</summary>
     private async Task GuardAsync(Func<ValueTask> run)
     {
@@ -219,9 +233,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
 
     private void Break()
     {
-        if (IsOpen && !_isEndAnnounced)
+        if (IsOpen)
         {
-            HasBroken = true;
+            (HasBroken, HasMemberHungUp) = (!_isEndAnnounced, true);
         }
 
         Abort();
@@ -241,8 +255,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
                 case FrameKind.Question when Packets is not null:
                     Send(new Frame(FrameKind.Packets));
                     break;
-                case FrameKind.Data:
-                    (_protocol ?? throw new WireException("A link carries data that this node did not ask for.")).Receive(frame.Payload.Span);
+                case FrameKind.Data or FrameKind.UrgentData or FrameKind.MostUrgentData:
+                    (_protocol ?? throw new WireException("A link carries data that this node did not ask for."))
+                        .Receive(frame.Payload.Span, frame.Kind == FrameKind.Data ? 0 : frame.Kind - FrameKind.UrgentData + 1);
                     break;
                 case FrameKind.KeyOffer or FrameKind.KeyOfferBack when frame.Payload.Length == LinkCipher.KeyLength:
                     Send(new Frame(FrameKind.KeyChange, frame.Payload.ToArray()));
@@ -280,7 +295,8 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         return null;
     }
 
-    private async ValueTask WriteAsync()
+    /// <returns>Always <see langword="true"/>.</returns>
+    private async ValueTask<bool> WriteAsync()
     {
         CancellationToken aborted = _aborted.Token;
         using CancellationTokenRegistration registration = aborted.UnsafeRegister(_ => _wake.Set(), null);
@@ -309,7 +325,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
                 if (isClosing)
                 {
                     await frames.WriteAsync(new Frame(FrameKind.Close), aborted);
-                    return;
+                    return true;
                 }
 
                 lentWrites = await _wake ? 2 : lentWrites;
@@ -318,7 +334,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
             else if (lentWrites > 0 && --lentWrites == 0)
             {
                 // A caller that has lent its thread must not go on writing the data of others.
-                await Task.Yield();
+                await SocketLoop.YieldTo(frames.Loop);
             }
         }
     }
@@ -337,6 +353,18 @@ internal interface ILinkProtocol
     /// <summary>Writes the next bytes to send. After it has returned 0, it is called again only after <see cref="Link.Wake"/>.</summary>
     /// <returns>The number of bytes written.</returns>
     int Fill(Span<byte> buffer);
+
+    /// <summary>Like the other overload, for a protocol with up to three streams. The other side must know of those.</summary>
+    /// <param name="buffer">Gets the bytes of one stream.</param>
+    /// <param name="urgency">Which stream that is: 0, 1 or 2.</param>
+    int Fill(Span<byte> buffer, out int urgency)
+    {
+        urgency = 0;
+        return Fill(buffer);
+    }
+
+    /// <summary>Receives the next bytes of one of the streams.</summary>
+    void Receive(ReadOnlySpan<byte> bytes, int urgency) => Receive(bytes);
 
     /// <summary>Receives the next bytes, which are valid only during the call.</summary>
     /// <exception cref="WireException">The bytes are malformed. The link ends.</exception>

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Gossip.Detection;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Links;
@@ -104,7 +105,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     private byte[] NewSecret() => node.Layers.Keyring is null ? [0] : RandomNumberGenerator.GetBytes(LinkCipher.KeyLength);
 
     private FrameStream Frames(Stream stream, byte[] secrets, StreamRole role) =>
-        new(stream, secrets.Length < LinkCipher.KeyLength ? null : LinkCipher.Derive(secrets, role, node.Layers.Keyring));
+        new(stream, secrets.Length < LinkCipher.KeyLength ? null : LinkCipher.Derive(secrets, role, node.Layers.Keyring)) { Loop = stream.MoveTo(node.Loop) };
 }
 
 /// <summary>What each side of a link says first.</summary>

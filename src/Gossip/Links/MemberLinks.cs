@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Text;
 using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Scheduling;
@@ -58,6 +59,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     {
         Partner partner = PartnerOf(name);
         partner.Users++;
+        partner.Guest = use.Guest ?? partner.Guest;
         try
         {
             for (TimeSpan pause = use.ShortestPause; !cancellationToken.IsCancellationRequested; pause = use.After(pause))
@@ -79,6 +81,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         }
         finally
         {
+            partner.Guest = ReferenceEquals(partner.Guest, use.Guest) ? null : partner.Guest;
             if (--partner.Users == 0)
             {
                 partner.Link?.Send(new Frame(FrameKind.Unneeded));
@@ -91,19 +94,19 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <exception cref="WireException">The other side has a certificate for another name.</exception>
     public Member? Admit(in PingMessage ping, Stream stream)
     {
-        if (ping.LinkSecret.IsEmpty || !node.Table.TryFind(ping.SourceNode, out MemberRecord? record))
+        if (ping.LinkSecret.IsEmpty
+            || (node.Table.TryFind(ping.SourceNode, out MemberRecord? record) ? record.Current : FindGuest(ping.SourceNode)) is not { } member)
         {
             return null;
         }
 
-        Member member = record.Current;
         if (stream is ICertifiedStream { PeerName: var certified } && certified != member.Name)
         {
             throw new WireException($"'{certified}' cannot open a link as '{member.Name}'.");
         }
 
         // Another node with the same name must not take the link away from the member.
-        return Live(member.Name) is not null && NetworkAddresses.Matches(member.EndPoint, ping.SourceAddress, ping.SourcePort) ? member : null;
+        return Linkable(member.Name) is not null && NetworkAddresses.Matches(member.EndPoint, ping.SourceAddress, ping.SourcePort) ? member : null;
     }
 
     /// <summary>Takes the stream of an admitted member. Its link replaces an earlier one, which the member no longer has.</summary>
@@ -168,7 +171,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private async Task DialAsync(string name, Partner partner, LinkUse use, CancellationToken cancellationToken)
     {
-        if (partner is not { Link: null, Dialled: null } || node.Local.IsLeaving || Live(name) is not { } member || IsForeign(member))
+        if (partner is not { Link: null, Dialled: null } || (node.Local.IsLeaving && use.Guest is null) || Linkable(name) is not { } member || IsForeign(member))
         {
             return;
         }
@@ -349,6 +352,14 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     private Member? Live(string name) =>
         node.Table.TryFind(name, out MemberRecord? record) && record.Current is { IsLive: true } member && !node.Local.IsHere(member) ? member : null;
 
+    /// <summary>A live member, or a guest that has not failed.</summary>
+    private Member? Linkable(string name) => Live(name) ?? (_partners.GetValueOrDefault(name)?.Guest is not { } guest ? null
+        : !node.Table.TryFind(name, out MemberRecord? record) ? guest
+        : record.Current is { State: MemberState.Left } left && !node.Local.IsHere(left) ? left
+        : null);
+
+    private Member? FindGuest(ReadOnlySpan<byte> name) => _partners.Count == 0 ? null : _partners.GetValueOrDefault(Encoding.UTF8.GetString(name))?.Guest;
+
     private Partner PartnerOf(string name) => _partners.TryGetValue(name, out Partner? partner) ? partner : _partners[name] = new Partner();
 
     /// <summary>A member that has a link, should have one, or cannot have one.</summary>
@@ -358,6 +369,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
         /// <summary>The number of parts of this node that need the link.</summary>
         public int Users { get; set; }
+
+        /// <inheritdoc cref="LinkUse.Guest"/>
+        public Member? Guest { get; set; }
 
         /// <summary>The member, while this node opens a link to it.</summary>
         public Member? Dialled { get; set; }
@@ -394,6 +408,9 @@ internal sealed record LinkUse(Func<MemberLink, Task> RunAsync, Action FoundFore
 {
     /// <summary>Whether a member that declines is told of this node. Gossip can miss a member, which then waits for the next push/pull.</summary>
     public bool IntroducesNode { get; init; }
+
+    /// <summary>The member, if it gets links also when it or this node has left, or when the table does not list it.</summary>
+    public Member? Guest { get; init; }
 
     public TimeSpan After(TimeSpan pause) => pause < ShortestPause ? ShortestPause : pause < LongestPause / 2 ? 2 * pause : LongestPause;
 }

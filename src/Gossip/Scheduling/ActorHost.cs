@@ -35,6 +35,9 @@ internal sealed class ActorHost
     /// <summary>Cancelled when the node shuts down.</summary>
     public CancellationToken Stopping { get; }
 
+    /// <inheritdoc cref="Strand.MoveTo"/>
+    public void MoveTo(Action<IThreadPoolWorkItem> post) => (_strand as Strand)?.MoveTo(post);
+
     /// <summary>Starts a loop that runs until the node stops.</summary>
     /// <param name="name">The name of the loop, for reports.</param>
     /// <param name="run">The loop.</param>

@@ -24,7 +24,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     private static Strand? t_unfinished;
 
     private readonly ConcurrentQueue<Task> _tasks = new();
-    private readonly Action<IThreadPoolWorkItem> _queueToPool;
+    private volatile Action<IThreadPoolWorkItem> _queueToPool;
 
     /// <summary>1 while a thread runs tasks, and while an item of the thread pool waits to do so.</summary>
     private int _isRunning;
@@ -36,6 +36,13 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
 
     /// <inheritdoc />
     public override int MaximumConcurrencyLevel => 1;
+
+    /// <summary>From now on, passes to another thread what it would pass to the thread pool, also what waits there.</summary>
+    public void MoveTo(Action<IThreadPoolWorkItem> post)
+    {
+        _queueToPool = post;
+        post(this);
+    }
 
     /// <summary>Marks the calling thread as one that receives packets. The work that they cause runs on it.</summary>
     public static void EnterReceivingThread() => t_receives = true;

@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Gossip.Scheduling;
 
 /// <summary>Like <see cref="Signal"/>, but the caller can lend its thread to the one loop that awaits this.</summary>
-internal sealed class Wakeup : INotifyCompletion, IThreadPoolWorkItem
+/// <param name="post">Runs the loop in place of the thread pool.</param>
+internal sealed class Wakeup(Action<IThreadPoolWorkItem>? post = null) : INotifyCompletion, IThreadPoolWorkItem
 {
     private static readonly Action IsSet = () => { };
 
@@ -62,6 +63,12 @@ internal sealed class Wakeup : INotifyCompletion, IThreadPoolWorkItem
         if (_scheduler == TaskScheduler.Default)
         {
             _queued = loop;
+            if (post is not null)
+            {
+                post(this);
+                return;
+            }
+
 #pragma warning disable RS0030 // the loop is on the thread pool already, and a task would allocate for each packet over TLS
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
 #pragma warning restore RS0030

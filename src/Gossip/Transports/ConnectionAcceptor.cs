@@ -17,6 +17,9 @@ internal sealed class ConnectionAcceptor(
     /// <summary>How long to wait after a failure. The system may have no more sockets.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Where it waits, once that runs.</summary>
+    public SocketLoop? Loop { get; init; }
+
     /// <summary>Runs until it is stopped or the socket is closed. Never faults: other failures are counted, and it continues.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -30,7 +33,7 @@ internal sealed class ConnectionAcceptor(
                     await timeProvider.DelayAsync(Pause, stopping);
                 }
 
-                Take(await listener.AcceptAsync(stopping));
+                Take(await SocketStream.AcceptAsync(listener, Loop, stopping));
                 pauses = false;
             }
             catch (Exception exception)

@@ -36,6 +36,7 @@ public sealed class SocketTransport : IMeasuredTransport
         _options.Validate();
         _logger = new GuardedLogger(_options.LoggerFactory.CreateLogger("Gossip.Transports"));
         ReceiverTime = new ReceiverTimeProvider(_options.TimeProvider);
+        Loop = new SocketLoop(_options.TimeProvider);
         _stopped = _stopping.Token;
         _queues = new TransportQueues(_options.PacketQueueDepth, _options.ConnectionBacklog, _counters, _options.RunsReaderInline);
     }
@@ -51,6 +52,9 @@ public sealed class SocketTransport : IMeasuredTransport
 
     /// <summary>The clock of <see cref="SocketTransportOptions.TimeProvider"/>, with timers that cost no thread of their own.</summary>
     internal ReceiverTimeProvider ReceiverTime { get; }
+
+    /// <summary>Serves the streams in place of the thread pool, once a node has started it. The node stops it too.</summary>
+    internal SocketLoop Loop { get; }
 
     /// <inheritdoc />
     public TransportStatistics Statistics => _counters.Read();
@@ -142,8 +146,8 @@ public sealed class SocketTransport : IMeasuredTransport
         {
             socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             socket.KeepAlive();
-            await socket.ConnectAsync(endPoint, giveUp.Token);
-            return new NetworkStream(socket, ownsSocket: true);
+            await SocketStream.ConnectAsync(socket, endPoint, Loop, giveUp.Token);
+            return new SocketStream(socket) { Loop = Loop };
         }
         catch (Exception exception)
         {
@@ -201,14 +205,14 @@ public sealed class SocketTransport : IMeasuredTransport
     // Started as a separate task, so that the loop does not use the caller's synchronization context.
     private Task StartAccepting(BoundPort port)
     {
-        var acceptor = new ConnectionAcceptor(port.Listener, Take, _queues, _counters, _options.TimeProvider, _logger);
+        var acceptor = new ConnectionAcceptor(port.Listener, Take, _queues, _counters, _options.TimeProvider, _logger) { Loop = Loop };
         return Task.Factory.StartNew(
             () => acceptor.RunAsync(_stopped), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap();
     }
 
     private void Take(Socket socket, IPEndPoint source)
     {
-        if (!_queues.TryAdd(new StreamConnection(new NetworkStream(socket, ownsSocket: true), source)))
+        if (!_queues.TryAdd(new StreamConnection(new SocketStream(socket) { Loop = Loop }, source)))
         {
             TransportLog.ConnectionRefused(_logger, source);
         }

@@ -38,6 +38,11 @@ internal static class TransportExtensions
     public static IPAddress? LocalAddress(this Stream stream) =>
         ((stream as NetworkStream ?? (stream as IConnectionStream)?.Network)?.Socket.LocalEndPoint as IPEndPoint)?.Address;
 
+    /// <summary>Makes a stream wait on a loop, if it has a socket of this library.</summary>
+    /// <returns>The loop, or <see langword="null"/> for any other stream.</returns>
+    public static SocketLoop? MoveTo(this Stream stream, SocketLoop? loop) =>
+        (stream as SocketStream ?? (stream as IConnectionStream)?.Network as SocketStream) is { } socket ? socket.Loop = loop : null;
+
     /// <summary>
     /// Breaks the connection, so that the other side does not take the end for a successful one. Does nothing if the stream does not support it.
     /// </summary>

@@ -1,0 +1,255 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+
+#pragma warning disable RS0030 // takes the place of the thread pool, and gives work back to it while it does not run
+
+namespace Gossip.Transports;
+
+/// <summary>
+/// One thread that waits for a node's connections, fires timers, and runs the work that both cause. So links go on while the application blocks the
+/// thread pool. A node starts it only when it needs that. Can be called from any thread.
+/// </summary>
+/// <param name="time">The system's clock.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and the thread disposes its sockets.")]
+internal sealed class SocketLoop(TimeProvider time)
+{
+    /// <summary>Disposing a socket waits until this thread no longer waits for it. Not every system wakes the thread for that.</summary>
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromMilliseconds(250);
+
+    private readonly Lock _gate = new();
+    private readonly ReceiverTimeProvider _timers = new(time);
+    private readonly CancellationTokenSource _started = new();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<SocketWait> _waits = [];
+    private List<object> _work = [];
+    private Socket? _bell;
+    private bool _isAsleep;
+    private bool _hasStopped;
+    private volatile bool _isRunning;
+
+    public bool IsRunning => _isRunning;
+
+    /// <summary>Cancelled when the thread has started.</summary>
+    public CancellationToken Started => _started.Token;
+
+    /// <summary>The clock. A timer that is set on this thread fires on it.</summary>
+    public TimeProvider Timers => _timers;
+
+    /// <summary>Continues on the thread of a loop. Without one that runs, this is <see cref="Task.Yield"/>.</summary>
+    public static Turn YieldTo(SocketLoop? loop) => new(loop);
+
+    /// <summary>Starts the thread, unless it runs or has stopped.</summary>
+    /// <param name="failed">Called with an exception of the work, which does not end the thread.</param>
+    /// <exception cref="SocketException">The system has no more sockets.</exception>
+    public void Start(Action<Exception> failed)
+    {
+        lock (_gate)
+        {
+            if (_isRunning || _hasStopped)
+            {
+                return;
+            }
+
+            (_bell, Socket ear) = ConnectPair();
+            _isRunning = true;
+            new Thread(() => Run(ear, failed)) { IsBackground = true, Name = "Gossip links" }.UnsafeStart();
+        }
+
+        _started.Cancel();
+    }
+
+    /// <summary>Ends the thread. What still waits continues on the thread pool.</summary>
+    public Task StopAsync()
+    {
+        lock (_gate)
+        {
+            (_hasStopped, _isRunning) = (true, false);
+            Ring();
+            return _bell is null ? Task.CompletedTask : _ended.Task;
+        }
+    }
+
+    /// <summary>Runs work on this thread, or on the thread pool while it does not run.</summary>
+    public void Post(IThreadPoolWorkItem work)
+    {
+        if (!TryAdd(work))
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+        }
+    }
+
+    /// <summary>Ends a wait when its socket may be ready, or when it <see cref="SocketWait.IsInterrupted"/>.</summary>
+    public void Add(SocketWait wait)
+    {
+        lock (_gate)
+        {
+            if (_isRunning)
+            {
+                _waits.Add(wait);
+                Ring();
+                return;
+            }
+        }
+
+        ThreadPool.UnsafeQueueUserWorkItem(wait, preferLocal: false);
+    }
+
+    /// <summary>Makes the thread look at its waits again.</summary>
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            Ring();
+        }
+    }
+
+    /// <summary>The thread can wait only for sockets, so one of them wakes it. A firewall cannot drop what a Unix socket sends.</summary>
+    private static (Socket Bell, Socket Ear) ConnectPair()
+    {
+        EndPoint address = OperatingSystem.IsLinux()
+            ? new UnixDomainSocketEndPoint($"\0gossip-{RandomNumberGenerator.GetHexString(32)}")
+            : new IPEndPoint(IPAddress.Loopback, 0);
+        using var listener = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(address);
+        listener.Listen(1);
+        var bell = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        if (address is IPEndPoint)
+        {
+            (bell.NoDelay, address) = (true, listener.LocalEndPoint!);
+        }
+
+        bell.Connect(address);
+        return (bell, listener.Accept());
+    }
+
+    private bool TryAdd(object work)
+    {
+        lock (_gate)
+        {
+            if (_isRunning)
+            {
+                _work.Add(work);
+                Ring();
+            }
+
+            return _isRunning;
+        }
+    }
+
+    private void Ring()
+    {
+        if (_isAsleep)
+        {
+            _isAsleep = false;
+            _bell!.Send([0]);
+        }
+    }
+
+    private void Run(Socket ear, Action<Exception> failed)
+    {
+        List<object> due = [];
+        List<Socket> reads = [], writes = [], errors = [];
+        Action fire = _timers.Fire;
+        _timers.Enter();
+        for (bool isLast = false; !isLast; due.Clear())
+        {
+            isLast = !_isRunning;
+            bool wakesAll = isLast || !TrySleep(ear, reads, writes, errors);
+            lock (_gate)
+            {
+                (_isAsleep, due, _work) = (false, _work, due);
+                for (int i = _waits.Count - 1; i >= 0; i--)
+                {
+                    SocketWait wait = _waits[i];
+                    if (wakesAll || wait.IsInterrupted
+                        || (wait.IsForWriting ? writes.Contains(wait.Socket) || errors.Contains(wait.Socket) : reads.Contains(wait.Socket)))
+                    {
+                        _waits.RemoveAt(i);
+                        due.Add(wait);
+                    }
+                }
+            }
+
+            // Sockets come before timers, so that an answer that has arrived is not taken for a late one.
+            foreach (object work in due)
+            {
+                Attempt(work, failed);
+            }
+
+            Attempt(fire, failed);
+        }
+
+        _timers.Leave();
+        ear.Dispose();
+        _bell!.Dispose();
+        _ended.SetResult();
+    }
+
+    /// <summary>Waits until a socket is ready, a timer is due or there is work. Leaves the sockets that are ready in the lists.</summary>
+    /// <returns><see langword="false"/> if one of the sockets is closed.</returns>
+    private bool TrySleep(Socket ear, List<Socket> reads, List<Socket> writes, List<Socket> errors)
+    {
+        TimeSpan longest = _timers.UntilNext() is { } next && next < LongestSleep ? next : LongestSleep;
+        reads.Clear();
+        writes.Clear();
+        errors.Clear();
+        reads.Add(ear);
+        lock (_gate)
+        {
+            _isAsleep = _isRunning && _work.Count == 0 && !_waits.Exists(static wait => wait.IsInterrupted);
+            longest = _isAsleep ? longest : TimeSpan.Zero;
+            foreach (SocketWait wait in _waits)
+            {
+                (wait.IsForWriting ? writes : reads).Add(wait.Socket);
+            }
+        }
+
+        errors.AddRange(writes); // Windows reports a connection that failed only there
+        try
+        {
+            Socket.Select(reads, writes, errors, longest);
+            _ = reads.Contains(ear) ? ear.Receive(stackalloc byte[64]) : 0;
+            return true;
+        }
+        catch (Exception exception) when (exception is ObjectDisposedException or SocketException)
+        {
+            return false;
+        }
+    }
+
+    private static void Attempt(object work, Action<Exception> failed)
+    {
+        try
+        {
+            (work as Action)?.Invoke();
+            (work as IThreadPoolWorkItem)?.Execute();
+        }
+        catch (Exception exception)
+        {
+            failed(exception);
+        }
+    }
+
+    /// <summary>What <see cref="YieldTo"/> returns.</summary>
+    internal readonly struct Turn(SocketLoop? loop) : INotifyCompletion
+    {
+        public bool IsCompleted => false;
+
+        public Turn GetAwaiter() => this;
+
+        public void GetResult()
+        {
+        }
+
+        public void OnCompleted(Action continuation)
+        {
+            if (loop is not { IsRunning: true } || !loop.TryAdd(continuation))
+            {
+                Task.Yield().GetAwaiter().UnsafeOnCompleted(continuation);
+            }
+        }
+    }
+}
