@@ -21,14 +21,14 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
         SaveOnlyAtStop = true,
     });
 
-    public byte[]? Get(string key) => ToArray(Read(key));
+    public byte[]? Get(string key) => ToArray(_map.Read(key));
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) => ToArray(await ReadAsync(key, token).ConfigureAwait(false));
 
     public bool TryGet(string key, IBufferWriter<byte> destination)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        return CopyTo(destination, Read(key));
+        return CopyTo(destination, _map.Read(key));
     }
 
     public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
@@ -108,13 +108,8 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
     private static void Block(Func<Task> write)
     {
         Task writing = SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default ? write() : Task.Run(write);
-        _ = writing.IsCompleted || BlockedThreads.Run(() => Task.WaitAny(writing) == 0);
         writing.GetAwaiter().GetResult();
     }
-
-    private MapRead<ReadOnlyMemory<byte>> Read(string key) => _map.IsBehind ? ReadWhenCaughtUp(key) : _map.Read(key);
-
-    private MapRead<ReadOnlyMemory<byte>> ReadWhenCaughtUp(string key) => BlockedThreads.Run(() => _map.Read(key));
 
     private ValueTask<MapRead<ReadOnlyMemory<byte>>> ReadAsync(string key, CancellationToken token)
     {

@@ -18,6 +18,9 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     /// <summary>How long this instance waits before it repeats a comparison that failed.</summary>
     private static readonly TimeSpan TimeToRecover = TimeSpan.FromSeconds(30);
 
+    /// <summary>The same before it is ready.</summary>
+    private static readonly TimeSpan BetweenFirstComparisons = TimeSpan.FromSeconds(1);
+
     private readonly Request<string, string> _comparison = messenger.Request<string, string>(Name, MessageScope.Application);
     private readonly Subscription<string> _subscription = messenger.Subscribe<string>(MessageScope.Application);
     private readonly CancellationTokenSource _stopping = new();
@@ -45,7 +48,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         Own(ReceiveAsync());
         Own(CompareWhenInDoubtAsync());
         keys.Changed += Publish;
-        messenger.LoadBeforeReady("the data protection keys", timeout => LoadAsync(cluster, timeout));
+        messenger.RequireBeforeReady("the data protection keys", stopping => LoadAsync(cluster, stopping));
     }
 
     /// <inheritdoc />
@@ -73,22 +76,15 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
 
     private void Doubt() => _doubt.Writer.TryWrite(true);
 
-    private async Task LoadAsync(Cluster cluster, CancellationToken timeout)
+    private async Task LoadAsync(Cluster cluster, CancellationToken stopping)
     {
-        bool isComplete = false;
-        try
+        while (cluster.Members.Count > 1 && !await CompareAsync(stopping).ConfigureAwait(false))
         {
-            isComplete = cluster.Members.Count == 1 || await CompareAsync(timeout).ConfigureAwait(false);
+            await Task.Delay(BetweenFirstComparisons, time, stopping).ConfigureAwait(false);
         }
-        finally
-        {
-            // An instance that is linked only later gets this message or a notice. Either makes it compare.
-            Publish();
-            if (!isComplete)
-            {
-                Doubt();
-            }
-        }
+
+        // An instance that is linked only later gets this message or a notice. Either makes it compare.
+        Publish();
     }
 
     /// <summary>Hands the keys to the messenger before it returns, so a flush or a stop that follows includes them.</summary>

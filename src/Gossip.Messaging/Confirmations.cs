@@ -59,9 +59,7 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
         return isConfirmed || peer.End is PeerEnd.Goodbye or PeerEnd.Crashed;
     }
 
-    /// <summary>Only members open links, and a node that has left is none.</summary>
-    private bool MayReturn(Peer peer) =>
-        peer.End is null && mesh.IsOpen && context.Cluster.TryGetMember(peer.Member.Name, out Member? member) && member.IsLive;
+    private bool MayReturn(Peer peer) => peer.End is null && mesh.MayLink(peer.Member.Name);
 
     private static async Task TryAsync(Func<Task> wait)
     {

@@ -5,7 +5,8 @@ namespace Gossip.Messaging;
 
 /// <summary>
 /// Takes a messenger from <see cref="MessengerState.Starting"/> to <see cref="MessengerState.Ready"/>, in two steps: it links with the members that
-/// the node finds, and then loads what they share. Each step takes at most <see cref="MessengerOptions.StartTimeout"/>.
+/// the node finds, and then loads what they share. Each step takes at most <see cref="MessengerOptions.StartTimeout"/>, except for
+/// what is required.
 /// </summary>
 internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
 {
@@ -15,12 +16,28 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     private volatile bool _isLinked;
 
     /// <summary>The loads that have not ended, also those of maps that were opened after the start.</summary>
-    private readonly List<string> _loading = [];
+    private readonly List<Loading> _loading = [];
 
     public MessengerState State => _state;
 
     /// <summary>Whether the first step is over.</summary>
     public bool IsLinked => _isLinked;
+
+    /// <summary>What the start waits for.</summary>
+    public string Missing => _isLinked && Loads is [_, ..] loads ? string.Join("; ", loads.Select(Describe)) : MissingLinks;
+
+    private string MissingLinks => context.HasNode && mesh.FindUnmet() is [_, ..] names ? $"a link with {string.Join(", ", names)}" : "its seeds";
+
+    private Loading[] Loads
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _loading];
+            }
+        }
+    }
 
     private TimeSpan Timeout => context.Options.StartTimeout;
 
@@ -39,11 +56,14 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     /// <summary>Runs a load after the first step. The messenger is not ready before it has ended.</summary>
     /// <param name="what">What is loaded, for the log.</param>
     /// <param name="load">Loads it, until the token is cancelled.</param>
-    public void Load(string what, Func<CancellationToken, Task> load)
+    /// <param name="isRequired">Whether it begins only when all known members are linked, and has no time limit.</param>
+    /// <param name="findDoubt">Says what it waits for, as a sentence.</param>
+    public void Load(string what, Func<CancellationToken, Task> load, bool isRequired = false, Func<string?>? findDoubt = null)
     {
+        var loading = new Loading(what, isRequired, findDoubt) { Since = context.Time.GetTimestamp() };
         lock (_gate)
         {
-            _loading.Add(what);
+            _loading.Add(loading);
         }
 
         context.Errands.Start("loading what members share", async stopping =>
@@ -51,13 +71,17 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
             try
             {
                 await _changes.UntilAsync(() => _isLinked, stopping);
-                await StepAsync(load, () => what, stopping);
+                await (isRequired ? RequireAsync(loading, load, stopping) : StepAsync(load, () => what, stopping));
+            }
+            catch (ObjectDisposedException) when (isRequired)
+            {
+                return; // the messenger or its node has stopped
             }
             finally
             {
                 lock (_gate)
                 {
-                    _loading.Remove(what);
+                    _loading.Remove(loading);
                 }
 
                 _changes.Announce();
@@ -70,7 +94,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     {
         try
         {
-            await StepAsync(LinkAsync, () => mesh.FindUnsettled() is [_, ..] names ? $"a link with {string.Join(", ", names)}" : "its seeds", cancellationToken);
+            await StepAsync(LinkAsync, () => Loads.Any(load => load.IsRequired) ? null : MissingLinks, cancellationToken);
         }
         catch (ObjectDisposedException)
         {
@@ -114,7 +138,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
         await mesh.WaitForAllMembersAsync(cancellationToken);
     }
 
-    private async Task StepAsync(Func<CancellationToken, Task> step, Func<string> missing, CancellationToken stopping)
+    private async Task StepAsync(Func<CancellationToken, Task> step, Func<string?> missing, CancellationToken stopping)
     {
         using var deadline = new Deadline(Timeout, context.Time, stopping);
         try
@@ -124,9 +148,27 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
         catch (OperationCanceledException)
         {
             stopping.ThrowIfCancellationRequested();
-            context.Log.StartedWithout(Timeout.TotalSeconds, missing());
+            if (missing() is { } what)
+            {
+                context.Log.StartedWithout(Timeout.TotalSeconds, what);
+            }
         }
     }
+
+    /// <summary>A time-out is no proof that the others have nothing. They may stop as soon as this instance is ready.</summary>
+    private async Task RequireAsync(Loading loading, Func<CancellationToken, Task> load, CancellationToken stopping)
+    {
+        using ITimer reminder = context.Time.CreateTimer(
+            _ => context.Log.StillWaits(Math.Round(context.Time.GetElapsedTime(loading.Since).TotalSeconds), Describe(loading)), null, Timeout, 6 * Timeout);
+        await context.Node.WaitForFirstSearchAsync(stopping);
+        loading.HasSearched = true;
+        await mesh.WaitUntilMetAsync(stopping);
+        await load(stopping);
+    }
+
+    private string Describe(Loading loading) => !loading.IsRequired ? loading.What
+        : !loading.HasSearched || mesh.FindUnmet().Length > 0 ? $"{loading.What}, and first for {MissingLinks}"
+        : $"{loading.What}. {loading.FindDoubt?.Invoke()}".TrimEnd(' ', '.');
 
     private bool IsLoaded()
     {
@@ -134,5 +176,18 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
         {
             return _loading.Count == 0 || _state == MessengerState.Stopped;
         }
+    }
+
+    private sealed class Loading(string what, bool isRequired, Func<string?>? findDoubt)
+    {
+        public string What => what;
+
+        public bool IsRequired => isRequired;
+
+        public Func<string?>? FindDoubt => findDoubt;
+
+        public long Since { get; init; }
+
+        public bool HasSearched { get; set; }
     }
 }

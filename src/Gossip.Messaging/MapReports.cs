@@ -12,7 +12,10 @@ internal static class MapReports
     /// <summary>A report names no more maps than this.</summary>
     public const int MostMaps = 16;
 
+    /// <summary>The fields that every version sends.</summary>
     private const int Fields = 6;
+
+    private const int LongestReason = 1000;
 
     private static ReadOnlySpan<byte> Mark => [0xFF, 0xFF, 0xFF, 0xFF];
 
@@ -29,13 +32,14 @@ internal static class MapReports
         writer.WriteArrayHeader(maps.Count);
         foreach (MapStatistics map in maps)
         {
-            writer.WriteArrayHeader(Fields);
+            writer.WriteArrayHeader(Fields + 1);
             writer.Write(map.Name);
             writer.Write(map.Entries);
             writer.Write(map.Bytes);
             writer.Write(map.IsBehind);
             writer.Write(map.Evicted);
             writer.Write(map.Expired);
+            writer.Write(map.BehindReason);
         }
 
         writer.Flush();
@@ -71,6 +75,7 @@ internal static class MapReports
                     IsBehind = reader.ReadBoolean(),
                     Evicted = reader.ReadInt64(),
                     Expired = reader.ReadInt64(),
+                    BehindReason = fields > Fields && reader.NextMessagePackType == MessagePackType.String && --fields > 0 ? Shorten(reader.ReadString()!) : null,
                 });
                 for (; fields > Fields; fields--)
                 {
@@ -93,4 +98,6 @@ internal static class MapReports
             return null;
         }
     }
+
+    private static string Shorten(string reason) => reason.Length > LongestReason ? reason[..LongestReason] : reason;
 }

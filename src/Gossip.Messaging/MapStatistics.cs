@@ -15,6 +15,9 @@ public sealed record MapStatistics
     /// <inheritdoc cref="ReplicatedMap{T}.IsBehind"/>
     public bool IsBehind { get; init; }
 
+    /// <summary>Why it is behind, as sentences for people; <see langword="null"/> if it is not, or if its version of this library does not say.</summary>
+    public string? BehindReason { get; init; }
+
     /// <summary>The number of entries that this copy has lost to <see cref="ReplicatedMapOptions.MaximumMemory"/>, whichever member chose them.</summary>
     public long Evicted { get; init; }
 

@@ -44,6 +44,12 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <summary>Where the messenger is in its life.</summary>
     public MessengerState State => _parts.Life.State;
 
+    /// <summary>
+    /// Why this instance should get no requests, as sentences for people: it starts, stops, or cannot serve a map with confirmed writes.
+    /// <see langword="null"/> if it is ready. In a host, the health check reports this.
+    /// </summary>
+    public string? NotReadyReason => _parts.NotReadyReason;
+
     /// <summary>Starts a messenger. Calls that need other members wait until it is linked with them.</summary>
     /// <param name="cluster">The cluster. It must run as long as the messenger does.</param>
     /// <param name="options">The options; copied.</param>
@@ -80,7 +86,7 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <summary>
     /// Waits until this messenger is linked with the members that its node has found, and has loaded its maps. A host does this when it starts. Call
     /// it after <see cref="Cluster.JoinAsync"/>, or after opening a map, to wait for these too. Members that do not answer are waited for no longer
-    /// than <see cref="MessengerOptions.StartTimeout"/> says.
+    /// than <see cref="MessengerOptions.StartTimeout"/> says, unless a map confirms its writes or something is <see cref="RequireBeforeReady">required</see>.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when the messenger is ready. It may be alone: see <see cref="LinkCount"/>.</returns>
@@ -102,6 +108,21 @@ public sealed partial class Messenger : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(load);
         _parts.ThrowIfClosing();
         _parts.Life.Load(what, timeout => _parts.Context.Host.RunAsideAsync(async () => await load(timeout)));
+    }
+
+    /// <summary>Like <see cref="LoadBeforeReady"/>, for state without which the instance must not serve. The log and the health check say what it waits for.</summary>
+    /// <param name="what">What is loaded, for the log, such as "the exchange rates".</param>
+    /// <param name="load">
+    /// Loads it. Called once, when every member that this node knows is linked, however long that takes. Its token is cancelled only when the messenger
+    /// stops. If it throws, that is logged, and the start continues.
+    /// </param>
+    /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
+    public void RequireBeforeReady(string what, Func<CancellationToken, Task> load)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(what);
+        ArgumentNullException.ThrowIfNull(load);
+        _parts.ThrowIfClosing();
+        _parts.Life.Load(what, stopping => _parts.Context.Host.RunAsideAsync(async () => await load(stopping)), isRequired: true);
     }
 
     /// <summary>
@@ -165,6 +186,9 @@ public sealed partial class Messenger : IAsyncDisposable
 
     /// <summary>Creates a messenger for a node that starts later. <see cref="Attach"/> must follow.</summary>
     internal static Messenger Create(GossipOptions node, MessengerOptions options) => new(node, options, TaskScheduler.Default, randomSeed: null);
+
+    /// <summary>Why a map will never be served, if one has too little memory for what the others have.</summary>
+    internal string? Withdrawal => _parts.Maps.Replicas.Select(map => map.Withdrawal).FirstOrDefault(reason => reason is not null);
 
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());
 

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Microsoft.Extensions.Logging;
@@ -13,7 +15,7 @@ internal sealed class MessengerContext
     {
         (NodeOptions, Options) = (node, options);
         Logger = new GuardedLogger(node.LoggerFactory.CreateLogger("Gossip"));
-        Log = new MessengerLog(Logger);
+        (Log, SilenceLog) = (new MessengerLog(Logger), new SilenceLog(Logger));
         Host = new ActorHost(scheduler, Time, (part, exception, _) => Node.PartFailed(part, exception));
         Errands = new Errands((part, exception) => Node.PartFailed(part, exception));
 
@@ -33,6 +35,8 @@ internal sealed class MessengerContext
     public ILogger Logger { get; }
 
     public MessengerLog Log { get; }
+
+    public SilenceLog SilenceLog { get; }
 
     /// <summary>Runs the loops, from the start of the node on.</summary>
     public ActorHost Host { get; }
@@ -54,6 +58,32 @@ internal sealed class MessengerContext
     }
 
     public Cluster Cluster => Node.Cluster;
+
+    /// <inheritdoc cref="IMessengerNode.LeaveThreadPool"/>
+    public void LeaveThreadPool()
+    {
+        try
+        {
+            Node.LeaveThreadPool(Host);
+        }
+        catch (SocketException exception)
+        {
+            Node.PartFailed("starting the thread of the links", exception);
+        }
+    }
+
+    /// <summary>Logs that something is served without instances whose end is not known, if there are any.</summary>
+    public void TellGoneOn(string what, List<string> without)
+    {
+        if (without.Count > 0 && Options.Registry is null)
+        {
+            SilenceLog.Guessed(what, string.Join(", ", without), Contact.Patience / TimeSpan.TicksPerSecond);
+        }
+        else if (without.Count > 0)
+        {
+            SilenceLog.FoundGone(what, string.Join(", ", without));
+        }
+    }
 }
 
 /// <summary>The log messages about the life of a messenger, with stable event ids.</summary>
@@ -61,6 +91,9 @@ internal sealed partial class MessengerLog(ILogger logger)
 {
     [LoggerMessage(210, LogLevel.Warning, "The messenger has waited {Seconds} s for {Missing}, and continues without")]
     public partial void StartedWithout(double seconds, string missing);
+
+    [LoggerMessage(213, LogLevel.Warning, "This instance is not ready after {Seconds} s, and goes on waiting for {Missing}")]
+    public partial void StillWaits(double seconds, string missing);
 
     [LoggerMessage(211, LogLevel.Warning, "The messenger stops before it has delivered everything. {Reason}")]
     public partial void StoppedUndelivered(string reason);

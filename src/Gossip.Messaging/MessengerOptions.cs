@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Gossip.Hosting.Registry;
 
 namespace Gossip.Messaging;
 
@@ -38,7 +39,8 @@ public sealed record MessengerOptions
 
     /// <summary>
     /// How long the start waits for seeds and members that do not answer, and then as long again for what it loads from them; above zero, by default
-    /// 5 seconds. After that the messenger logs a warning, and is ready without them.
+    /// 5 seconds. After that the messenger logs a warning, and is ready without them. Maps with confirmed writes and login keys are waited for however
+    /// long that takes.
     /// </summary>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -54,6 +56,16 @@ public sealed record MessengerOptions
     /// with the same name, whatever its case.
     /// </summary>
     public string Application { get; set; } = "";
+
+    /// <summary>
+    /// Whether an instance that is cut off from most others goes on serving maps with confirmed writes, such as the sessions, and running jobs. Both sides
+    /// of a divided network then go on, and the last write wins afterwards. For applications with sticky sessions. By default such an instance waits.
+    /// Use the same setting on all instances.
+    /// </summary>
+    public bool ServeWhenCutOff { get; set; }
+
+    /// <summary>The registry of the host, if it has one.</summary>
+    internal IRunningInstances? Registry { get; init; }
 
     /// <summary>Whether maps use their files. They do not under a design-time tool.</summary>
     internal bool UsesFiles { get; init; } = true;

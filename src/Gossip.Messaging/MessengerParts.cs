@@ -5,6 +5,7 @@ using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Requests;
 using Gossip.Messaging.Sharding;
+using Gossip.Messaging.Silence;
 using Gossip.Messaging.Topics;
 using Gossip.Scheduling;
 
@@ -19,6 +20,7 @@ internal sealed class MessengerParts
 
     private readonly CancellationTokenSource _ending = new();
     private readonly Confirmations _confirmations;
+    private readonly Leases _leases;
     private readonly Meter _metrics;
     private volatile bool _isClosing;
 
@@ -29,20 +31,24 @@ internal sealed class MessengerParts
         var serializer = new PlainOrSerialized(context.Options.Serializer);
         Codec = new MessageCodec(serializer);
         Peers = new Peers(context.Time, context.Options.Application.Trim());
-        Mesh = new Mesh(context, Peers) { ClusterEnded = End, SelfLeft = Drain };
+        Mesh = new Mesh(context, Peers) { ClusterEnded = End, SelfLeft = Drain, IsStarting = () => Life!.State == MessengerState.Starting };
         Life = new LifeCycle(context, Mesh);
+        Peers.Exchanges[ExchangeKind.Leases] = _leases = new Leases(context, Peers, Mesh);
+        Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
         Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(context.Instance, context.Time, serializer, new MapDiagnostics(context.Logger, _metrics, context.Time))
         {
             Changes = Peers.Changes,
-            Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout)),
+            Leases = _leases,
+            Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.Doubt),
             WaitUntilLinkedAsync = LinkedAsync,
             UsesFiles = Context.Options.UsesFiles,
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)
         {
+            Leases = _leases,
             WaitUntilLinkedAsync = Life.WaitUntilLinkedAsync,
         };
         _confirmations = new Confirmations(context, Peers, Mesh, Requests);
@@ -75,6 +81,14 @@ internal sealed class MessengerParts
     /// <summary>Cancelled when the messenger has stopped.</summary>
     public CancellationToken Ended => _ending.Token;
 
+    /// <inheritdoc cref="Messenger.NotReadyReason"/>
+    public string? NotReadyReason => Life.State switch
+    {
+        MessengerState.Starting => $"The messenger is still linking with the other members, or loading what they share. It waits for {Life.Missing}.",
+        MessengerState.Ready => Maps.Replicas.Select(map => map.WaitReason is { } reason ? $"The map '{map.Name}' is not served. {reason}" : null).FirstOrDefault(text => text is not null),
+        _ => "The messenger is stopping.",
+    };
+
     /// <summary>Whether the application has published or written something that others should have.</summary>
     private bool HasAccepted => Topics.PublishedCount > 0 || Maps.Replicas.Any(map => map.HasWritten);
 
@@ -93,7 +107,8 @@ internal sealed class MessengerParts
         Context.Host.Start("peers", Peers.RunAsync);
         Context.Host.Start("topics", Topics.RunAsync);
         Context.Host.Start("maps", Maps.RunAsync);
-        Context.Host.Start("expiry and leases of maps", Maps.TickAsync);
+        Context.Host.Start("leases", _leases.RunAsync);
+        Context.Host.Start("expiry of maps", stopping => Maps.TickAsync(() => node.Timers, stopping));
         Context.Host.StartAside("files of maps", Maps.SaveAsync);
         Mesh.Start();
         Context.Host.Start("the start of the messenger", Life.RunAsync);
@@ -180,29 +195,16 @@ internal sealed class MessengerParts
         await Peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
     }
 
-    /// <summary>Other instances may stop as soon as this one is ready. So it goes on loading for as long as a member is heard.</summary>
-    private async Task CatchUpAsync(MapReplica map, CancellationToken timeout)
+    /// <summary>Only the registry can keep a copy behind for good. The health check says so, and needs the web server for that.</summary>
+    private async Task CatchUpAsync(MapReplica map, CancellationToken stopping)
     {
-        try
-        {
-            await FetchAsync(map, timeout);
-        }
-        catch (OperationCanceledException)
-        {
-            ThrowIfClosing();
-        }
-
+        await FetchAsync(map, stopping);
         map.TakePart();
-        await map.CaughtUp.UntilAsync(() => !map.IsBehind || map.HasEnded, CancellationToken.None);
+        await map.CaughtUp.UntilAsync(() => !map.IsBehind || map.StaysBehind || map.HasEnded, stopping);
     }
 
     private void Drain()
     {
-        foreach (MapReplica map in Maps.Replicas)
-        {
-            map.Drain();
-        }
-
         Life.MoveTo(MessengerState.Draining);
         Shards.Retire();
     }

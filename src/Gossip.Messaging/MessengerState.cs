@@ -9,7 +9,7 @@ public enum MessengerState
     /// <summary>It is linked with the members that it found, and has loaded what they share. Or it found none.</summary>
     Ready,
 
-    /// <summary>Its node has left the cluster, or it is being disposed. It keeps the links that it has, and gets no new ones.</summary>
+    /// <summary>Its node has left the cluster, or it is being disposed. It takes no more shards, and is an ordinary peer otherwise.</summary>
     Draining,
 
     /// <summary>It is disposed, or its node has shut down.</summary>

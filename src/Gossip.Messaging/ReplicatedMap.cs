@@ -53,7 +53,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     public bool IsLoaded => _replica.IsLoaded;
 
     /// <summary>
-    /// Whether this copy may lack a confirmed write: it is new, its process was paused, or it does not keep up. Always false without
+    /// Whether this copy may lack a confirmed write: it is new, its process was paused, or it is not in touch with most members that have the map. Always false without
     /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>.
     /// </summary>
     public bool IsBehind => _replica.IsBehind;
@@ -75,7 +75,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <exception cref="KeyNotFoundException">There is no entry with this key.</exception>
     public T this[string key] => TryGetValue(key, out T? value) ? value : throw new KeyNotFoundException($"The map '{Name}' has no entry '{key}'.");
 
-    /// <summary>Waits until the entries of the other members have arrived, for no longer than <see cref="MessengerOptions.StartTimeout"/> says.</summary>
+    /// <summary>Waits until the entries of the other members have arrived, as long as <see cref="MessengerOptions.StartTimeout"/> says.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when <see cref="IsLoaded"/> is true.</returns>
     /// <exception cref="ObjectDisposedException">The messenger has been disposed before that.</exception>
@@ -146,7 +146,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <returns>
     /// Completes when the value is visible on this member and on its way to the others. With <see cref="ReplicatedMapOptions.ConfirmWrites"/>, when they have it.
     /// </returns>
-    /// <exception cref="MapBehindException">This copy has not caught up in time, or a member that is heard has not confirmed the write within 10 seconds.</exception>
+    /// <exception cref="MapBehindException">This copy has not caught up in time, or a member that is heard has not confirmed the write within 15 seconds.</exception>
     /// <exception cref="ArgumentException">The key or the value is too long, or the key is not valid Unicode.</exception>
     /// <exception cref="InvalidOperationException">The map is full.</exception>
     /// <exception cref="ObjectDisposedException">The messenger has been disposed.</exception>
@@ -313,7 +313,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         {
             throw new MapBehindException(
                 $"This copy of the map '{Name}' may lack writes of other members, and has not caught up within {_replica.Options.CatchUpTimeout.TotalSeconds} s "
-                + $"({nameof(ReplicatedMapOptions.CatchUpTimeout)}). Its process is starting, was paused or is overloaded. Try again.");
+                + $"({nameof(ReplicatedMapOptions.CatchUpTimeout)}). {_replica.Doubt}");
         }
     }
 

@@ -27,7 +27,8 @@ public sealed class ReplicatedMapOptions
 
     /// <summary>
     /// Whether a write or removal completes only when <see cref="ReplicatedMap{T}.ReadAsync"/> finds it on every member. Default: no. A member that
-    /// falls silent delays writes once, by less than a second. Set it on every member.
+    /// falls silent delays writes once, by less than a second. A member serves the map only while it is in touch with most that have it, unless
+    /// <see cref="MessengerOptions.ServeWhenCutOff"/> is set. Set it on every member.
     /// </summary>
     public bool ConfirmWrites { get; set; }
 

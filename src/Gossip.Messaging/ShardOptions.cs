@@ -11,4 +11,10 @@ public sealed record ShardOptions
     /// holder's process is known to have ended. Default: <see langword="false"/>, so shards move until each member has about the same number.
     /// </summary>
     public bool IsSticky { get; init; }
+
+    /// <summary>
+    /// Whether a member works only while it is in touch with most that watch the group, so that one side of a divided network does.
+    /// <see cref="MessengerOptions.ServeWhenCutOff"/> overrides this. Default: <see langword="false"/>, so each side works on all shards.
+    /// </summary>
+    public bool NeedsMajority { get; init; }
 }

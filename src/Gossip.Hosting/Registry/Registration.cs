@@ -42,7 +42,7 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
 
     private async Task RoundAsync(Cluster cluster, Sightings sightings, CancellationToken stopping)
     {
-        bool wasCutOff = IsCutOff(cluster);
+        (bool wasCutOff, long began) = (IsCutOff(cluster), time.GetTimestamp());
         RegistryEntry own = EntryOf(cluster) with { IsAdmitted = view.IsAdmitted(cluster) };
         Exception? notWritten = await _calls.TryAsync(token => store.WriteAsync(_id, own, token), stopping);
         _isFailing = notWritten is not null;
@@ -61,7 +61,15 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
 
         Exception? failure = notWritten ?? notRead;
         Sighting[] alive = [.. sightings.All.Where(other => other.IsAlive)];
-        view.Publish(alive, sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
+        view.Publish(
+            alive,
+            [.. sightings.All.Where(other => other is { IsNew: true, IsAlive: false, IsLeftOver: false, Row.Entry: not null })],
+            sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
+        if (failure is null)
+        {
+            view.Renewed(time, began);
+        }
+
         if (notRead is null)
         {
             report.Read(sightings.All);

@@ -4,12 +4,13 @@ using Gossip.Hosting.Running;
 namespace Gossip.Hosting.Registry;
 
 /// <summary>The latest result of the registry, as seeds for the node and as readiness for the health check. It never calls the store.</summary>
-internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IClusterReadiness
+internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IClusterReadiness, IRunningInstances
 {
     private const int MostInstancesNamed = 5;
 
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Round? _latest;
+    private volatile Renewal? _renewed;
     private volatile bool _belongs;
 
     /// <inheritdoc />
@@ -25,6 +26,9 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     public string? NotReadyReason => !GuardsReadiness || accessor.Current is not { } cluster || IsAdmitted(cluster) ? null
         : _latest is not { } round ? "This instance has not yet registered itself and read the registry."
         : round.Incomplete ?? Explain(cluster);
+
+    /// <inheritdoc />
+    public bool IsListed => _renewed is { } renewed && renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - (Sightings.Interval / 2);
 
     private Sighting[] Alive => _latest?.Alive ?? [];
 
@@ -56,11 +60,20 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
         return _belongs;
     }
 
+    /// <inheritdoc />
+    public bool MayBeRunning(string name) =>
+        !IsListed || Alive.Any(other => other.Row.Entry!.Name == name) || accessor.Current is not { } cluster || Unreached(cluster).Any(other => other.Row.Entry!.IsAdmitted);
+
+    /// <summary>Records that a round has written the entry and read the others.</summary>
+    /// <param name="time">The clock.</param>
+    /// <param name="began">When the round began.</param>
+    public void Renewed(TimeProvider time, long began) => _renewed = new Renewal(time, began);
+
     /// <summary>Returns the live instances that are not members.</summary>
     public Sighting[] Unreached(Cluster cluster) =>
         [.. Alive.Where(other => other.Row.Entry!.Name == cluster.LocalMember.Name || !cluster.Members.Any(member => member.Name == other.Row.Entry.Name))];
 
-    /// <summary>Returns the live instances that the node does not know. Once it has members, it heals through these.</summary>
+    /// <summary>Returns the instances that may be alive and that the node does not know. Once it has members, it heals through these.</summary>
     public async ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)
     {
         await _firstRound.Task.WaitAsync(cancellationToken);
@@ -69,7 +82,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
             [.. members.Concat(members.Departed.Where(member => member.State == MemberState.Left)).Select(member => (member.Name, member.EndPoint))];
         return
         [
-            .. from other in Alive
+            .. from other in _latest!.Alive.Concat(_latest.Untried)
                let entry = other.Row.Entry!
                where !known.Contains((entry.Name, entry.EndPoint))
                select SeedOf(entry),
@@ -78,10 +91,11 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
 
     /// <summary>Sets the result of a round.</summary>
     /// <param name="alive">The other instances that are alive.</param>
+    /// <param name="untried">Those whose entries are old, perhaps only because the registry was away.</param>
     /// <param name="incomplete">Why there may be more of them, or <see langword="null"/>.</param>
-    public void Publish(Sighting[] alive, string? incomplete)
+    public void Publish(Sighting[] alive, Sighting[] untried, string? incomplete)
     {
-        _latest = new Round(alive, incomplete);
+        _latest = new Round(alive, untried, incomplete);
         _firstRound.TrySetResult();
     }
 
@@ -118,5 +132,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
             ? entry.EndPoint.ToString()
             : $"{entry.Name}/{entry.EndPoint}";
 
-    private sealed record Round(Sighting[] Alive, string? Incomplete);
+    private sealed record Round(Sighting[] Alive, Sighting[] Untried, string? Incomplete);
+
+    private sealed record Renewal(TimeProvider Time, long At);
 }

@@ -44,19 +44,15 @@ internal sealed class Sightings(string ownId, Predicate<RegistryEntry> isLeftOve
             bool isElder = _elders?.Contains(row.Id) ?? true;
             if (!_seen.TryGetValue(row.Id, out Sighting? before))
             {
-                return new Sighting(row, FirstAge(row, now), isElder) { IsNew = true };
+                var age = TimeSpan.FromMilliseconds(Math.Clamp((double)(now ?? row.Renewed) - row.Renewed, 0, Expiry.TotalMilliseconds));
+                bool hasEnded = row.Entry is { } entry && isLeftOver(entry);
+                return new Sighting(row, hasEnded && age < Lifetime ? Lifetime : age, isElder) { IsNew = true, IsLeftOver = hasEnded };
             }
 
             return before.Row.Renewed != row.Renewed
                 ? new Sighting(row, TimeSpan.Zero, isElder) { IsRenewed = true }
                 : new Sighting(row, before.Age + (isWritten ? Interval : TimeSpan.Zero), isElder);
         });
-    }
-
-    private TimeSpan FirstAge(RegistryRow row, long? now)
-    {
-        var age = TimeSpan.FromMilliseconds(Math.Clamp((double)(now ?? row.Renewed) - row.Renewed, 0, Expiry.TotalMilliseconds));
-        return age < Lifetime && row.Entry is { } entry && isLeftOver(entry) ? Lifetime : age;
     }
 }
 
@@ -68,6 +64,9 @@ internal sealed record Sighting(RegistryRow Row, TimeSpan Age, bool IsElder)
 {
     /// <summary>Whether the read before the latest did not have the row.</summary>
     public bool IsNew { get; init; }
+
+    /// <summary>Whether the row is new, and its process has certainly ended.</summary>
+    public bool IsLeftOver { get; init; }
 
     /// <summary>Whether the row was renewed between the latest two reads.</summary>
     public bool IsRenewed { get; init; }

@@ -16,7 +16,7 @@ internal sealed class Job
     private Job(JobContext context)
     {
         _context = context;
-        _shard = context.Messenger.Shards($"gossip: job {context.Name}", count: 1, new ShardOptions { Scope = MessageScope.Application, IsSticky = true });
+        _shard = context.Messenger.Shards($"gossip: job {context.Name}", count: 1, new ShardOptions { Scope = MessageScope.Application, IsSticky = true, NeedsMajority = true });
         _work = context.Definition is { Schedule: { } schedule, Options: ScheduledJobOptions options }
             ? new ScheduledWork(context, schedule, options)
             : new ServiceWork(context);

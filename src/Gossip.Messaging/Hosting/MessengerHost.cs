@@ -1,4 +1,5 @@
 using Gossip.Hosting;
+using Gossip.Hosting.Registry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -33,12 +34,7 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
     public Messenger Messenger => _messenger.Value;
 
     /// <inheritdoc />
-    public string? NotReadyReason => Current?.State switch
-    {
-        null or MessengerState.Starting => "The messenger is still linking with the other members, or loading what they share.",
-        MessengerState.Ready => null,
-        _ => "The messenger is stopping.",
-    };
+    public string? NotReadyReason => Current is { } messenger ? messenger.NotReadyReason : "The messenger has not started.";
 
     /// <inheritdoc />
     public Task<Messenger> WaitUntilStartedAsync(CancellationToken cancellationToken = default)
@@ -64,6 +60,10 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
         }
 
         await Messenger.WaitUntilReadyAsync(cancellationToken);
+        if (Messenger.Withdrawal is { } reason)
+        {
+            throw new InvalidOperationException(reason);
+        }
     }
 
     /// <inheritdoc />
@@ -102,7 +102,7 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
             OpenOnDemand();
         }
 
-        return Messenger.Create(node, options);
+        return Messenger.Create(node, options with { Registry = _services.GetKeyedService<RegistryView>(_name) is { IsUsed: true } registry ? registry : null });
     }
 
     /// <summary>Tools such as <c>dotnet ef</c> use the services without starting the host. So there, the messenger starts when it is first needed.</summary>

@@ -35,11 +35,11 @@ internal abstract class Connection
     public virtual bool HasClosed => false;
 
     /// <summary>Whether the member has left the cluster. It may still serve its last clients.</summary>
-    public virtual bool HasLeft => false;
+    public virtual bool HasLeft { get; set; }
 
     /// <summary>
-    /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls. If the other side does not
-    /// keep up, the link ends.
+    /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls, except that urgent kinds
+    /// overtake. If the other side does not keep up, the link ends.
     /// </summary>
     /// <param name="kind">The exchange that the message belongs to.</param>
     /// <param name="message">The message, which must not change afterwards. The same bytes may go to many connections.</param>
@@ -67,6 +67,11 @@ internal abstract class Connection
         rented?.Share();
         Send(kind, message);
         return true;
+    }
+
+    /// <summary>Ends the connection, so that another takes its place. What waits is lost.</summary>
+    public virtual void Abort()
+    {
     }
 
     /// <summary>Starts to send what is queued. Never waits for the other side.</summary>

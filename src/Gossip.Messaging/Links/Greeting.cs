@@ -15,7 +15,7 @@ namespace Gossip.Messaging.Links;
 /// <param name="Application">Its <see cref="MessengerOptions.Application"/>.</param>
 internal sealed record Greeting(ulong Instance, Abilities Abilities, TimeSpan Age, string Application)
 {
-    public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications | Abilities.Expiry;
+    public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications | Abilities.Expiry | Abilities.Leases;
 
     /// <summary>Peers refuse any other number, so it never changes.</summary>
     private const byte Version = 3;
@@ -86,4 +86,7 @@ internal enum Abilities : ulong
 
     /// <summary>It reads entries of maps that expire, and the messages for confirmed writes.</summary>
     Expiry = 4,
+
+    /// <summary>It reads <see cref="ExchangeKind.Leases"/>, <see cref="ExchangeKind.Guests"/> and the urgent streams of a link.</summary>
+    Leases = 8,
 }

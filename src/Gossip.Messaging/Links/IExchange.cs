@@ -67,4 +67,13 @@ internal enum ExchangeKind : byte
 
     /// <summary>The trace context of the next message. Sent only to a peer with <see cref="Abilities.Traces"/>.</summary>
     Trace = 6,
+
+    /// <summary>Signs of life. They overtake all other messages. Sent only to a peer with <see cref="Abilities.Leases"/>.</summary>
+    Leases = 7,
+
+    /// <summary>Members that have left and still run. Sent only to a peer with <see cref="Abilities.Leases"/>.</summary>
+    Guests = 8,
+
+    /// <summary>Sent as <see cref="Maps"/>, but overtakes all messages except <see cref="Leases"/> if the peer reads those.</summary>
+    UrgentMaps = 255,
 }

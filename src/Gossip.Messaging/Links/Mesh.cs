@@ -1,4 +1,5 @@
 using Gossip.Links;
+using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;
@@ -9,7 +10,13 @@ namespace Gossip.Messaging.Links;
 /// </summary>
 internal sealed class Mesh(MessengerContext context, Peers peers)
 {
+    /// <summary>The most members that are dialled although they have left.</summary>
+    private const int MostGuests = 256;
+
     private readonly Lock _gate = new();
+
+    /// <summary>The members that failed during the start, and when. They may only be cut off.</summary>
+    private readonly Dictionary<string, long> _unmet = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Neighbour> _neighbours = new(StringComparer.Ordinal);
     private volatile bool _isClosing;
 
@@ -17,7 +24,10 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
     public bool HasHadMembers { get; private set; }
 
     /// <summary>Whether new links can begin.</summary>
-    public bool IsOpen => !_isClosing && context.Cluster.LocalMember.State != MemberState.Left;
+    public bool IsOpen => !_isClosing;
+
+    /// <summary>Tells whether the messenger still starts.</summary>
+    public required Func<bool> IsStarting { get; init; }
 
     /// <summary>Called when the cluster has ended.</summary>
     public required Action ClusterEnded { get; init; }
@@ -32,8 +42,38 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         context.Host.Start("silent links", BeatAsync);
     }
 
-    /// <summary>Returns the live members that should be linked by now, and may have a messenger. None that joined after this node had left.</summary>
+    /// <summary>Returns the live members that should be linked by now, and may have a messenger.</summary>
     public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name)];
+
+    /// <summary>
+    /// Returns the members that may have what a new instance needs, and have not told it. A member that has failed since counts too, unless another of
+    /// this application is linked, which knows whether that one matters.
+    /// </summary>
+    public string[] FindUnmet()
+    {
+        string[] unsettled = FindUnsettled();
+        lock (_gate)
+        {
+            return _unmet.Count == 0 || peers.Connections.Any(connection => connection.Peer.IsOfApplication) ? unsettled : [.. unsettled.Union(_unmet.Keys)];
+        }
+    }
+
+    /// <summary>Whether a member is dialled, or may dial this node.</summary>
+    public bool MayLink(string name) => IsOpen && Find(name) is { HasNoMessenger: false };
+
+    /// <summary>Whether a member is known to have no messenger, although its node runs.</summary>
+    public bool HasNoMessenger(string name) => Find(name) is { HasNoMessenger: true } or { Link.IsDeclined: true };
+
+    /// <summary>Links with a member that a peer knows, and the membership may not: one of the two has left.</summary>
+    public void Invite(Member guest) => context.Errands.Start("inviting a member", _ =>
+    {
+        if (IsOpen && guest.Name != context.Name && !_neighbours.ContainsKey(guest.Name) && _neighbours.Values.Count(other => other.HasLeft) < MostGuests)
+        {
+            Add(guest, new Neighbour { Since = context.Time.GetTimestamp(), HasLeft = true });
+        }
+
+        return Task.CompletedTask;
+    });
 
     /// <summary>Returns the live members that may have a messenger, and have no link with this node.</summary>
     public Member[] FindUnlinked() => FindOthers(neighbour => neighbour is null or { HasNoMessenger: false, Link: null });
@@ -42,7 +82,11 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
     public async Task WaitForAllMembersAsync(CancellationToken cancellationToken) =>
         await peers.Changes.UntilAsync(() => !IsOpen || FindUnsettled().Length == 0, cancellationToken);
 
-    /// <summary>The same, but only for members that joined or got a new link within <see cref="MessengerOptions.StartTimeout"/>.</summary>
+    /// <summary>Waits until <see cref="FindUnmet"/> finds none.</summary>
+    public async Task WaitUntilMetAsync(CancellationToken cancellationToken) =>
+        await peers.Changes.UntilAsync(() => !IsOpen || FindUnmet().Length == 0, cancellationToken);
+
+    /// <summary>Like <see cref="WaitForAllMembersAsync"/>, but only for members that joined or got a new link within <see cref="MessengerOptions.StartTimeout"/>.</summary>
     public async Task WaitForMembersAsync(CancellationToken cancellationToken)
     {
         TimeSpan longest = TimeSpan.Zero;
@@ -69,6 +113,14 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         _isClosing = true;
         Array.ForEach(Links(), link => link.Close());
         await peers.Changes.UntilAsync(() => Links().Length == 0, timeout, context.Time, CancellationToken.None);
+    }
+
+    private Neighbour? Find(string name)
+    {
+        lock (_gate)
+        {
+            return _neighbours.GetValueOrDefault(name);
+        }
     }
 
     private Member[] FindOthers(Func<Neighbour?, bool> condition)
@@ -118,12 +170,20 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
                 (known.HasLeft, known.HasNoMessenger, known.Since) = (false, false, context.Time.GetTimestamp());
                 break;
             case MemberJoined or MemberUpdated when known is null && name != context.Name && IsOpen:
-                Add(name, new Neighbour { Since = context.Time.GetTimestamp() });
+                Add(change.Member, new Neighbour { Since = context.Time.GetTimestamp() });
                 break;
             case MemberFailed { Reason: var reason }:
                 if (known is not null)
                 {
                     known.HasCrashed = reason == FailureReason.ProcessEnded;
+                    if (IsStarting() && !known.HasCrashed && !HasNoMessenger(name) && !context.Options.ServeWhenCutOff)
+                    {
+                        lock (_gate)
+                        {
+                            _unmet[name] = context.Time.GetTimestamp();
+                        }
+                    }
+
                     Remove(name, known);
                 }
 
@@ -135,12 +195,13 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
                 break;
             case MemberLeft when known is not null:
                 // It closes its links itself, once its clients are served.
-                known.HasLeft = true;
+                (known.HasLeft, known.Since) = (true, context.Time.GetTimestamp());
                 if (known.Link is { IsGreeted: true } link)
                 {
+                    link.HasLeft = true;
                     peers.Left(link);
                 }
-                else
+                else if (known.IsSettled)
                 {
                     Remove(name, known);
                 }
@@ -155,17 +216,47 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         {
             await context.Time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
             Array.ForEach(Links(), link => link.Beat());
+            foreach ((string name, Neighbour left) in _neighbours.Where(other => other.Value is { HasLeft: true, Link: null }).ToArray())
+            {
+                if (context.Time.GetElapsedTime(left.Since) > Peers.Patience)
+                {
+                    Remove(name, left);
+                }
+            }
+
+            GiveUpUnmet();
         }
     }
 
-    private void Add(string name, Neighbour neighbour)
+    private void GiveUpUnmet()
+    {
+        string[] gone = [.. _unmet.Where(member => context.Time.GetElapsedTime(member.Value).Ticks >= Contact.Patience
+            && context.Options.Registry?.MayBeRunning(member.Key) != true).Select(member => member.Key)];
+        if (gone.Intersect(FindUnmet()).ToList() is [_, ..] needed && IsStarting())
+        {
+            context.TellGoneOn("what this instance shares", needed);
+        }
+
+        lock (_gate)
+        {
+            Array.ForEach(gone, name => _unmet.Remove(name));
+        }
+
+        if (gone.Length > 0)
+        {
+            peers.Changes.Announce();
+        }
+    }
+
+    private void Add(Member member, Neighbour neighbour)
     {
         lock (_gate)
         {
-            _neighbours.Add(name, neighbour);
+            _neighbours.Add(member.Name, neighbour);
+            _unmet.Remove(member.Name);
         }
 
-        context.Errands.Start("keeping a link", stopping => KeepLinkedAsync(name, neighbour, stopping));
+        context.Errands.Start("keeping a link", stopping => KeepLinkedAsync(member, neighbour, stopping));
     }
 
     private void Remove(string name, Neighbour neighbour)
@@ -181,13 +272,13 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         neighbour.Gone.Cancel();
     }
 
-    private async Task KeepLinkedAsync(string name, Neighbour neighbour, CancellationToken stopping)
+    private async Task KeepLinkedAsync(Member guest, Neighbour neighbour, CancellationToken stopping)
     {
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
         try
         {
             await context.Node.KeepLinkAsync(
-                name, (member, link) => context.Host.RunAsync(() => ExchangeAsync(neighbour, member, link)), FoundForeign, neighbour.Gone.Token);
+                guest, (member, link) => context.Host.RunAsync(() => ExchangeAsync(neighbour, member, link)), FoundForeign, neighbour.Gone.Token);
         }
         catch (ObjectDisposedException)
         {
@@ -221,15 +312,19 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
             context.Node.PartFailed("a link", exception);
         }
 
-        neighbour.Link = null;
+        (neighbour.Link, neighbour.Since) = (null, neighbour.HasLeft ? context.Time.GetTimestamp() : neighbour.Since);
         if (neighbour.HasCrashed && connection.IsGreeted)
         {
             peers.Crashed(peer => peer == connection.Peer);
         }
 
-        if (neighbour.HasLeft)
+        if (neighbour.HasLeft && (connection.HasClosed || connection.IsDeclined))
         {
             Remove(member.Name, neighbour);
+        }
+        else if (connection is { IsGreeted: true, HasHungUp: true } && (connection.HasLeft || context.Cluster.LocalMember.State == MemberState.Left))
+        {
+            context.Errands.Start("checking whether a process has ended", stopping => CheckEndAsync(neighbour, connection.Peer, stopping));
         }
 
         // A messenger that has ended in order is not waited for, although its node may still run.
@@ -237,16 +332,41 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         peers.Changes.Announce();
     }
 
-    /// <summary>Another live member.</summary>
+    /// <summary>The node checks no member that has left, and none at all once it has left itself. A process that ends may still accept a connection.</summary>
+    private async Task CheckEndAsync(Neighbour neighbour, Peer peer, CancellationToken stopping)
+    {
+        try
+        {
+            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), stopping);
+            if (await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Contact.Lease), stopping) is Knock.Answered or Knock.Ignored || neighbour.Link is not null)
+            {
+                return;
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the cluster has ended
+        }
+
+        neighbour.HasNoMessenger = true;
+        if (neighbour.HasLeft)
+        {
+            Remove(peer.Member.Name, neighbour);
+        }
+
+        peers.Crashed(ended => ended == peer);
+    }
+
+    /// <summary>Another member that is live, or has left and may still run.</summary>
     private sealed class Neighbour
     {
-        /// <summary>When it joined, or got its latest link.</summary>
+        /// <summary>When it joined or left, or got its latest link. For one that has left, also when it lost that.</summary>
         public long Since { get; set; }
 
         /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>
         public CancellationTokenSource Gone { get; } = new();
 
-        /// <summary>Whether it has left the cluster. Its link lasts until it closes it.</summary>
+        /// <summary>Whether it is no live member. It gets links until it closes one.</summary>
         public bool HasLeft { get; set; }
 
         public bool HasCrashed { get; set; }

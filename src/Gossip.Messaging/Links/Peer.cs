@@ -1,3 +1,5 @@
+using Gossip.Messaging.Silence;
+
 namespace Gossip.Messaging.Links;
 
 /// <summary>One run of another member's messenger. It outlives its connections. Only <see cref="Peers"/> links and ends it.</summary>
@@ -21,6 +23,12 @@ internal sealed class Peer(ulong instance, Member member)
 
     /// <summary>When it started, by this node's clock. For a version that does not tell, when the two first met.</summary>
     public long Started { get; init; }
+
+    /// <summary>When it started, by its own time of day. Unlike <see cref="Started"/>, this gives all members the same order.</summary>
+    public long Birth { get; set; }
+
+    /// <summary>What its silence means for the maps and jobs that it shares with this process.</summary>
+    public Contact Contact { get; } = new();
 
     /// <summary>Whether it belongs to this node's application.</summary>
     public bool IsOfApplication { get; init; } = true;

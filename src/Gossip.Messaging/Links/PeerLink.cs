@@ -1,7 +1,5 @@
-using System.Buffers.Binary;
 using Gossip.Links;
 using Gossip.Scheduling;
-using Gossip.Wire;
 
 namespace Gossip.Messaging.Links;
 
@@ -23,8 +21,11 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     private readonly Lock _gate = new();
     private readonly SendQueue _queue = new(maximumQueuedBytes, time);
 
-    /// <summary>What has arrived of a long message, its whole length and its exchange.</summary>
-    private (byte[] Bytes, int Count, int Length, ExchangeKind Kind)? _arriving;
+    /// <summary>The messages that overtake those of <see cref="_queue"/>, the more urgent ones last.</summary>
+    private readonly SendQueue[] _urgent = [new(maximumQueuedBytes, time), new(maximumQueuedBytes, time)];
+    private readonly MessageAssembler?[] _arriving = new MessageAssembler?[3];
+    private bool _hasSentGreeting;
+    private volatile bool _hasLeft;
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
     private bool _hasWritten;
@@ -38,7 +39,10 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public override bool HasClosed => _hasMessengerEnded && link.HasMemberClosed;
 
-    public override bool HasLeft => link.HasMemberLeft;
+    public override bool HasLeft { get => _hasLeft || link.HasMemberLeft; set => _hasLeft = value; }
+
+    /// <inheritdoc cref="IDataLink.HasMemberHungUp"/>
+    public bool HasHungUp => link.HasMemberHungUp;
 
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
     public bool IsGreeted => Peer is not null;
@@ -62,13 +66,14 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     {
         lock (_gate)
         {
-            _queue.Add(kind, message);
-            if (_queue.Bytes <= 2 * maximumQueuedBytes + LongestMessage)
+            SendQueue queue = kind == ExchangeKind.Leases ? _urgent[1] : kind == ExchangeKind.UrgentMaps && Abilities.HasFlag(Abilities.Leases) ? _urgent[0] : _queue;
+            queue.Add(kind == ExchangeKind.UrgentMaps ? ExchangeKind.Maps : kind, message);
+            if (queue.Bytes <= 2 * maximumQueuedBytes + LongestMessage)
             {
                 return;
             }
 
-            _queue.End();
+            EndQueues();
         }
 
         // On another thread: this one may hold the lock of an exchange, which learns of the end.
@@ -105,6 +110,8 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public override void Flush(bool onThisThread) => link.Wake(onThisThread);
 
+    public override void Abort() => link.Abort();
+
     public override Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -125,7 +132,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         await link.WaitForEndAsync(CancellationToken.None);
         lock (_gate)
         {
-            _queue.End();
+            EndQueues();
         }
 
         if (IsGreeted)
@@ -187,14 +194,18 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
     }
 
-    public int Fill(Span<byte> buffer)
+    public int Fill(Span<byte> buffer) => Fill(buffer, out _);
+
+    public int Fill(Span<byte> buffer, out int urgency)
     {
         int length;
         bool hasDrained;
         lock (_gate)
         {
-            (length, hasDrained) = _queue.Take(buffer);
+            urgency = !_hasSentGreeting ? 0 : _urgent[1].Bytes > 0 ? 2 : _urgent[0].Bytes > 0 ? 1 : 0;
+            (length, hasDrained) = (urgency == 0 ? _queue : _urgent[urgency - 1]).Take(buffer);
             _hasWritten |= length > 0;
+            _hasSentGreeting |= length > 0;
         }
 
         if (hasDrained)
@@ -208,29 +219,13 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         return length;
     }
 
-    public void Receive(ReadOnlySpan<byte> bytes)
+    public void Receive(ReadOnlySpan<byte> bytes) => Receive(bytes, urgency: 0);
+
+    public void Receive(ReadOnlySpan<byte> bytes, int urgency)
     {
         Volatile.Write(ref _heard, time.GetTimestamp());
         Peer?.Hear();
-        for (bytes = Collect(bytes); !bytes.IsEmpty;)
-        {
-            if (bytes.Length < SendQueue.HeaderLength || BinaryPrimitives.ReadInt32LittleEndian(bytes) is not (>= 0 and <= LongestMessage and var length))
-            {
-                throw new WireException($"A message between members has at most {LongestMessage:N0} bytes; this one claims another length.");
-            }
-
-            var kind = (ExchangeKind)bytes[sizeof(int)];
-            bytes = bytes[SendQueue.HeaderLength..];
-            if (length > bytes.Length)
-            {
-                _arriving = (bytes.ToArray(), bytes.Length, length, kind);
-                break;
-            }
-
-            Receive(kind, bytes[..length]);
-            bytes = bytes[length..];
-        }
-
+        (_arriving[urgency] ??= new MessageAssembler(Receive)).Add(bytes);
         if (_hasReplied)
         {
             _hasReplied = false;
@@ -241,6 +236,12 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     public void Changed() => peers.Changes.Announce();
 
     private byte[]? IfUnderstood(byte[]? trace) => Abilities.HasFlag(Abilities.Traces) ? trace : null;
+
+    private void EndQueues()
+    {
+        _queue.End();
+        Array.ForEach(_urgent, queue => queue.End());
+    }
 
     private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace = null)
     {
@@ -259,32 +260,6 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         {
             cancellationToken.ThrowIfCancellationRequested();
         }
-    }
-
-    /// <summary>Adds bytes to the long message that is arriving, if there is one.</summary>
-    /// <returns>The bytes after that message.</returns>
-    private ReadOnlySpan<byte> Collect(ReadOnlySpan<byte> bytes)
-    {
-        if (_arriving is not var (message, count, length, kind))
-        {
-            return bytes;
-        }
-
-        int taken = Math.Min(bytes.Length, length - count);
-        if (count + taken > message.Length)
-        {
-            // The buffer grows with what has arrived, not with what was announced.
-            Array.Resize(ref message, Math.Min(length, 2 * (count + taken)));
-        }
-
-        bytes[..taken].CopyTo(message.AsSpan(count));
-        _arriving = count + taken < length ? (message, count + taken, length, kind) : null;
-        if (_arriving is null)
-        {
-            Receive(kind, message);
-        }
-
-        return bytes[taken..];
     }
 
     private void Receive(ExchangeKind kind, ReadOnlySpan<byte> message)
@@ -325,6 +300,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
                 break;
         }
 
-        Trace = null;
+        // An urgent message may come between a trace and the message that it belongs to.
+        Trace = kind is ExchangeKind.Leases or ExchangeKind.Maps ? Trace : null;
     }
 }

@@ -57,7 +57,7 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
         // It asks when it has sent everything, so something was dropped here.
         if (message == MapMessage.Ask && !isNewLink && !entries.IsFull && link.Summary.OwnedHash != map.Contents.HashOwnedBy(connection.Instance))
         {
-            connection.Send(ExchangeKind.Maps, MapWriter.Start(MapMessage.WantOwned, map.Name).Written);
+            map.Send(connection, MapWriter.Start(MapMessage.WantOwned, map.Name).Written);
         }
 
         bool loads = isNewLink && loading.Wants(link);

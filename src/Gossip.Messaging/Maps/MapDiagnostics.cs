@@ -37,6 +37,8 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
         }
     }
 
+    public void Withdrawn(string reason) => _log.Withdrawn(reason);
+
     public void FileNotRead(string map, string reason) => _log.FileNotRead(map, reason);
 
     public void FileNotWritten(string map, string reason)
@@ -90,6 +92,9 @@ internal sealed partial class MapLog(ILogger logger)
 
     [LoggerMessage(203, LogLevel.Error, "Map '{Map}' starts without its file: {Reason}")]
     public partial void FileNotRead(string map, string reason);
+
+    [LoggerMessage(205, LogLevel.Error, "{Reason}")]
+    public partial void Withdrawn(string reason);
 
     [LoggerMessage(204, LogLevel.Error, "Map '{Map}' could not be saved: {Reason}{LeftOut}")]
     public partial void FileNotWritten(string map, string reason, LeftOut leftOut);

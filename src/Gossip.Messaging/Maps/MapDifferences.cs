@@ -1,4 +1,3 @@
-using Gossip.Messaging.Links;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
@@ -96,7 +95,7 @@ internal sealed class MapDifferences(string map, SharedEntries entries, MapDiagn
 
         if (want.Length > empty)
         {
-            link.Connection.Send(ExchangeKind.Maps, want.Written);
+            link.Send(want.Written);
         }
     }
 

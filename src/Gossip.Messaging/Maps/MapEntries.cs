@@ -16,7 +16,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     private bool _hasExpiry;
 
     /// <summary>Whether an entry was recently dropped for lack of room.</summary>
-    public bool IsFull => map.Clock.Now < _fullUntil;
+    public bool IsFull => map.Clock.Now < _fullUntil || map.Withdrawal is not null;
 
     /// <exception cref="ArgumentException">The entry is too large for the map.</exception>
     /// <exception cref="InvalidOperationException">The map is full.</exception>
@@ -93,13 +93,12 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <summary>Takes the entries of a batch.</summary>
     /// <param name="link">The sender.</param>
     /// <param name="batch">The entries.</param>
-    /// <param name="detours">The partners to which shared entries are passed on, if they are new here.</param>
     /// <returns><see langword="false"/> if an entry was dropped.</returns>
-    public bool Accept(MapLink link, ref MapReader batch, MapPartner[] detours)
+    public bool Accept(MapLink link, ref MapReader batch)
     {
-        bool hasAccepted = true;
+        bool hasAccepted = map.Withdrawal is null;
         long latest = map.LatestAccepted;
-        while (!batch.IsAtEnd)
+        while (!batch.IsAtEnd && map.Withdrawal is null)
         {
             MapEntry entry = batch.ReadEntry(out MapOffer kind, link.ToOwnAge);
             MapEntry? present = kind == MapOffer.Owned ? _contents.FindOwned(link.Connection.Instance, entry.Key) : _contents.Shared.Find(entry.Key, entry.KeyHash);
@@ -123,12 +122,6 @@ internal sealed class MapEntries(MapState map, MapLinks links)
             else
             {
                 Put(entry, kind == MapOffer.Owned);
-            }
-
-            foreach (MapPartner partner in kind == MapOffer.Owned ? [] : detours)
-            {
-                _contents.Offers++;
-                partner.Dialogue!.Link!.Offer(entry.Key, kind);
             }
         }
 

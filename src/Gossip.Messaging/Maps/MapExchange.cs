@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Maps;
@@ -18,7 +19,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <summary>The shortest time between two saves of a changed map.</summary>
     public static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often maps with expiry or confirmed writes do what depends on time.</summary>
+    /// <summary>How often maps with expiry do what depends on time.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly MapClock _clock = new(timeProvider);
@@ -36,6 +37,9 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     /// <summary>Announces each message that has arrived, and the end of each load.</summary>
     public Changes Changes { get; init; } = new();
+
+    /// <summary>Needed for maps with confirmed writes.</summary>
+    public Leases? Leases { get; init; }
 
     /// <summary>Called with each new map, whose load has begun. Decides when that is over.</summary>
     public Action<MapReplica> Opened { get; init; } = replica => replica.IsLoaded = true;
@@ -97,15 +101,6 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     }
 
     /// <inheritdoc />
-    public void Ended(Peer peer)
-    {
-        foreach (MapReplica replica in Replicas.Where(replica => replica.Options.ConfirmWrites && peer.End != PeerEnd.OutOfReach))
-        {
-            replica.Ended(peer);
-        }
-    }
-
-    /// <inheritdoc />
     public void Receive(Connection connection, ReadOnlySpan<byte> message)
     {
         var reader = new MapReader(message);
@@ -144,13 +139,13 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     }
 
     /// <summary>Ticks, from the first map on that needs it.</summary>
-    public async Task TickAsync(CancellationToken cancellationToken)
+    public async Task TickAsync(Func<TimeProvider> timers, CancellationToken cancellationToken)
     {
         await _needsTicks.WaitAsync(cancellationToken);
         while (true)
         {
             Tick();
-            await timeProvider.DelayAsync(TickInterval, cancellationToken);
+            await timers().DelayAsync(TickInterval, cancellationToken);
         }
     }
 
@@ -208,8 +203,12 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
-        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options.Copy()) { StartTicks = _needsTicks.Set });
+        Quorum? quorum = options.ConfirmWrites
+            ? new Quorum(Leases!, $"the map '{name}'", options.Scope, sharesData: true) { Capacity = options.MaximumMemory ?? 0 }
+            : null;
+        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options.Copy()) { StartTicks = _needsTicks.Set }, quorum);
         var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, Load(replica, options.File));
+        quorum?.Open();
         _mapsByName[name] = entry;
         Connection[] connections;
         lock (_gate)
@@ -222,11 +221,6 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         foreach (Connection connection in connections.Where(connection => connection.Peer.IsIn(replica.Scope)))
         {
             replica.Ask(connection);
-        }
-
-        if (options.ConfirmWrites)
-        {
-            _needsTicks.Set();
         }
 
         Opened(replica);

@@ -64,6 +64,9 @@ internal sealed class MapLink(Connection connection, MapState map)
 
     public Connection Connection { get; } = connection;
 
+    /// <summary>Only for a map with confirmed writes.</summary>
+    public MapDialogue Dialogue => field ??= new MapDialogue(map, this);
+
     /// <summary>The last summary that the member sent.</summary>
     public MapSummary Summary { get; set; }
 
@@ -90,6 +93,8 @@ internal sealed class MapLink(Connection connection, MapState map)
 
     /// <summary>Returns whether the member can be sent a version. The first release knows no expiry.</summary>
     public bool Understands(MapEntry entry) => entry is not ExpiringEntry || Connection.Abilities.HasFlag(Abilities.Expiry);
+
+    public void Send(ReadOnlyMemory<byte> message) => map.Send(Connection, message);
 
     /// <summary>Sends the current version of an entry when its turn comes.</summary>
     public void Offer(string key, MapOffer kind)
@@ -150,11 +155,11 @@ internal sealed class MapLink(Connection connection, MapState map)
             _sent += length;
             if (flushes)
             {
-                Connection.Queue(ExchangeKind.Maps, piece.Written);
+                Connection.Queue(map.Kind, piece.Written);
             }
             else
             {
-                Connection.Send(ExchangeKind.Maps, piece.Written);
+                Send(piece.Written);
             }
 
             if (_rest.IsEmpty)
@@ -216,13 +221,13 @@ internal sealed class MapLink(Connection connection, MapState map)
         return hasMore ? [] : _received.Written.Span;
     }
 
-    /// <summary>Returns the message that a piece has been handled.</summary>
-    public ReadOnlyMemory<byte> Confirmation(int length, bool hasAccepted)
+    /// <summary>Tells the member that a piece has been handled.</summary>
+    public void Confirm(int length, bool hasAccepted)
     {
         MapWriter handled = MapWriter.Start(MapMessage.Handled, map.Name, (3 * map.Name.Length) + 10);
         handled.Write(length);
         handled.Write((byte)(hasAccepted ? 1 : 0));
-        return handled.Written;
+        Connection.Reply(map.Kind, handled.Written);
     }
 
     private bool EndRounds()

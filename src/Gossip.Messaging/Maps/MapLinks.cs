@@ -84,7 +84,7 @@ internal sealed class MapLinks(MapState map)
         bool hasBuckets = message is MapMessage.Buckets or MapMessage.Fetch;
         MapWriter writer = MapWriter.Start(message, map.Name, hasBuckets ? 9000 : 256);
         Summarize(writer, hasBuckets);
-        connection.Send(ExchangeKind.Maps, writer.Written);
+        map.Send(connection, writer.Written);
     }
 
     public void Summarize(MapWriter writer, bool hasBuckets)

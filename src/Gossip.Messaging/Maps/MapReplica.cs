@@ -1,4 +1,5 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
@@ -6,7 +7,7 @@ namespace Gossip.Messaging.Maps;
 /// <summary>
 /// This member's copy of one map. Holds the lock, and passes each call to the part whose job it is: <see cref="MapEntries"/>,
 /// <see cref="MapComparison"/>, <see cref="MapLoading"/>, <see cref="MapClockRepair"/> or <see cref="MapLifetimes"/>, and for confirmed writes
-/// <see cref="MapPartners"/>, <see cref="MapLeases"/> or <see cref="MapConfirmations"/>.
+/// <see cref="MapPartners"/>, <see cref="MapRoom"/> or <see cref="MapConfirmations"/>.
 /// </summary>
 internal sealed class MapReplica
 {
@@ -21,14 +22,17 @@ internal sealed class MapReplica
     private readonly MapComparison _comparison;
     private readonly MapClockRepair _clocks;
     private readonly MapLifetimes _lifetimes;
-    private readonly MapPartners _partners;
-    private readonly MapLeases _leases;
-    private readonly MapConfirmations _confirmations;
-    private bool _mayTakePart;
+
+    // Only with confirmed writes.
+    private readonly MapPartners? _partners;
+    private readonly MapRoom? _room;
+    private readonly MapConfirmations? _confirmations;
     private bool _isClosed;
     private volatile bool _hasEnded;
 
-    public MapReplica(MapState map)
+    /// <param name="map">The map.</param>
+    /// <param name="quorum">The members that confirm its writes, if they do.</param>
+    public MapReplica(MapState map, Quorum? quorum)
     {
         (_map, Scope) = (map, map.Options.Scope);
         _links = new MapLinks(map);
@@ -37,9 +41,13 @@ internal sealed class MapReplica
         _comparison = new MapComparison(map, _links, _entries, _loading);
         _clocks = new MapClockRepair(map, _entries);
         _lifetimes = new MapLifetimes(map, _links, _entries);
-        _partners = new MapPartners(map);
-        _leases = new MapLeases(map, _partners, _links, _loading, _comparison.Differences);
-        _confirmations = new MapConfirmations(map, _partners);
+        if (quorum is not null)
+        {
+            _partners = new MapPartners(map, quorum, _links, _loading, CaughtUp);
+            _room = new MapRoom(map, _partners, _lifetimes);
+            _confirmations = new MapConfirmations(map, _partners);
+            quorum.Changed = () => Change(static () => { });
+        }
     }
 
     public string Name => _map.Name;
@@ -58,11 +66,23 @@ internal sealed class MapReplica
     /// <summary>Whether this copy may lack a confirmed write. Can be called from any thread, and does not wait.</summary>
     public bool IsBehind => IsBehindAt(Clock.Age);
 
+    /// <inheritdoc cref="MapPartners.Doubt"/>
+    public string? Doubt => _partners?.Doubt;
+
+    /// <inheritdoc cref="WaitReport.Reason"/>
+    public string? WaitReason => _partners?.Quorum.Report.Reason;
+
+    /// <inheritdoc cref="MapState.Withdrawal"/>
+    public string? Withdrawal => _map.Withdrawal;
+
+    /// <summary>Whether no member can end the wait of this copy.</summary>
+    public bool StaysBehind => Withdrawal is not null || _partners?.Quorum.Verdict.AwaitsRegistry == true;
+
     /// <summary>Whether the messenger has stopped.</summary>
     public bool HasEnded => _hasEnded;
 
     /// <summary>Announces that <see cref="IsBehind"/> or <see cref="HasEnded"/> has changed.</summary>
-    public Changes CaughtUp => _partners.CaughtUp;
+    public Changes CaughtUp { get; } = new();
 
     public MapStatistics Statistics => Locked(() => new MapStatistics
     {
@@ -70,6 +90,7 @@ internal sealed class MapReplica
         Entries = Count,
         Bytes = _map.Contents.Memory,
         IsBehind = IsBehind,
+        BehindReason = IsBehind ? Doubt : null,
         Evicted = _map.Contents.Lapses.Evicted,
         Expired = _map.Contents.Lapses.Expired,
     });
@@ -81,7 +102,7 @@ internal sealed class MapReplica
     public bool IsLoaded { get => _loading.IsLoaded; set => _loading.IsLoaded = value; }
 
     /// <inheritdoc cref="MapLoading.IsBusy"/>
-    public bool IsFetching => Locked(() => _loading.IsBusy);
+    public bool IsFetching => Locked(() => _loading.IsBusy && Withdrawal is null);
 
     /// <summary>The hash of what a file keeps.</summary>
     public ulong Hash => Locked(() => _map.Contents.Shared.Hash);
@@ -92,7 +113,7 @@ internal sealed class MapReplica
     /// <summary>What readers see of a key. Can be called from any thread, and does not wait.</summary>
     public MapEntry? Find(string key) => _map.Contents.Find(key) is { } entry && !HasExpired(entry) ? entry : null;
 
-    public bool IsBehindAt(long age) => age >= _partners.SureUntil;
+    public bool IsBehindAt(long age) => age >= _partners?.SureUntil;
 
     public bool HasExpired(MapEntry entry) => entry is ExpiringEntry && entry.Deadline <= Clock.Age;
 
@@ -140,7 +161,7 @@ internal sealed class MapReplica
             HasWritten |= !isOwned;
 
             // A writer that would only wait sends by itself. Among several, the links' own threads send the writes together.
-            flushed = Options.ConfirmWrites && !_confirmations.HasWrites ? _links.All : [];
+            flushed = _confirmations is { HasWrites: false } ? _links.All : [];
             confirmed = Written(flushes: flushed.Length > 0);
         }
 
@@ -210,25 +231,18 @@ internal sealed class MapReplica
         lock (_gate)
         {
             _hasEnded = true;
-            _confirmations.End();
+            _confirmations?.End();
         }
 
         CaughtUp.Announce();
     }
 
-    /// <summary>Begins to ask for leases and to grant them, once the first member has sent its entries. An earlier comparison would fetch them again.</summary>
-    public void TakePart() => Change(() => _mayTakePart = true);
-
-    /// <inheritdoc cref="MapPartners.IsDraining"/>
-    public void Drain() => Change(() => _partners.IsDraining = true);
-
-    /// <inheritdoc cref="MapPartners.Ended"/>
-    public void Ended(Peer peer) => Change(() => _partners.Ended(peer));
+    /// <summary>The first load is over. Only for a map with confirmed writes.</summary>
+    public void TakePart() => Change(() => _partners!.MayStart = true);
 
     /// <summary>Does what depends on time. Called ten times a second, if the map has asked for that.</summary>
     public void Tick() => Change(() =>
     {
-        _partners.Tick();
         _lifetimes.SendRenewals();
 
         // A copy that is behind may lack renewals.
@@ -260,10 +274,7 @@ internal sealed class MapReplica
         lock (_gate)
         {
             _links.Send(connection, MapMessage.Ask);
-            if (Options.ConfirmWrites && connection.Abilities.HasFlag(Abilities.Expiry))
-            {
-                _partners.Meet(connection);
-            }
+            _partners?.Former.Meet(connection);
         }
     }
 
@@ -271,7 +282,7 @@ internal sealed class MapReplica
     {
         lock (_gate)
         {
-            _partners.Lost(connection);
+            _partners?.Former.Lost(connection);
             if (_links.Find(connection) is { } link)
             {
                 _links.Remove(link);
@@ -307,14 +318,17 @@ internal sealed class MapReplica
                 case MapMessage.WantOwned:
                     _links.OfferOwned(Require(connection));
                     break;
-                case MapMessage.Question or MapMessage.Answer:
-                    _leases.Receive(Require(connection), message, ref reader);
+                case MapMessage.Question or MapMessage.Answer when _partners is not null:
+                    _partners.Receive(Require(connection), message, ref reader, _comparison.Differences);
+                    break;
+                case MapMessage.Question:
+                    _map.Send(connection, MapWriter.Start(MapMessage.Absent, Name).Written);
                     break;
                 case MapMessage.Partners:
-                    _leases.ReceivePartners(connection, ref reader);
+                    _partners?.Former.ReceiveNames(connection, ref reader);
                     break;
                 case MapMessage.Absent:
-                    _partners.Dismiss(connection.Peer);
+                    _partners?.Former.Dismiss(connection);
                     break;
                 default:
                     throw new WireException($"A message about a map has the unknown type {(byte)message}.");
@@ -332,6 +346,7 @@ internal sealed class MapReplica
             _clocks.Repair(hasWitness: _links.All.Length > 0);
             _loading.Maintain();
             _comparison.AskNext();
+            _partners?.AskAll();
             Pump();
         }
     }
@@ -340,12 +355,10 @@ internal sealed class MapReplica
     {
         var batch = new MapReader(link.Assemble(ref piece, out int length));
         bool hasAccepted = true;
-        long offers = _map.Contents.Offers;
-        MapPartner[] detours = _confirmations.FindDetours(link);
         switch (batch.IsAtEnd ? (MapBatch?)null : (MapBatch)batch.ReadByte())
         {
             case MapBatch.Entries:
-                hasAccepted = _entries.Accept(link, ref batch, detours);
+                hasAccepted = _entries.Accept(link, ref batch);
                 break;
             case MapBatch.Stamps:
                 _comparison.Differences.AnswerStamps(link, ref batch);
@@ -354,7 +367,7 @@ internal sealed class MapReplica
                 throw new WireException("A batch of a map has an unknown type.");
         }
 
-        _confirmations.Confirm(link, length, hasAccepted, offers == _map.Contents.Offers ? [] : detours);
+        link.Confirm(length, hasAccepted);
         _loading.Heard(link);
         if (!hasAccepted)
         {
@@ -365,23 +378,21 @@ internal sealed class MapReplica
     /// <summary>Ends every operation.</summary>
     private void Pump(bool flushes = false)
     {
-        _lifetimes.Evict();
-        _links.Pump(flushes);
-        if (Options.ConfirmWrites)
+        if (_room is null)
         {
-            long now = Clock.Age;
-            _partners.TakesPart |= _mayTakePart && !_loading.HasFirst;
-            _partners.NoticePause(now);
-            _leases.Pump(now);
-            _partners.Update(now);
-            _confirmations.Pump(now);
+            _lifetimes.Evict();
         }
+
+        _room?.Check();
+        _links.Pump(flushes);
+        _partners?.Pump();
+        _confirmations?.Pump();
     }
 
     private TaskCompletionSource? Written(bool flushes)
     {
         Pump(flushes);
-        return Options.ConfirmWrites ? _confirmations.Await(IsBehind) : null;
+        return _confirmations?.Await();
     }
 
     private void Change(Action change)

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Links;
+
 namespace Gossip.Messaging.Maps;
 
 /// <summary>What the parts of one <see cref="MapReplica"/> work on. Guarded by its lock.</summary>
@@ -29,6 +31,14 @@ internal sealed record MapState(string Name, ulong Self, MapClock Clock, MapDiag
 
     /// <summary>Versions with a later stamp are refused.</summary>
     public long LatestAccepted => Options.ConfirmWrites ? Lifetime.Never - TimeSpan.TicksPerDay : Clock.Now + MapClock.MaximumLead;
+
+    /// <summary>Why this copy takes no more entries, once it has found that it is too small for them.</summary>
+    public string? Withdrawal { get; set; }
+
+    /// <summary>A request waits for a confirmed write, so that must not wait behind other messages.</summary>
+    public ExchangeKind Kind => Options.ConfirmWrites ? ExchangeKind.UrgentMaps : ExchangeKind.Maps;
+
+    public void Send(Connection connection, ReadOnlyMemory<byte> message) => connection.Send(Kind, message);
 
     /// <summary>Takes note of a clock or a stamp.</summary>
     public void Follow(long time) => _lead = Math.Max(_lead, Math.Min(time, LatestFollowed) - Clock.Age);

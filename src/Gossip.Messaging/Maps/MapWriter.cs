@@ -112,13 +112,13 @@ internal enum MapMessage : byte
 
     // The rest go only to members with Abilities.Expiry.
 
-    /// <summary>Asks for a lease: the sender's age and time for stamps, and whether what <see cref="Fetch"/> has follows.</summary>
+    /// <summary>Asks for all that the receiver has to send: the sender's age and time for stamps, and whether what <see cref="Fetch"/> has follows.</summary>
     Question = 10,
 
-    /// <summary>Grants the lease: the sender's time for stamps, and whether it has caught up itself.</summary>
+    /// <summary>Follows that: the sender's time for stamps, and whether it has caught up itself.</summary>
     Answer = 11,
 
-    /// <summary>The instances that the sender is in step with.</summary>
+    /// <summary>See <see cref="FormerPartners"/>.</summary>
     Partners = 12,
 
     /// <summary>The sender has no such map, or does not confirm its writes, or not yet.</summary>

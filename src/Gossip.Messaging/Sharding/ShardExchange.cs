@@ -1,5 +1,6 @@
 using System.Text;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -34,6 +35,9 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
 
+    /// <summary>Needed for <see cref="ShardOptions.NeedsMajority"/>.</summary>
+    public Leases? Leases { get; init; }
+
     /// <summary>Returns the group of this name.</summary>
     /// <exception cref="ArgumentException">The name or the count is out of range, or this node has opened the group with another count.</exception>
     /// <exception cref="InvalidOperationException">This node has opened 256 other groups.</exception>
@@ -54,7 +58,12 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
                     throw new InvalidOperationException($"A messenger can have {MaximumGroups} groups of shards.");
                 }
 
-                group = new ShardGroup(name, count, node, _connections.Keys, time, pause) { Options = options ?? new() };
+                group = new ShardGroup(name, count, node, _connections.Keys, time, pause)
+                {
+                    Options = options ?? new(),
+                    Quorum = options?.NeedsMajority == true ? new Quorum(Leases!, $"the work '{name}'", options.Scope, sharesData: false) : null,
+                };
+                group.Quorum?.Changed = () => Follow(group);
                 _groups.Add(name, group);
                 others = [.. _connections.Values.Select(groups => groups.GetValueOrDefault(name)).OfType<ShardMember>()];
                 foreach (ShardMember member in others.Where(group.Includes))
@@ -118,7 +127,7 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
         }
     }
 
-    /// <summary>This node has left the cluster. It gets no links with newcomers, so it can no longer share work with all members.</summary>
+    /// <summary>This node has left the cluster, and hands its work over before it stops.</summary>
     public void Retire()
     {
         lock (_gate)
@@ -126,19 +135,6 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
             foreach (ShardGroup group in _groups.Values)
             {
                 group.Retire();
-            }
-        }
-    }
-
-    /// <inheritdoc cref="ShardGroup.Left"/>
-    public void Left(Connection connection)
-    {
-        lock (_gate)
-        {
-            foreach ((string name, ShardMember member) in _connections.GetValueOrDefault(connection) ?? [])
-            {
-                member.HasLeft = true;
-                _groups.GetValueOrDefault(name)?.Left();
             }
         }
     }
@@ -167,7 +163,6 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
             if (!_groups.TryGetValue(said.Group, out group) || !group.Includes(member!))
             {
                 member!.Held = said.Held;
-                member.Draining = said.Draining;
                 member.TakesPart = said.TakesPart;
             }
             else
@@ -184,6 +179,14 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
         if (isNew && group is not null)
         {
             CheckCount(member!, group);
+        }
+    }
+
+    private void Follow(ShardGroup group)
+    {
+        lock (_gate)
+        {
+            group.Follow();
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Sharding;
@@ -33,11 +34,18 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     private int _stopping = -1;
     private bool _isWatched;
 
+    /// <summary>Whether the application watches, and the node has not left.</summary>
+    private bool _isAvailable;
+    private bool _isSure = true;
+
     public string Name => name;
 
     public int Count => count;
 
     public required ShardOptions Options { get; init; }
+
+    /// <summary>The members of which most are needed, if that is so.</summary>
+    public Quorum? Quorum { get; init; }
 
     /// <summary>Whether the application watches, and has not cancelled that.</summary>
     public bool IsWanted { get; private set; }
@@ -49,7 +57,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public int[] Begun => [.. Enumerable.Range(0, count).Where(shard => _begun[shard])];
 
     /// <summary>What this node says about its part.</summary>
-    public byte[] Describe(params int[] handed) => new ShardMessage(name, count, _self.TakesPart, _self.Held, _self.Draining, handed).Write();
+    public byte[] Describe(params int[] handed) => new ShardMessage(name, count, _self.TakesPart, _self.Held, handed).Write();
 
     /// <summary>Returns the member that holds a shard, as far as this node knows.</summary>
     public ShardMember? HolderOf(int shard) =>
@@ -79,7 +87,6 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public void Remove(ShardMember member)
     {
         Reserve(shard => member.Held[shard] || DueTo(shard) == member, member.Connection?.Peer);
-        Reserve(shard => member.Draining[shard]);
         _others.Remove(member);
         _rendezvous.Remove(member);
         Settle(hasNews: false);
@@ -97,26 +104,40 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         Changed.Set();
     }
 
-    /// <summary>Tells the others which shards a member still holds that has left the cluster.</summary>
-    public void Left() => Settle(hasNews: false);
+    /// <summary>
+    /// Follows the verdict of the <see cref="Quorum"/>. The others take over no sooner than a pause after they have lost this node, so a short doubt need
+    /// not interrupt its work.
+    /// </summary>
+    public void Follow()
+    {
+        Verdict? verdict = Quorum?.Verdict;
+        Quorum?.Report.Update(_isAvailable ? verdict!.Doubt : null, verdict!.Awake);
+        bool takesPart = _isAvailable && !(verdict?.UnsureFor > pause.Ticks * 2 / 5);
+        if (takesPart == _self.TakesPart && _isSure == (verdict?.Doubt is null))
+        {
+            return;
+        }
+
+        _isSure = verdict?.Doubt is null;
+        if (takesPart != _self.TakesPart)
+        {
+            Reserve(_ => takesPart);
+            SetPart(_self, takesPart);
+            Settle(hasNews: true);
+        }
+
+        Changed.Set();
+    }
 
     /// <summary>Takes in what another member says.</summary>
     public void Hear(ShardMember member, in ShardMessage message)
     {
-        (BitArray held, BitArray draining) = (message.Held, message.Draining);
-        Reserve(shard => (member.Held[shard] && !held[shard]) || (member.Draining[shard] && !draining[shard]));
-        (member.Held, member.Draining) = (held, draining);
+        BitArray held = message.Held;
+        Reserve(shard => member.Held[shard] && !held[shard]);
+        member.Held = held;
         if (member.TakesPart != message.TakesPart)
         {
-            member.TakesPart = message.TakesPart;
-            if (member.TakesPart)
-            {
-                _rendezvous.Add(member);
-            }
-            else
-            {
-                _rendezvous.Remove(member);
-            }
+            SetPart(member, message.TakesPart);
         }
 
         foreach (int shard in message.Handed)
@@ -138,13 +159,10 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         }
 
         _isWatched = IsWanted = true;
-        if (!hasLeft)
-        {
-            Reserve(_ => true);
-            _self.TakesPart = true;
-            _rendezvous.Add(_self);
-            Settle(hasNews: true);
-        }
+        _isAvailable = !hasLeft;
+        Quorum?.Open();
+        Quorum?.Start();
+        Follow();
     }
 
     /// <summary>The application cancels its watch.</summary>
@@ -158,13 +176,8 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>This node takes no more shards. Those that it has are handed over once the application has stopped working on them.</summary>
     public void Retire()
     {
-        if (_self.TakesPart)
-        {
-            _self.TakesPart = false;
-            _rendezvous.Remove(_self);
-            Settle(hasNews: true);
-            Changed.Set();
-        }
+        _isAvailable = false;
+        Follow();
     }
 
     /// <summary>The application asks for no more changes. If it has not stopped all its work, the others wait before they take it over.</summary>
@@ -201,6 +214,11 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
             }
         }
 
+        if (!_isSure)
+        {
+            return null;
+        }
+
         TakeFree(timer);
         for (int shard = 0; shard < count; shard++)
         {
@@ -221,7 +239,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         bool hasTaken = false;
         for (int shard = 0; shard < count; shard++)
         {
-            if (DueTo(shard) != _self || _self.Held[shard] || IsHeldByAnother(shard) || IsDraining(shard))
+            if (DueTo(shard) != _self || _self.Held[shard] || IsHeldByAnother(shard))
             {
                 continue;
             }
@@ -255,7 +273,18 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
 
     private bool IsHeldByAnother(int shard) => _others.Exists(member => member.Held[shard]);
 
-    private bool IsDraining(int shard) => _others.Exists(member => member.Draining[shard]);
+    private void SetPart(ShardMember member, bool takesPart)
+    {
+        member.TakesPart = takesPart;
+        if (takesPart)
+        {
+            _rendezvous.Add(member);
+        }
+        else
+        {
+            _rendezvous.Remove(member);
+        }
+    }
 
     /// <summary>Leaves shards alone for the pause, because a member may still work on them, or is about to begin.</summary>
     private void Reserve(Func<int, bool> condition, Peer? lostWith = null)
@@ -275,9 +304,6 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         [
             .. Enumerable.Range(0, count).Where(shard => _self.Held[shard] && !_begun[shard] && shard != _stopping && DueTo(shard) != _self),
         ];
-        BitArray draining = _others.Where(member => member.HasLeft).Aggregate(new BitArray(count), (all, member) => all.Or(member.Held));
-        hasNews |= _self.Draining.Xor(draining).HasAnySet();
-        _self.Draining = draining;
         if (handed.Length == 0 && !hasNews)
         {
             return;

@@ -20,10 +20,4 @@ internal sealed class ShardMember(string name, int count, Connection? connection
 
     /// <summary>The shards that no other member may begin with.</summary>
     public BitArray Held { get; set; } = new(count);
-
-    /// <summary>The shards that it knows to be held by members that have left. A newcomer gets no link with those.</summary>
-    public BitArray Draining { get; set; } = new(count);
-
-    /// <summary>Whether it has left the cluster. It may still work on its shards.</summary>
-    public bool HasLeft { get; set; }
 }

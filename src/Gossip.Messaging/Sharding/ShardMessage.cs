@@ -8,11 +8,11 @@ namespace Gossip.Messaging.Sharding;
 /// <summary>
 /// What a member says about its part in one group: the length of the group's name (1 byte), the name, the number of shards (2 bytes), whether it takes
 /// part (1 byte), the shards that it holds (1 bit each), and the shards that it hands to the receiver (2 bytes each). Numbers are little-endian.
-/// If the byte for taking part has <see cref="HasDraining"/>, then <see cref="ShardMember.Draining"/> follows the shards that it holds, in the same form.
+/// Earlier versions can set <see cref="HasMoreBits"/> in the byte for taking part. A second set of bits then follows the first, and is skipped.
 /// </summary>
-internal readonly record struct ShardMessage(string Group, int Count, bool TakesPart, BitArray Held, BitArray Draining, int[] Handed)
+internal readonly record struct ShardMessage(string Group, int Count, bool TakesPart, BitArray Held, int[] Handed)
 {
-    private const int HasDraining = 2;
+    private const int HasMoreBits = 2;
 
     /// <summary>Reads a message.</summary>
     /// <exception cref="WireException">The message is malformed.</exception>
@@ -27,7 +27,7 @@ internal readonly record struct ShardMessage(string Group, int Count, bool Takes
         }
 
         BitArray held = TakeBits(ref message, count);
-        BitArray draining = (flags & HasDraining) != 0 ? TakeBits(ref message, count) : new BitArray(count);
+        Take(ref message, (flags & HasMoreBits) != 0 ? (count + 7) / 8 : 0);
         if (message.Length % 2 != 0 || message.Length / 2 > count)
         {
             throw new WireException("The list of shards has a wrong length.");
@@ -43,28 +43,21 @@ internal readonly record struct ShardMessage(string Group, int Count, bool Takes
             }
         }
 
-        return new ShardMessage(Encoding.UTF8.GetString(group), count, (flags & 1) != 0, held, draining, handed);
+        return new ShardMessage(Encoding.UTF8.GetString(group), count, (flags & 1) != 0, held, handed);
     }
 
     public byte[] Write()
     {
         int nameLength = Encoding.UTF8.GetByteCount(Group);
         int heldLength = (Count + 7) / 8;
-        int drainingLength = Draining.HasAnySet() ? heldLength : 0;
-        byte[] message = new byte[1 + nameLength + 2 + 1 + heldLength + drainingLength + (2 * Handed.Length)];
+        byte[] message = new byte[1 + nameLength + 2 + 1 + heldLength + (2 * Handed.Length)];
         message[0] = (byte)nameLength;
         Encoding.UTF8.GetBytes(Group, message.AsSpan(1));
         Span<byte> rest = message.AsSpan(1 + nameLength);
         BinaryPrimitives.WriteUInt16LittleEndian(rest, (ushort)Count);
         rest[2] = TakesPart ? (byte)1 : (byte)0;
         Held.CopyTo(message, 1 + nameLength + 3);
-        if (drainingLength > 0)
-        {
-            rest[2] |= HasDraining;
-            Draining.CopyTo(message, 1 + nameLength + 3 + heldLength);
-        }
-
-        rest = rest[(3 + heldLength + drainingLength)..];
+        rest = rest[(3 + heldLength)..];
         for (int i = 0; i < Handed.Length; i++)
         {
             BinaryPrimitives.WriteUInt16LittleEndian(rest[(2 * i)..], (ushort)Handed[i]);

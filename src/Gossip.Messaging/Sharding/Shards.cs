@@ -11,8 +11,8 @@ namespace Gossip.Messaging;
 /// come and go, as few shards as possible move. Members that do not watch can look up the holder of a shard.
 /// </summary>
 /// <remarks>
-/// Two members rarely work on a shard at the same time, but it happens: when the network is divided, each side works on all shards. Work that must
-/// be done once needs fencing in the database that it writes to.
+/// Two members rarely work on a shard at the same time, but it happens: when the network is divided, each side works on all shards, unless
+/// <see cref="ShardOptions.NeedsMajority"/> is set. Work that must be done once needs fencing in the database that it writes to.
 /// </remarks>
 public sealed class Shards
 {

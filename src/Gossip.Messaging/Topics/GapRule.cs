@@ -7,7 +7,7 @@ namespace Gossip.Messaging.Topics;
 /// run apart for longer than messages are kept. It has no state: all is in <see cref="Peers"/>. Guarded by <see cref="TopicExchange"/>.
 /// </summary>
 /// <remarks>
-/// A publisher can end that never had a connection with this node: it had left before this node joined, or the network was divided. So each node
+/// A publisher can end that never had a connection with this node: it ended while this node joined, or the network was divided. So each node
 /// reports ends to the peers that were running when the last message came.
 /// </remarks>
 /// <param name="peers">The peers.</param>
@@ -37,15 +37,6 @@ internal sealed class GapRule(Peers peers, TimeProvider time, Action<Member, boo
         }
 
         Report(peer, peers.Connections);
-    }
-
-    /// <summary>This node stops, and will not see the end of the peers that have left. They get no connections with newcomers.</summary>
-    public void Close()
-    {
-        foreach (Connection leaving in peers.Connections.Where(connection => connection.HasLeft))
-        {
-            Report(leaving.Peer, peers.Connections);
-        }
     }
 
     /// <summary>A peer reports the end of a publisher. That is news unless this node sees, or has seen, that end itself.</summary>

@@ -120,7 +120,6 @@ internal sealed class TopicExchange : IExchange
         lock (_gate)
         {
             _isClosed = true;
-            _gaps.Close();
         }
     }
 

@@ -7,7 +7,7 @@ namespace Gossip.Messaging.Tests.Sharding;
 /// <summary>What members say about shards is checked before it is used.</summary>
 public sealed class ShardMessageTests
 {
-    private static readonly ShardMessage Message = new("Köln", 13, TakesPart: true, new BitArray(13) { [0] = true, [12] = true }, new BitArray(13) { [9] = true }, [3, 12]);
+    private static readonly ShardMessage Message = new("Köln", 13, TakesPart: true, new BitArray(13) { [0] = true, [12] = true }, [3, 12]);
 
     [Test]
     public void A_message_is_read_as_it_was_written()
@@ -16,7 +16,6 @@ public sealed class ShardMessageTests
 
         Assert.That((read.Group, read.Count, read.TakesPart), Is.EqualTo((Message.Group, Message.Count, Message.TakesPart)));
         Assert.That(read.Held, Is.EqualTo(Message.Held));
-        Assert.That(read.Draining, Is.EqualTo(Message.Draining));
         Assert.That(read.Handed, Is.EqualTo(Message.Handed));
     }
 

@@ -1,0 +1,14 @@
+namespace Gossip.Hosting.Registry;
+
+/// <summary>What a registry knows of instances that do not answer. Answers immediately, on any thread.</summary>
+internal interface IRunningInstances
+{
+    /// <summary>Why a new instance must not take itself for the first; <see langword="null"/> if nothing speaks against that.</summary>
+    string? NotReadyReason { get; }
+
+    /// <summary>Whether this instance has renewed its entry so lately that no other can take it for gone.</summary>
+    bool IsListed { get; }
+
+    /// <summary>Returns <see langword="false"/> only if the instance has stopped renewing its entry, and no other runs that may have taken over its data.</summary>
+    bool MayBeRunning(string name);
+}

@@ -1,0 +1,175 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
+
+namespace Gossip.Messaging.Maps;
+
+/// <summary>
+/// All that only members of commit f2e1d58 need. They have no quorum: a map's questions are their leases, and they go on without a member that is silent
+/// for 700 ms. One that drains gets no new links, so a newcomer waits until it has ended. Guarded by <see cref="MapReplica"/>.
+/// </summary>
+internal sealed class FormerPartners(MapState map, MapLinks links)
+{
+    private readonly List<Partner> _all = [];
+
+    /// <summary>The instances that each member's writes wait for. A later version names only those of f2e1d58.</summary>
+    private readonly Dictionary<Connection, ulong[]> _named = [];
+    private (ulong[] Instances, MapLink[] Links) _told = ([], []);
+    private volatile string? _doubt;
+    private bool _isNew = true;
+    private int _pauses;
+
+    /// <summary>Why this copy may lack their writes; <see langword="null"/> if it has all. Can be read from any thread.</summary>
+    public string? Doubt => _doubt;
+
+    /// <summary>Whether this copy is new, and has entries of members that do not tell how much they can hold.</summary>
+    public bool AreLoadedFrom => _isNew && _all.Count > 0;
+
+    /// <summary>A member may confirm the writes of this map.</summary>
+    public void Meet(Connection connection)
+    {
+        if (connection.Abilities.HasFlag(Abilities.Expiry) && !connection.Abilities.HasFlag(Abilities.Leases) && !_all.Exists(known => known.Peer == connection.Peer))
+        {
+            _all.Add(new Partner(connection.Peer) { IsNeeded = _isNew });
+        }
+    }
+
+    /// <summary>A member does not take part. It asks when it does.</summary>
+    public void Dismiss(Connection connection)
+    {
+        if (_all.Exists(partner => partner.Peer == connection.Peer))
+        {
+            links.Find(connection)?.Dialogue.ForgetQuestion();
+        }
+
+        _all.RemoveAll(partner => partner.Peer == connection.Peer && !partner.IsAwaited);
+    }
+
+    public void Lost(Connection connection) => _named.Remove(connection);
+
+    public void ReceiveNames(Connection connection, ref MapReader reader)
+    {
+        ulong[] instances = _named[connection] = new ulong[reader.ReadCount(sizeof(ulong))];
+        for (int i = 0; i < instances.Length; i++)
+        {
+            instances[i] = reader.ReadUInt64();
+        }
+    }
+
+    /// <summary>Returns whether all that count on this member have handled everything up to a <see cref="MapContents.Offers"/>.</summary>
+    public bool Have(long offer)
+    {
+        foreach (Partner partner in _all)
+        {
+            if (partner.IsAwaited && partner.Link?.Dialogue.Has(offer) != true)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Asks and answers what is due.</summary>
+    /// <returns>Whether a member would go on without this one if it paused.</returns>
+    public bool Pump(Verdict verdict, bool isStarted, MapLoading loading)
+    {
+        if (_all.Count == 0 && !_isNew && _told.Instances.Length == 0)
+        {
+            (_doubt, _pauses) = (null, verdict.Pauses);
+            return false;
+        }
+
+        _all.RemoveAll(partner => !Follow(partner, verdict));
+        _pauses = verdict.Pauses;
+        foreach (Partner partner in _all)
+        {
+            if (isStarted && partner.Link is { } link)
+            {
+                Talk(partner, link, verdict, loading);
+            }
+        }
+
+        TellNames();
+        _doubt = _all.Find(partner => partner.IsNeeded) is { } needed ? $"This instance waits for the entries of {needed.Peer.Member.Name}."
+            : _isNew && _named.Values.SelectMany(names => names).Any(name => name != map.Self && !Array.Exists(links.All, link => link.Connection.Instance == name))
+                ? "This instance waits for one of an earlier version that it has no link with. If that one drains, it has to end first."
+                : null;
+        _isNew &= (_doubt ?? verdict.Doubt) is not null;
+        return _all.Count > 0;
+    }
+
+    /// <returns>Whether the member is still expected.</returns>
+    private bool Follow(Partner partner, Verdict verdict)
+    {
+        Connection? connection = partner.Peer.Connection;
+        partner.Link = connection is null ? null : links.Find(connection);
+        if (partner.Heard is null || (connection is not null && connection.LastHeard != partner.LastArrival))
+        {
+            (partner.Heard, partner.LastArrival) = (verdict.Awake, connection?.LastHeard ?? 0);
+        }
+
+        if (verdict.Pauses != _pauses)
+        {
+            (partner.Term, partner.IsNeeded) = (partner.Term + 1, true);
+        }
+
+        bool isSilent = verdict.Awake - partner.Heard >= (partner.IsNeeded ? Contact.Patience : Contact.Lease);
+        if (isSilent && partner.IsAwaited)
+        {
+            (partner.Term, partner.IsAwaited) = (partner.Term + 1, false);
+        }
+
+        return partner.Peer.End is null && !(isSilent && connection is null);
+    }
+
+    private void Talk(Partner partner, MapLink link, Verdict verdict, MapLoading loading)
+    {
+        MapDialogue dialogue = link.Dialogue;
+        partner.IsAwaited |= dialogue.Answer(isSure: verdict.Doubt is null && _doubt is null);
+        partner.IsNeeded &= dialogue.AnsweredTerm != partner.Term;
+        if (verdict.Awake - partner.Asked > Contact.Beat && (partner.IsAwaited || !loading.Holds(link)))
+        {
+            (partner.Asked, dialogue.IsDue) = (verdict.Awake, true);
+            dialogue.Ask(partner.Term, links);
+        }
+    }
+
+    private void TellNames()
+    {
+        ulong[] instances = [.. _all.Where(partner => partner.IsAwaited).Select(partner => partner.Peer.Instance)];
+        if (!instances.AsSpan().SequenceEqual(_told.Instances) || (instances.Length > 0 && _told.Links != links.All))
+        {
+            _told = (instances, links.All);
+            MapWriter message = MapWriter.Start(MapMessage.Partners, map.Name);
+            message.Write(instances.Length);
+            Array.ForEach(instances, message.Write);
+            foreach (MapLink link in links.All.Where(link => link.Connection.Abilities.HasFlag(Abilities.Expiry)))
+            {
+                link.Send(message.Written);
+            }
+        }
+    }
+
+    /// <summary>Times are a <see cref="Verdict.Awake"/>.</summary>
+    private sealed class Partner(Peer peer)
+    {
+        public Peer Peer => peer;
+
+        public MapLink? Link { get; set; }
+
+        /// <summary>Rises when it may have gone on without this member.</summary>
+        public int Term { get; set; }
+
+        /// <summary>Whether this copy is behind until it has answered in this term.</summary>
+        public bool IsNeeded { get; set; }
+
+        /// <summary>Whether it has a lease, so that writes wait for it.</summary>
+        public bool IsAwaited { get; set; }
+
+        public long Asked { get; set; }
+
+        public long? Heard { get; set; }
+
+        public long LastArrival { get; set; }
+    }
+}

@@ -1,0 +1,99 @@
+using Gossip.Wire;
+
+namespace Gossip.Messaging.Maps;
+
+/// <summary>
+/// The questions and answers on one link of a map with confirmed writes. An answer follows all entries that its sender had to send, and the first
+/// question of each term begins with a comparison. Each side has at most one question open. Guarded by <see cref="MapReplica"/>.
+/// </summary>
+internal sealed class MapDialogue(MapState map, MapLink link)
+{
+    private int? _askedTerm;
+    private bool _awaitsAnswer;
+    private bool _owesAnswer;
+    private bool _isComparing;
+
+    /// <summary>The <see cref="MapContents.Offers"/> that the answer follows, once that is known.</summary>
+    private long? _answerFollows;
+
+    /// <summary>The term of the last question that was answered.</summary>
+    public int? AnsweredTerm { get; private set; }
+
+    /// <summary>Whether the member has got all that this copy had before the link.</summary>
+    public bool HasCompared { get; private set; }
+
+    /// <summary>Whether to ask although the term is the same. Questions also keep the time for stamps equal.</summary>
+    public bool IsDue { get; set; }
+
+    /// <summary>Returns whether the member has handled everything up to a <see cref="MapContents.Offers"/>.</summary>
+    public bool Has(long offer) => HasCompared && link.Delivered >= offer;
+
+    public void Ask(int term, MapLinks links)
+    {
+        bool compares = _askedTerm != term;
+        if (_awaitsAnswer || !(compares || IsDue))
+        {
+            return;
+        }
+
+        (_awaitsAnswer, _askedTerm, IsDue) = (true, term, false);
+        MapWriter question = MapWriter.Start(MapMessage.Question, map.Name, compares ? 9000 : 64);
+        question.Write(map.Clock.Age);
+        question.Write(map.Now);
+        question.Write(compares);
+        if (compares)
+        {
+            links.Summarize(question, hasBuckets: true);
+        }
+
+        link.Send(question.Written);
+    }
+
+    public void ReceiveQuestion(ref MapReader reader, MapDifferences differences)
+    {
+        link.ToOwnAge(reader.ReadTime());
+        map.Follow(reader.ReadTime());
+        (_owesAnswer, _isComparing, _answerFollows) = (true, reader.ReadByte() != 0, null);
+        if (_isComparing)
+        {
+            link.Summary = MapSummary.Read(ref reader);
+            differences.SendDifferences(link, ref reader);
+        }
+    }
+
+    public void ReceiveAnswer(ref MapReader reader)
+    {
+        if (!_awaitsAnswer)
+        {
+            throw new WireException("A member answered a question about a map that was not asked.");
+        }
+
+        map.Follow(reader.ReadTime());
+        (_awaitsAnswer, AnsweredTerm) = (false, _askedTerm);
+    }
+
+    /// <summary>The member does not take part yet, and will not answer.</summary>
+    public void ForgetQuestion() => (_awaitsAnswer, _askedTerm) = (false, null);
+
+    /// <summary>Answers, if that is due.</summary>
+    /// <returns>Whether it has just become due.</returns>
+    public bool Answer(bool isSure)
+    {
+        bool isDue = _owesAnswer && _answerFollows is null && (!_isComparing || link.HasSentAll);
+        if (isDue)
+        {
+            (HasCompared, _answerFollows) = (HasCompared || _isComparing, map.Contents.Offers);
+        }
+
+        if (link.Sent >= _answerFollows)
+        {
+            (_owesAnswer, _answerFollows) = (false, null);
+            MapWriter answer = MapWriter.Start(MapMessage.Answer, map.Name, 64);
+            answer.Write(map.Now);
+            answer.Write(isSure);
+            link.Send(answer.Written);
+        }
+
+        return isDue;
+    }
+}

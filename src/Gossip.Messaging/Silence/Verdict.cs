@@ -1,0 +1,108 @@
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Silence;
+
+/// <summary>What a <see cref="Quorum"/> has found at one moment. Immutable. Times are ticks of a <see cref="RunningClock"/>.</summary>
+internal sealed record Verdict
+{
+    /// <summary>Until then, this instance has every confirmed write, and may serve.</summary>
+    public long SureUntil { get; init; }
+
+    /// <summary>Why it is not sure, as a sentence; <see langword="null"/> if it is.</summary>
+    public string? Doubt { get; init; }
+
+    /// <summary>Whether it waits only for the registry, which may take for ever.</summary>
+    public bool AwaitsRegistry { get; init; }
+
+    /// <summary>For how long it has not been sure, also while its process was paused.</summary>
+    public long UnsureFor { get; init; }
+
+    /// <inheritdoc cref="RunningClock.Awake"/>
+    public long Awake { get; init; }
+
+    /// <inheritdoc cref="RunningClock.RunsUntil"/>
+    public long RunsUntil { get; init; }
+
+    /// <inheritdoc cref="RunningClock.Pauses"/>
+    public int Pauses { get; init; }
+
+    /// <summary>The greatest <see cref="Standing.Capacity"/> of the others.</summary>
+    public long LargestCapacity { get; init; }
+
+    public Seat[] Seats { get; init; } = [];
+
+    /// <summary>The votes that do not depend on a seat: this instance's own, and those of instances that only others know.</summary>
+    public Tally Start { get; init; }
+
+    /// <summary>Whether this instance goes on without a majority.</summary>
+    public bool IsAlwaysMost { get; init; }
+
+    /// <summary>
+    /// Returns whether a write is confirmed: most have it, and so has each instance that one of those may back. Any majority of leases then includes an
+    /// instance that had the write, or that made it wait for the holder (Moraru and others, "Paxos Quorum Leases").
+    /// </summary>
+    /// <param name="has">For each seat, whether it has the write.</param>
+    public bool Confirms(ReadOnlySpan<bool> has)
+    {
+        Tally tally = Start;
+        for (int i = 0; i < Seats.Length; i++)
+        {
+            Seat seat = Seats[i];
+            bool isCovered = Covers(seat, has);
+            if ((seat.IsAwaited && !has[i]) || (seat.HasJustStopped && !isCovered))
+            {
+                return false;
+            }
+
+            if (seat.IsCounted && !(has[i] && isCovered))
+            {
+                tally.AddMissing(seat.Peer.Birth, seat.Peer.Instance, seat.HasSaidGoodbye);
+            }
+            else if (seat is { IsCounted: true, IsVoting: true })
+            {
+                tally.AddInTouch(seat.Peer.Birth, seat.Peer.Instance);
+            }
+        }
+
+        return IsAlwaysMost || tally.IsMost;
+    }
+
+    private static bool Covers(Seat seat, ReadOnlySpan<bool> has)
+    {
+        foreach (int other in seat.Awaits)
+        {
+            if (other < 0 || !has[other])
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}
+
+/// <summary>A <see cref="Voter"/> at one moment.</summary>
+/// <param name="Peer">Its process.</param>
+/// <param name="Term">Its <see cref="Voter.Term"/>.</param>
+/// <param name="Awaits">The seats that it may back; -1 for an instance that has none here.</param>
+internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
+{
+    public bool IsStarted { get; init; }
+
+    public bool IsVoting { get; init; }
+
+    public bool IsCounted { get; init; }
+
+    public bool IsAwaited { get; init; }
+
+    public bool HasSaidGoodbye { get; init; }
+
+    /// <summary>Whether it has stopped, and others may still hold its leases.</summary>
+    public bool HasJustStopped { get; init; }
+
+    /// <summary>Whether <see cref="Quorum.CatchUp"/> is due.</summary>
+    public bool NeedsComparison { get; init; }
+
+    /// <summary>Whether <see cref="Quorum.Offer"/> is due.</summary>
+    public bool NeedsOffer { get; init; }
+}

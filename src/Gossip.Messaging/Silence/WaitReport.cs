@@ -1,0 +1,64 @@
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Messaging.Silence;
+
+/// <summary>Tells the log and the health check why something shared is not served. A round trip or two of waiting is not worth telling.</summary>
+/// <param name="log">The log.</param>
+/// <param name="what">What is shared.</param>
+internal sealed class WaitReport(SilenceLog log, string what)
+{
+    private volatile string? _reason;
+    private long? _since;
+    private bool _hasServed;
+    private bool _isLogged;
+
+    /// <summary>Why it has not been served for a while; <see langword="null"/> if it is. Can be read from any thread.</summary>
+    public string? Reason => _reason;
+
+    /// <summary>Called by one thread at a time, at least with each beat. The start of the messenger logs its own waits.</summary>
+    public void Update(string? doubt, long awake)
+    {
+        if (doubt is null)
+        {
+            if (_isLogged)
+            {
+                log.Serves(what, Math.Round(TimeSpan.FromTicks(awake - _since!.Value).TotalSeconds, 1));
+            }
+
+            (_reason, _since, _hasServed, _isLogged) = (null, null, true, false);
+        }
+        else if (!_hasServed)
+        {
+            _reason = doubt;
+        }
+        else if (awake - (_since ??= awake) >= 2 * Contact.Beat)
+        {
+            _reason = doubt;
+            if (!_isLogged)
+            {
+                _isLogged = true;
+                log.Waits(what, doubt);
+            }
+        }
+    }
+}
+
+/// <summary>The log messages about silence, with stable event ids.</summary>
+internal sealed partial class SilenceLog(ILogger logger)
+{
+    [LoggerMessage(220, LogLevel.Warning, "Not serving {What}. {Reason}")]
+    public partial void Waits(string what, string reason);
+
+    [LoggerMessage(221, LogLevel.Information, "Serving {What} again after {Seconds} s")]
+    public partial void Serves(string what, double seconds);
+
+    [LoggerMessage(
+        222,
+        LogLevel.Error,
+        "Serving {What} without {Members}, after {Seconds} s of silence. If the network is divided, both sides now go on and give different answers. "
+        + "Set Gossip:Registry to rule that out")]
+    public partial void Guessed(string what, string members, long seconds);
+
+    [LoggerMessage(223, LogLevel.Warning, "Serving {What} without {Members}, which the registry no longer lists as running")]
+    public partial void FoundGone(string what, string members);
+}
