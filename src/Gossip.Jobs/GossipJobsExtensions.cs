@@ -17,8 +17,9 @@ public static class GossipJobsExtensions
     /// messenger to the host, unless they are there. Adding the same job again has no effect.
     /// </summary>
     /// <typeparam name="TService">
-    /// The service, such as a <see cref="BackgroundService"/>. It is created in its own scope each time this instance gets the job, unless the type is
-    /// registered with another lifetime. If it throws, <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves.
+    /// The service, such as a <see cref="BackgroundService"/>. It is created in its own scope each time this instance gets the job, unless the application
+    /// registers the type itself. Other services cannot inject it otherwise. If it throws, <c>HostOptions.BackgroundServiceExceptionBehavior</c>
+    /// applies, and the job moves.
     /// </typeparam>
     /// <param name="services">The services.</param>
     /// <param name="configure">Changes the options. Called immediately.</param>
@@ -32,7 +33,11 @@ public static class GossipJobsExtensions
         var options = new JobOptions { Name = typeof(TService).Name };
         configure?.Invoke(options);
         options.Validate();
-        services.TryAddScoped<TService>();
+        if (!services.Any(service => service.ServiceType == typeof(TService) && !service.IsKeyedService))
+        {
+            services.TryAddKeyedScoped<TService>(ServiceWork.Key);
+        }
+
         return Add(services, new JobDefinition(typeof(TService), options, Schedule: null));
     }
 
@@ -42,7 +47,9 @@ public static class GossipJobsExtensions
     /// </summary>
     /// <typeparam name="TJob">The job. It is created in its own scope for each run, unless the type is registered with another lifetime.</typeparam>
     /// <param name="services">The services.</param>
-    /// <param name="cron">A cron expression with five fields, with six if the first is the second, or a macro such as <c>@daily</c>.</param>
+    /// <param name="cron">
+    /// A cron expression of crontab, Azure Functions, Quartz or AWS, or a macro such as <c>@daily</c>. Separate several with semicolons.
+    /// </param>
     /// <param name="timeZone">The time zone of the expression, such as <c>Europe/Berlin</c>.</param>
     /// <param name="configure">Changes the options. Called immediately.</param>
     /// <returns>The services.</returns>

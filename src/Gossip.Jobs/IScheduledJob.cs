@@ -6,7 +6,8 @@ public interface IScheduledJob
     /// <summary>Does the work. An exception is logged, and the run is not repeated.</summary>
     /// <param name="dueTime">When this run was due, with the offset of the job's time zone. With the name of the job, it identifies the run.</param>
     /// <param name="cancellationToken">
-    /// Cancelled <see cref="ScheduledJobOptions.TimeToFinish"/> after the job has to leave this instance, and immediately when its lock is lost.
+    /// Cancelled when the job has to leave this instance and its <see cref="ScheduledJobOptions.TimeToFinish"/> is over, and immediately when its
+    /// lock is lost.
     /// </param>
     /// <returns>A task that completes when the work is done.</returns>
     Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken);

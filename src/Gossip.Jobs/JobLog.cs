@@ -16,10 +16,10 @@ internal static partial class JobLog
     [LoggerMessage(302, LogLevel.Error, "The run of {Job} that was due at {DueTime:O} failed, and is not repeated")]
     public static partial void RunFailed(this ILogger logger, string job, DateTimeOffset dueTime, Exception exception);
 
-    [LoggerMessage(303, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} was cancelled, and is not repeated")]
+    [LoggerMessage(303, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} is cancelled before it has ended")]
     public static partial void RunCancelled(this ILogger logger, string job, DateTimeOffset dueTime);
 
-    [LoggerMessage(304, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} was lost with {Instance}, and is not repeated")]
+    [LoggerMessage(304, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} was lost with {Instance}")]
     public static partial void RunInterrupted(this ILogger logger, string job, DateTimeOffset dueTime, string instance);
 
     [LoggerMessage(305, LogLevel.Warning, "{Count} due times of {Job} are skipped, from {First:O} to {Last:O}")]
@@ -30,6 +30,12 @@ internal static partial class JobLog
 
     [LoggerMessage(307, LogLevel.Warning, "The run of {Job} that is due at {DueTime:O} begins although not all members know of it")]
     public static partial void RunUnconfirmed(this ILogger logger, string job, DateTimeOffset dueTime);
+
+    [LoggerMessage(308, LogLevel.Information, "The run of {Job} that was due at {DueTime:O} begins again: repeat {Repeat} of at most {MaximumRepeats}")]
+    public static partial void RunRepeated(this ILogger logger, string job, DateTimeOffset dueTime, int repeat, int maximumRepeats);
+
+    [LoggerMessage(309, LogLevel.Warning, "The run of {Job} that was due at {DueTime:O} did not finish, and is not repeated because {Option} is {Value}")]
+    public static partial void RunNotRepeated(this ILogger logger, string job, DateTimeOffset dueTime, string option, object? value);
 
     [LoggerMessage(310, LogLevel.Information, "The job {Job} waits for the lock {Lock}")]
     public static partial void WaitsForLock(this ILogger logger, string job, string @lock);

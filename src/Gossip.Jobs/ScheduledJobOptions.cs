@@ -3,6 +3,8 @@ namespace Gossip.Jobs;
 /// <summary>The settings of a job with a schedule.</summary>
 public sealed class ScheduledJobOptions : JobOptions
 {
+    private TimeSpan? _timeToFinish;
+
     /// <summary>Which due times run late, if several have passed while the job was moving or still running. Default: the latest.</summary>
     public CatchUp CatchUp { get; set; }
 
@@ -10,10 +12,22 @@ public sealed class ScheduledJobOptions : JobOptions
     public TimeSpan? MaximumDelay { get; set; }
 
     /// <summary>
-    /// How long a run may continue when the job has to leave this instance, before its token is cancelled; zero to a day. Default: 5 seconds. The
-    /// host's <c>ShutdownTimeout</c> limits it too.
+    /// How long a run may continue when the job has to leave this instance, before its token is cancelled; zero to a day. Unless it is set, a run
+    /// has the host's whole <c>ShutdownTimeout</c> when the instance stops, and 5 seconds when the job leaves for another reason.
     /// </summary>
-    public TimeSpan TimeToFinish { get; set; } = TimeSpan.FromSeconds(5);
+    public TimeSpan TimeToFinish
+    {
+        get => _timeToFinish ?? TimeSpan.FromSeconds(5);
+        set => _timeToFinish = value;
+    }
+
+    /// <summary>
+    /// How often a run begins again after it was cancelled, or lost with its instance. Default: 0. The instance that gets the job next repeats
+    /// it, with the same due time. A run that throws is not repeated.
+    /// </summary>
+    public int MaximumRepeats { get; set; }
+
+    internal bool UsesShutdownTimeout => _timeToFinish is null;
 
     internal override void Validate()
     {
@@ -21,6 +35,7 @@ public sealed class ScheduledJobOptions : JobOptions
         Require(Enum.IsDefined(CatchUp), nameof(CatchUp), CatchUp, "Latest or All");
         Require(MaximumDelay is null or { TotalSeconds: >= 1 }, nameof(MaximumDelay), MaximumDelay, "at least a second, or null");
         Require(TimeToFinish is { Ticks: >= 0, TotalDays: <= 1 }, nameof(TimeToFinish), TimeToFinish, "a time from zero to a day");
+        Require(MaximumRepeats >= 0, nameof(MaximumRepeats), MaximumRepeats, "0 or more");
     }
 }
 

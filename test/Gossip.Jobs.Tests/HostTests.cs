@@ -1,3 +1,4 @@
+using Gossip.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -104,6 +105,39 @@ public sealed class HostTests : IAsyncDisposable
         Assert.That(host.Services.GetRequiredKeyedService<IJobMonitor>("work").GetJobs(), Is.EqualTo(new[] { new JobStatus("Worker", "a") }));
     }
 
+    [Test]
+    public async Task A_service_can_be_injected_only_if_the_application_registers_it([Values] bool asSingleton)
+    {
+        IHost host = await _hosts.StartAsync(services =>
+        {
+            services.AddHostedServiceOnOneInstance<Worker>().AddSingleton(new Script("a", _events, UntilStoppedAsync)).AddGossip(_hosts.Quick("a"));
+            _ = asSingleton ? services.AddSingleton<Worker>() : services;
+        });
+        await WaitForAsync("a runs");
+        using IServiceScope request = host.Services.CreateScope();
+
+        Worker? injected = request.ServiceProvider.GetService<Worker>();
+
+        Assert.That(injected, asSingleton ? Has.Property(nameof(Worker.ExecuteTask)).Not.Null : Is.Null);
+    }
+
+    [Test]
+    public async Task A_run_is_cancelled_and_logged_when_the_hosts_time_is_over()
+    {
+        IHost host = await _hosts.StartAsync(services => services.AddSingleton(_events).AddScheduledJob<Endless>("* * * * * *").AddGossip(_hosts.Quick("a")));
+        await WaitForAsync("runs");
+        using var timeout = new CancellationTokenSource();
+
+        Task stopped = host.StopAsync(timeout.Token);
+        await Eventually.Async(() => host.Services.GetRequiredService<Messenger>().State == MessengerState.Draining);
+        Assert.That((stopped.IsCompleted, _events.ToList().Count), Is.EqualTo((false, 1)));
+        await timeout.CancelAsync();
+        await stopped.WaitAsync(Patience.Limit);
+
+        Assert.That(_hosts.Log.Entries.Count(entry => entry.Id == 303), Is.EqualTo(1));
+        await WaitForAsync("is cancelled");
+    }
+
     private static Task UntilStoppedAsync(CancellationToken stopping) => Task.Delay(Timeout.Infinite, stopping);
 
     private static bool IsStopping(IHost host) => host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
@@ -119,6 +153,16 @@ public sealed class HostTests : IAsyncDisposable
         });
 
     private sealed record Script(string Name, EventLog<string> Events, Func<CancellationToken, Task> Work);
+
+    private sealed class Endless(EventLog<string> events) : IScheduledJob
+    {
+        public async Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken)
+        {
+            events.Add("runs");
+            await UntilStoppedAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            events.Add("is cancelled");
+        }
+    }
 
     private sealed class Stages(EventLog<string> events) : IHostedLifecycleService
     {

@@ -15,7 +15,7 @@ public sealed class RegistrationTests
     [TestCase("0 9 * * 7", "Asia/Kolkata", "01-06 09:00:00+05:30")]
     [TestCase("0 0 L * *", "America/New_York", "01-31 00:00:00-05:00")]
     [TestCase("0 0 29 2 *", "UTC", "02-29 00:00:00+00:00")]
-    [TestCase("0 0 13 * FRI", "UTC", "09-13 00:00:00+00:00")]
+    [TestCase("0 0 0 13 * FRI", "UTC", "09-13 00:00:00+00:00")]
     [TestCase(" @daily ", "Europe/Berlin", "01-02 00:00:00+01:00")]
     [TestCase("@Hourly", "utc", "01-01 01:00:00+00:00")]
     public void An_expression_is_read_as_people_type_it(string cron, string zone, string first) => Assert.That(
@@ -58,6 +58,7 @@ public sealed class RegistrationTests
         Refuses(job => job.CatchUp = (CatchUp)7, "CatchUp '7'");
         Refuses(job => job.MaximumDelay = TimeSpan.Zero, "MaximumDelay '00:00:00'");
         Refuses(job => job.TimeToFinish = TimeSpan.FromSeconds(-1), "TimeToFinish '-00:00:01'");
+        Refuses(job => job.MaximumRepeats = -1, "MaximumRepeats '-1'");
 
         static void Refuses(Action<ScheduledJobOptions> configure, string text) =>
             Assert.That(() => new ServiceCollection().AddScheduledJob<Report>("@daily", configure: configure), Throws.ArgumentException.With.Message.Contains(text));

@@ -7,6 +7,8 @@ internal sealed class GuardedWork(JobContext context, IDistributedLock guard, IW
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
+    public ValueTask PrepareAsync(CancellationToken stopping) => work.PrepareAsync(stopping);
+
     public async Task RunAsync(CancellationToken ending, CancellationToken aborting)
     {
         while (true)

@@ -3,6 +3,10 @@ namespace Gossip.Jobs.Running;
 /// <summary>What an instance does while it has a job.</summary>
 internal interface IWork
 {
+    /// <summary>Called once on every instance, before it can get the job.</summary>
+    /// <param name="stopping">Cancelled when the host stops the job.</param>
+    ValueTask PrepareAsync(CancellationToken stopping) => default;
+
     /// <summary>Works until it has to end. It may then throw <see cref="OperationCanceledException"/>.</summary>
     /// <param name="ending">Ends the work in order.</param>
     /// <param name="aborting">Ends it immediately. Cancelled after <paramref name="ending"/>, or with it.</param>

@@ -40,6 +40,7 @@ internal sealed class Job
     /// <param name="aborting">Tells the work that its time is over.</param>
     public async Task RunAsync(CancellationToken stopping, CancellationToken aborting)
     {
+        await _work.PrepareAsync(stopping);
         using var takingPart = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         await using IAsyncEnumerator<ShardChange> changes = _shard.WatchAsync(takingPart.Token).GetAsyncEnumerator(CancellationToken.None);
         Task turn = Task.CompletedTask;

@@ -6,10 +6,14 @@ namespace Gossip.Jobs.Running;
 /// <summary>Starts and stops a hosted service, as a host does.</summary>
 internal sealed class ServiceWork(JobContext context) : IWork
 {
+    /// <summary>The key with which services are registered. Without one, a page that injects the type would get a copy that does not run.</summary>
+    public const string Key = "gossip: job";
+
     public async Task RunAsync(CancellationToken ending, CancellationToken aborting)
     {
         await using AsyncServiceScope scope = context.Services.CreateAsyncScope();
-        var service = (IHostedService)scope.ServiceProvider.GetRequiredService(context.Definition.Type);
+        var service = (IHostedService)(scope.ServiceProvider.GetService(context.Definition.Type)
+            ?? scope.ServiceProvider.GetRequiredKeyedService(context.Definition.Type, Key));
         var stages = service as IHostedLifecycleService;
 
         // A background service also ends with the token of its start. So that token must outlast an orderly stop.

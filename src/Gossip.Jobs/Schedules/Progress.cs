@@ -8,7 +8,8 @@ namespace Gossip.Jobs.Schedules;
 /// <param name="Schedule">The schedule that this is about.</param>
 /// <param name="Reached">Due times up to this moment have begun, or were skipped.</param>
 /// <param name="LastRun">The latest run.</param>
-internal sealed record Progress(string Schedule, DateTimeOffset Reached, JobRun? LastRun);
+/// <param name="Repeats">How often the due time of the latest run has begun again.</param>
+internal sealed record Progress(string Schedule, DateTimeOffset Reached, JobRun? LastRun, int Repeats = 0);
 
 /// <summary>Shares the progress of a job, as JSON in a replicated map. Texts do not depend on the application's serializer.</summary>
 internal sealed partial class SharedProgress(Messenger messenger, string job)

@@ -3,8 +3,8 @@ using Cronos;
 
 namespace Gossip.Jobs.Schedules;
 
-/// <summary>A cron expression in a time zone.</summary>
-internal sealed class Schedule(CronExpression expression, TimeZoneInfo zone, string text)
+/// <summary>One or more cron expressions in a time zone.</summary>
+internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, string text)
 {
     private const string CronCure =
         "Use five fields (minute, hour, day, month, weekday) as in '30 2 * * MON-FRI', six with the second first, or a macro such as '@daily'.";
@@ -19,15 +19,10 @@ internal sealed class Schedule(CronExpression expression, TimeZoneInfo zone, str
         string tidy = string.Join(' ', fields), zone = timeZone?.Trim() ?? "";
         try
         {
-            if (fields is not ([['@', ..]] or { Length: 5 or 6 }))
-            {
-                throw new FormatException($"It has {fields.Length} {(fields.Length == 1 ? "field" : "fields")}.");
-            }
-
-            CronExpression expression = CronExpression.Parse(tidy, fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
-            return expression.GetNextOccurrence(DateTime.UnixEpoch) is null
+            CronExpression[] expressions = Array.ConvertAll(tidy.Split(';', StringSplitOptions.TrimEntries), CronDialects.Parse);
+            return expressions.Any(expression => expression.GetNextOccurrence(DateTime.UnixEpoch) is null)
                 ? throw new FormatException("It is never due.")
-                : new Schedule(expression, FindZone(job, zone), $"{tidy} ({zone})");
+                : new Schedule(expressions, FindZone(job, zone), $"{tidy} ({zone})");
         }
         catch (Exception exception) when (exception is FormatException or MissingSeedException)
         {
@@ -37,7 +32,7 @@ internal sealed class Schedule(CronExpression expression, TimeZoneInfo zone, str
     }
 
     /// <summary>Returns the first due time after a moment, with the offset of the zone.</summary>
-    public DateTimeOffset After(DateTimeOffset moment) => expression.GetNextOccurrence(moment, zone) ?? DateTimeOffset.MaxValue;
+    public DateTimeOffset After(DateTimeOffset moment) => expressions.Min(expression => expression.GetNextOccurrence(moment, zone)) ?? DateTimeOffset.MaxValue;
 
     private static TimeZoneInfo FindZone(string job, string timeZone)
     {

@@ -1,4 +1,5 @@
 using Gossip.Jobs.Running;
+using Gossip.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.Jobs.Schedules;
@@ -19,8 +20,19 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
     private static readonly TimeSpan FurthestAhead = TimeSpan.FromDays(1);
 
     private readonly SharedProgress _shared = new(context.Messenger, context.Name);
+    private readonly Starts _starts = new(context);
+    private CancellationToken _stopping;
 
     private DateTimeOffset Now => context.Time.GetUtcNow();
+
+    /// <summary>The node can leave before the host stops the job, or after it.</summary>
+    private bool IsStopping => _stopping.IsCancellationRequested || context.Messenger.State >= MessengerState.Draining;
+
+    public ValueTask PrepareAsync(CancellationToken stopping)
+    {
+        _stopping = stopping;
+        return _starts.AnnounceAsync();
+    }
 
     public async Task RunAsync(CancellationToken ending, CancellationToken aborting)
     {
@@ -29,6 +41,11 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
         {
             context.Log.RunInterrupted(context.Name, lost.DueTime, lost.Instance);
             await _shared.WriteAsync(progress with { LastRun = lost with { Outcome = JobOutcome.Interrupted } });
+        }
+
+        if (!ending.IsCancellationRequested && await ClaimRepeatAsync(aborting) is { } repeat)
+        {
+            await RunAsync(repeat, ending, aborting);
         }
 
         while (!ending.IsCancellationRequested)
@@ -59,10 +76,11 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
         return status with { Schedule = schedule.Text, LastRun = progress?.LastRun, NextRun = schedule.After(progress?.Reached > now ? progress.Reached : now) };
     }
 
-    /// <summary>Returns the progress. A job that is new, or has a new schedule, begins now.</summary>
+    /// <summary>Returns the progress. A new job begins at the start of its instances, and a new schedule now.</summary>
     private async ValueTask<Progress> ReadAsync()
     {
         (Progress? progress, DateTimeOffset now) = (_shared.Read(), Now);
+        DateTimeOffset beginning = progress is null ? _starts.FindFirst() : now;
         if (progress?.Reached - now > FurthestAhead)
         {
             context.Log.ClockWasAhead(context.Name, progress!.Reached);
@@ -71,11 +89,35 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
 
         if (progress?.Schedule != schedule.Text)
         {
-            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : now, progress?.LastRun);
+            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0);
             await _shared.WriteAsync(progress);
         }
 
         return progress;
+    }
+
+    /// <summary>Claims the latest run again, if it did not finish and the options allow it.</summary>
+    private async Task<JobRun?> ClaimRepeatAsync(CancellationToken aborting)
+    {
+        if (_shared.Read() is not { LastRun: { Outcome: JobOutcome.Interrupted or JobOutcome.Cancelled, DueTime: var due } } progress)
+        {
+            return null;
+        }
+
+        if (progress.Repeats >= options.MaximumRepeats)
+        {
+            context.Log.RunNotRepeated(context.Name, due, nameof(options.MaximumRepeats), options.MaximumRepeats);
+            return null;
+        }
+
+        if (Now - due > options.MaximumDelay)
+        {
+            context.Log.RunNotRepeated(context.Name, due, nameof(options.MaximumDelay), options.MaximumDelay);
+            return null;
+        }
+
+        context.Log.RunRepeated(context.Name, due, progress.Repeats + 1, options.MaximumRepeats);
+        return await AnnounceAsync(due, progress with { Repeats = progress.Repeats + 1 }, aborting);
     }
 
     /// <summary>Chooses the due time to run, and tells the other instances.</summary>
@@ -96,13 +138,13 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
             await _shared.WriteAsync(progress);
         }
 
-        if (due > now)
-        {
-            return null;
-        }
+        return due > now ? null : await AnnounceAsync(due, progress with { Reached = due, Repeats = 0 }, aborting);
+    }
 
+    private async Task<JobRun?> AnnounceAsync(DateTimeOffset due, Progress progress, CancellationToken aborting)
+    {
         var run = new JobRun(due, context.Messenger.NodeName, JobOutcome.Running, Duration: null);
-        await _shared.WriteAsync(progress with { Reached = due, LastRun = run });
+        await _shared.WriteAsync(progress with { LastRun = run });
         if (!await _shared.ExchangeAsync(aborting))
         {
             context.Log.RunUnconfirmed(context.Name, due);
@@ -115,12 +157,20 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
     private async Task RunAsync(JobRun run, CancellationToken ending, CancellationToken aborting)
     {
         long started = context.Time.GetTimestamp();
-        using var cancellation = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
+        using var cancellation = new CancellationTokenSource();
+        using var timeToFinish = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
         JobOutcome outcome = JobOutcome.Succeeded;
         try
         {
-            using CancellationTokenRegistration soon = ending.Register(() => cancellation.CancelAfter(options.TimeToFinish));
-            using CancellationTokenRegistration immediately = aborting.Register(cancellation.Cancel);
+            using CancellationTokenRegistration soon = ending.Register(() => timeToFinish.CancelAfter(options.TimeToFinish));
+            using CancellationTokenRegistration late = timeToFinish.Token.Register(() =>
+            {
+                if (!options.UsesShutdownTimeout || !IsStopping)
+                {
+                    Cancel(run, cancellation);
+                }
+            });
+            using CancellationTokenRegistration immediately = aborting.Register(() => Cancel(run, cancellation));
             await using AsyncServiceScope scope = context.Services.CreateAsyncScope();
             aborting.ThrowIfCancellationRequested();
             await ((IScheduledJob)scope.ServiceProvider.GetRequiredService(context.Definition.Type)).RunAsync(run.DueTime, cancellation.Token);
@@ -128,7 +178,6 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested || aborting.IsCancellationRequested)
         {
             outcome = JobOutcome.Cancelled;
-            context.Log.RunCancelled(context.Name, run.DueTime);
         }
         catch (Exception exception)
         {
@@ -136,16 +185,30 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
             context.Log.RunFailed(context.Name, run.DueTime, exception);
         }
 
-        // After a partition, another instance may have come further.
-        if (_shared.Read() is { } progress && progress.Reached <= run.DueTime)
+        // After a partition, another instance may have come further, or have done this run.
+        if (_shared.Read() is { } progress && (progress.LastRun == run || (progress.Reached <= run.DueTime && outcome != JobOutcome.Cancelled)))
         {
-            await _shared.WriteAsync(progress with { Reached = run.DueTime, LastRun = run with { Outcome = outcome, Duration = context.Time.GetElapsedTime(started) } });
+            await _shared.WriteAsync(progress with
+            {
+                Reached = progress.Reached > run.DueTime ? progress.Reached : run.DueTime,
+                LastRun = run with { Outcome = outcome, Duration = context.Time.GetElapsedTime(started) },
+            });
         }
 
         if (ending.IsCancellationRequested)
         {
             // The next holder would take the run for interrupted.
             await _shared.ExchangeAsync(aborting);
+        }
+    }
+
+    /// <summary>Logs first, because the process may end before the run does.</summary>
+    private void Cancel(JobRun run, CancellationTokenSource cancellation)
+    {
+        if (!cancellation.IsCancellationRequested)
+        {
+            context.Log.RunCancelled(context.Name, run.DueTime);
+            cancellation.Cancel();
         }
     }
 }

@@ -37,6 +37,13 @@ public sealed class JobSamples
         #endregion
     }
 
+    internal static void AddWithRepeats(IServiceCollection services)
+    {
+        #region job with repeats
+        services.AddScheduledJob<NightlyReport>("30 2 * * *", "Europe/Berlin", job => job.MaximumRepeats = 2);
+        #endregion
+    }
+
     #region scheduled job
     internal sealed class NightlyReport : IScheduledJob
     {

@@ -38,6 +38,13 @@ internal sealed class Instance
 
     public void Stop() => _application.Cluster.Run(StopAsync);
 
+    /// <summary>An older kind of host stops the job before the node leaves.</summary>
+    public void StopJob() => _application.Cluster.Run(() =>
+    {
+        _stopping.Cancel();
+        return _running;
+    });
+
     public async Task StopAsync()
     {
         await Node.Cluster.LeaveAsync();

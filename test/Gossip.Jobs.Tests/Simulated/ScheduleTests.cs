@@ -128,7 +128,7 @@ public sealed class ScheduleTests
     [TestCase(50, JobOutcome.Cancelled)]
     public void A_run_gets_time_to_finish_when_its_instance_stops(int seconds, JobOutcome outcome)
     {
-        using Application application = EveryMinute().With(instances: 2);
+        using Application application = EveryMinute(job => job.TimeToFinish = TimeSpan.FromSeconds(5)).With(instances: 2);
         application.Work = cancellation => application.DelayAsync(seconds, cancellation);
         application.AdvanceTo(1, 1);
 

@@ -1,0 +1,88 @@
+using System.Text.RegularExpressions;
+using Cronos;
+
+namespace Gossip.Jobs.Schedules;
+
+/// <summary>
+/// Reads a cron expression as the scheduler that it comes from does: crontab, Azure Functions, Quartz or AWS. Its form tells which one that is.
+/// If schedulers read the same text differently, it is refused.
+/// </summary>
+internal static partial class CronDialects
+{
+    private static readonly string[] Weekdays = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT", "SUN"];
+
+    /// <exception cref="FormatException">The expression is not valid, or has two meanings. The message then gives an expression for each.</exception>
+    public static CronExpression Parse(string text)
+    {
+        string bare = text.StartsWith("cron(", StringComparison.Ordinal) && text.EndsWith(')') ? text[5..^1] : text;
+        string[] fields = bare.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return fields switch
+        {
+            [['@', ..]] => Read(fields),
+            { Length: 5 } => ReadCrontab(fields),
+
+            // AWS begins with the minute, and needs a '?' as the day or the weekday. Quartz has these one field later.
+            [_, _, "?", not "?", _, not "?"] or [_, _, _, not "?", "?", not "?"] => ReadWithYear(["0", .. fields[..5]], fields),
+            { Length: 6 } => ReadWithSeconds(fields),
+            { Length: 7 } => ReadWithYear(fields[..6], fields),
+            _ => throw new FormatException($"It has {fields.Length} {(fields.Length == 1 ? "field" : "fields")}."),
+        };
+    }
+
+    private static CronExpression ReadCrontab(string[] fields)
+    {
+        CronExpression expression = Read(fields);
+        return fields is [var minute, var hour, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday]
+            ? throw new FormatException(
+                "It names a day of the month and a weekday. For days that match either, as in crontab, write "
+                + $"'{minute} {hour} {day} {month} *; {minute} {hour} * {month} {weekday}'. For days that match both, write '0 {string.Join(' ', fields)}'.")
+            : expression;
+    }
+
+    /// <summary>Quartz and Spring both have this form with a '?', and number the weekdays differently.</summary>
+    private static CronExpression ReadWithSeconds(string[] fields)
+    {
+        if (fields[3] == "?" && !HasWeekdayZero(fields[5]))
+        {
+            (string[] fromOne, string[] fromZero) = (NameWeekdays(fields, sunday: 1), NameWeekdays(fields, sunday: 0));
+            if (Read(fromOne) != Read(fromZero))
+            {
+                throw new FormatException(
+                    $"Its weekday is a number. If Sunday is 1, as in Quartz, write '{string.Join(' ', fromOne)}'. If Sunday is 0, write '{string.Join(' ', fromZero)}'.");
+            }
+        }
+
+        return Read([.. fields[..5], EndOnSaturday(fields[5])]);
+    }
+
+    private static CronExpression ReadWithYear(string[] fields, string[] written)
+    {
+        if (HasWeekdayZero(fields[5]))
+        {
+            throw new FormatException("It ends with a year, as in Quartz and AWS, where the weekdays are 1 to 7. Write SUN for Sunday.");
+        }
+
+        string[] named = NameWeekdays(fields, sunday: 1);
+        CronExpression expression = Read(named);
+        return written[^1] == "*" ? expression : throw new FormatException(
+            $"The last of its {written.Length} fields limits the year, which is not supported. Write '{string.Join(' ', named)}', and check the year in the job.");
+    }
+
+    private static CronExpression Read(string[] fields) =>
+        CronExpression.Parse(string.Join(' ', fields), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+
+    private static bool HasWeekdayZero(string field) => WeekdayNumber().Matches(field).Any(number => number.Groups[1].Value == "0");
+
+    private static string[] NameWeekdays(string[] fields, int sunday) =>
+        [.. fields[..5], EndOnSaturday(WeekdayNumber().Replace(fields[5], number => Weekdays[number.Value[^1] - '0' - sunday]))];
+
+    /// <summary>A lone L is Saturday, and a step without a range ends there. For Cronos, the week ends with a second Sunday.</summary>
+    private static string EndOnSaturday(string field) => field is "L" or "l" ? "SAT" : StepWithoutRange().Replace(field, "$1-SAT/");
+
+    /// <summary>A number that is not a step, and not the week after a '#'.</summary>
+    [GeneratedRegex("(?<![0-9/#])0?([0-7])(?![0-9])")]
+    private static partial Regex WeekdayNumber();
+
+    [GeneratedRegex("(?<=^|,)([A-Za-z]{3}|[0-6])/")]
+    private static partial Regex StepWithoutRange();
+}

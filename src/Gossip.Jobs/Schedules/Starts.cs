@@ -1,0 +1,28 @@
+using System.Globalization;
+using Gossip.Jobs.Running;
+using Gossip.Messaging;
+
+namespace Gossip.Jobs.Schedules;
+
+/// <summary>When the instances with a job have started. A job without progress begins at the first start, whichever instance gets it.</summary>
+internal sealed class Starts(JobContext context)
+{
+    /// <summary>An instance that has started this much earlier would have taken the job by now. Its clock is wrong.</summary>
+    private static readonly TimeSpan LongestLead = TimeSpan.FromMinutes(1);
+
+    private readonly ReplicatedMap<string> _map = context.Messenger.Map<string>("gossip: job starts", new ReplicatedMapOptions { Scope = MessageScope.Application });
+    private readonly string _prefix = $"{context.Name}\0";
+    private readonly long _started = context.Time.GetTimestamp();
+
+    private DateTimeOffset Own => context.Time.GetUtcNow() - context.Time.GetElapsedTime(_started);
+
+    public ValueTask AnnounceAsync() => _map.SetOwnedAsync(_prefix + context.Messenger.NodeName, Own.ToString("O", CultureInfo.InvariantCulture));
+
+    public DateTimeOffset FindFirst()
+    {
+        DateTimeOffset own = Own;
+        return _map.Where(entry => entry.Key.StartsWith(_prefix, StringComparison.Ordinal))
+            .Select(entry => DateTimeOffset.TryParseExact(entry.Value, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out DateTimeOffset start) ? start : own)
+            .Where(start => own - start <= LongestLead).Append(own).Min();
+    }
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using Gossip.Jobs.Schedules;
+
+namespace Gossip.Jobs.Tests;
+
+/// <summary>Expressions as people paste them from other schedulers. The first of January 2030 is a Tuesday.</summary>
+public sealed class CronDialectTests
+{
+    [TestCase("0 9 * * 1", "Mon 07 09:00, Mon 14 09:00, Mon 21 09:00")]
+    [TestCase("0 9 * * 5-7", "Fri 04 09:00, Sat 05 09:00, Sun 06 09:00")]
+    [TestCase("0 9 */2 * MON", "Mon 07 09:00, Mon 21 09:00, Mon 11 09:00")]
+    [TestCase("0 0 9 * * 1", "Mon 07 09:00, Mon 14 09:00, Mon 21 09:00")]
+    [TestCase("0 0 9 * * 0-7", "Tue 01 09:00, Wed 02 09:00, Thu 03 09:00")]
+    [TestCase("0 0 9 * * 5-7", "Fri 04 09:00, Sat 05 09:00, Sun 06 09:00")]
+    [TestCase("0 0 9 * * 3-7/2", "Wed 02 09:00, Fri 04 09:00, Sun 06 09:00")]
+    [TestCase("0 0 9 * * 1/2", "Wed 02 09:00, Fri 04 09:00, Mon 07 09:00")]
+    [TestCase("0 30 9 1-7 * 1", "Mon 07 09:30, Mon 04 09:30, Mon 04 09:30")]
+    [TestCase("0 0 9 * * ?", "Tue 01 09:00, Wed 02 09:00, Thu 03 09:00")]
+    [TestCase("0 0 9 ? * 0", "Sun 06 09:00, Sun 13 09:00, Sun 20 09:00")]
+    [TestCase("0 0 9 ? * */3", "Wed 02 09:00, Sat 05 09:00, Sun 06 09:00")]
+    [TestCase("0 0 9 ? * L", "Sat 05 09:00, Sat 12 09:00, Sat 19 09:00")]
+    [TestCase("0 0 9 ? * MON#2", "Mon 14 09:00, Mon 11 09:00, Mon 11 09:00")]
+    [TestCase("0 0 4 ? * * *", "Tue 01 04:00, Wed 02 04:00, Thu 03 04:00")]
+    [TestCase("0 0 9 ? * 6L *", "Fri 25 09:00, Fri 22 09:00, Fri 29 09:00")]
+    [TestCase("0 12 * * ? *", "Tue 01 12:00, Wed 02 12:00, Thu 03 12:00")]
+    [TestCase("0/15 * * * ? *", "Tue 01 00:15, Tue 01 00:30, Tue 01 00:45")]
+    [TestCase("0 9 ? * 1,7 *", "Sat 05 09:00, Sun 06 09:00, Sat 12 09:00")]
+    [TestCase("0 9 ? * 2/2 *", "Wed 02 09:00, Fri 04 09:00, Mon 07 09:00")]
+    [TestCase("cron(0 9 ? * 2#1 *)", "Mon 07 09:00, Mon 04 09:00, Mon 04 09:00")]
+    [TestCase("0 9 4,5 * *; 0 9 * * FRI", "Fri 04 09:00, Sat 05 09:00, Fri 11 09:00")]
+    public void An_expression_means_what_it_meant_in_its_scheduler(string cron, string expected) =>
+        Assert.That(FirstDueTimes(cron), Is.EqualTo(expected));
+
+    [TestCase("0 0 9 ? * 2", "0 0 9 ? * MON", "0 0 9 ? * TUE")]
+    [TestCase("0 0 9 ? * 7", "0 0 9 ? * SAT", "0 0 9 ? * SUN")]
+    [TestCase("0 0 9 ? * 2-6", "0 0 9 ? * MON-FRI", "0 0 9 ? * TUE-SAT")]
+    [TestCase("0 0 9 ? * 6L", "0 0 9 ? * FRIL", "0 0 9 ? * SATL")]
+    [TestCase("0 0 9 ? * 6#3", "0 0 9 ? * FRI#3", "0 0 9 ? * SAT#3")]
+    [TestCase("0 0 13 * FRI", "0 0 13 * *; 0 0 * * FRI", "0 0 0 13 * FRI")]
+    public void An_expression_with_two_meanings_is_refused_with_one_for_each(string cron, string first, string second)
+    {
+        Assert.That(() => FirstDueTimes(cron), Throws.ArgumentException.With.Message.Contains($"write '{first}'").And.Message.Contains($"write '{second}'"));
+        Assert.That(FirstDueTimes(first, count: 7), Is.Not.EqualTo(FirstDueTimes(second, count: 7)));
+    }
+
+    [TestCase("0 9 ? * 2 2030", "Write '0 0 9 ? * MON'")]
+    [TestCase("0 0 9 * * ? 2030-2032", "Write '0 0 9 * * ?'")]
+    [TestCase("0 9 ? * 0 *", "Write SUN")]
+    [TestCase("0 9 ? * 8 *", "Days of week")]
+    [TestCase("0 9 * * *;", "0 fields")]
+    public void What_cannot_be_kept_is_refused_with_the_cure(string cron, string cure) =>
+        Assert.That(() => FirstDueTimes(cron), Throws.ArgumentException.With.Message.Contains(cure));
+
+    private static string FirstDueTimes(string cron, int count = 3)
+    {
+        var schedule = Schedule.Parse("Report", cron, "UTC");
+        var due = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        return string.Join(", ", Enumerable.Range(0, count).Select(_ => (due = schedule.After(due)).ToString("ddd dd HH:mm", CultureInfo.InvariantCulture)));
+    }
+}
