@@ -50,12 +50,26 @@ public static class GossipRateLimitPartition
         return Get(context, name, key, own => Policy.Of(factory(own)));
     }
 
+    /// <summary>Defines a partition with a concurrency limit.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="name">The name of the limit. Limits with different names count separately.</param>
+    /// <param name="key">The user or address that is counted. Requests without one share a count.</param>
+    /// <param name="factory">Returns the options for the key. May be called for every request.</param>
+    /// <returns>The partition.</returns>
+    /// <exception cref="InvalidOperationException"><c>AddRateLimiting</c> was not called.</exception>
+    public static RateLimitPartition<string> GetConcurrencyLimiter(
+        HttpContext context, string name, string? key, Func<string, ConcurrencyLimiterOptions> factory)
+    {
+        ArgumentNullException.ThrowIfNull(factory);
+        return Get(context, name, key, own => Policy.Of(factory(own)));
+    }
+
     internal static RateLimitPartition<string> Get(HttpContext context, string name, string? key, Func<string, Policy> policy)
     {
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(name);
         SharedRateLimits limits = context.RequestServices.GetService<SharedRateLimits>() ?? throw new InvalidOperationException(
             $"The rate limit '{name}' counts for all instances, which needs a service. Add it: services.AddGossip(...).AddRateLimiting().");
-        return new RateLimitPartition<string>($"{name}\0{key}", partition => limits.Create(partition, policy(key ?? "")));
+        return new RateLimitPartition<string>($"{name}\0{key}", partition => limits.Create(partition, policy(key ?? ""), isPartition: true));
     }
 }

@@ -47,6 +47,19 @@ public static class GossipRateLimiterOptionsExtensions
         Action<TokenBucketRateLimiterOptions> configureOptions,
         Func<HttpContext, string?>? partitionBy = null) => Add(options, policyName, Policy.Of(Configure(configureOptions)), partitionBy);
 
+    /// <summary>Adds a policy that limits the concurrent requests of all instances.</summary>
+    /// <param name="options">The options of the middleware.</param>
+    /// <param name="policyName">The name of the policy.</param>
+    /// <param name="configureOptions">Sets the limit.</param>
+    /// <param name="partitionBy">Returns the user or address of a request, if each has its own limit. Requests without one share a limit.</param>
+    /// <returns>The options of the middleware.</returns>
+    /// <exception cref="ArgumentException">An option is not valid, or a policy has this name already.</exception>
+    public static RateLimiterOptions AddGossipConcurrencyLimiter(
+        this RateLimiterOptions options,
+        string policyName,
+        Action<ConcurrencyLimiterOptions> configureOptions,
+        Func<HttpContext, string?>? partitionBy = null) => Add(options, policyName, Policy.Of(Configure(configureOptions)), partitionBy);
+
     private static T Configure<T>(Action<T> configureOptions)
         where T : new()
     {

@@ -41,9 +41,10 @@ public static class GossipRateLimitingExtensions
             provider.GetRequiredService<IOptions<SharedRateLimitOptions>>().Value,
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster),
             provider.GetRequiredService<ILogger<SharedRateLimits>>()));
-        services.AddSingleton(provider => new SharedRateLimits(provider.GetRequiredService<Participant>()));
+        var request = new CurrentRequest();
+        services.AddSingleton(provider => new SharedRateLimits(provider.GetRequiredService<Participant>(), request));
         services.AddHostedService<ParticipantHost>();
-        services.PostConfigure<RateLimiterOptions>(options => options.GlobalLimiter = options.GlobalLimiter is { } global ? new AskedOnce(global) : null);
+        services.PostConfigure<RateLimiterOptions>(options => options.GlobalLimiter = new AskedOnce(options.GlobalLimiter, request));
         return builder;
     }
 }

@@ -176,14 +176,17 @@ public sealed class ContractTests(Maker maker, Kind kind) : IDisposable
     }
 
     [Test]
-    public void Only_the_frameworks_limiters_have_statistics_and_end_when_disposed()
+    public void A_disposal_refuses_the_queue_and_later_calls_throw()
     {
         Create(limit: 1, queue: 1);
         Task<RateLimitLease>[] requests = [Acquire(1), Acquire(1)];
 
-        Assert.That(_limiter.GetStatistics(), _instances is null ? Is.Not.Null : Is.Null);
+        Assert.That(_limiter.GetStatistics()!.CurrentQueuedCount, Is.EqualTo(1));
         _limiter.Dispose();
-        Assert.That(States(requests), Is.EqualTo(_instances is null ? "granted refused" : "granted waiting"));
+        _instances?.Advance(0.02);
+        Assert.That(States(requests), Is.EqualTo("granted refused"));
+        Assert.That(() => _limiter.AcquireAsync().AsTask(), Throws.TypeOf<ObjectDisposedException>());
+        Assert.That(() => _limiter.GetStatistics(), Throws.TypeOf<ObjectDisposedException>());
     }
 
     private static string States(params Task<RateLimitLease>[] requests) => string.Join(' ', requests.Select(request =>

@@ -140,8 +140,9 @@ public sealed class CountTableTests
     }
 
     [Test]
-    public void Fields_of_a_later_version_are_ignored() =>
-        Assert.That(Messages.ReadDecisions([0x92, 0x92, 0, 0xA1, 0x41, 0x91, 7]), Is.EqualTo(new[] { Decision.Granted, new Decision(TimeSpan.FromTicks(7)) }));
+    public void Fields_of_a_later_version_are_ignored() => Assert.That(
+        Messages.ReadDecisions([0x92, 0x94, 0, 2, 3, 0xA1, 0x41, 0x91, 7]),
+        Is.EqualTo(new[] { new Decision(TimeSpan.Zero, new Usage(2, TimeSpan.FromTicks(3))), new Decision(TimeSpan.FromTicks(7)) }));
 
     private static Rule Fixed(int limit, TimeSpan window) => Rule.Of(new FixedWindowRateLimiterOptions { PermitLimit = limit, Window = window });
 

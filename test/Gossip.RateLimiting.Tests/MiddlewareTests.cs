@@ -17,6 +17,7 @@ public sealed class MiddlewareTests : IAsyncDisposable
     private readonly HostFixture _fixture = new();
     private readonly List<(IHost Host, RequestDelegate Pipeline)> _instances = [];
     private readonly string _name = $"{Guid.NewGuid():N}";
+    private RequestDelegate _page = _ => Task.CompletedTask;
     private int _started;
 
     public ValueTask DisposeAsync() => _fixture.DisposeAsync();
@@ -60,6 +61,75 @@ public sealed class MiddlewareTests : IAsyncDisposable
             _ => RateLimitPartition.GetFixedWindowLimiter(0, _ => new() { PermitLimit = 20, Window = TimeSpan.FromDays(1) })));
 
         Assert.That(await SendAsync(40), Is.EqualTo(20));
+    }
+
+    [Test]
+    public async Task Each_member_of_a_chain_counts_a_request_once([Values] bool sharedFirst, [Values] bool asGlobal, [Values(20, 40)] int local)
+    {
+        await StartAsync(1, limiters =>
+        {
+            RateLimitPartition<int> Chain(HttpContext context) => RateLimitPartition.Get(0, _ =>
+            {
+                RateLimiter shared = context.RequestServices.GetRequiredService<SharedRateLimits>().CreateFixedWindowLimiter("quota", VirtualInstances.ThirtyAnHour);
+                RateLimiter own = new FixedWindowRateLimiter(new() { PermitLimit = local, Window = TimeSpan.FromDays(1) });
+                return sharedFirst ? RateLimiter.CreateChained(shared, own) : RateLimiter.CreateChained(own, shared);
+            });
+            limiters.AddPolicy("api", Chain).GlobalLimiter = asGlobal ? PartitionedRateLimiter.Create<HttpContext, int>(Chain) : null;
+        });
+
+        Assert.That(await SendAsync(50, asGlobal ? null : "api"), Is.EqualTo(Math.Min(local, 30)));
+    }
+
+    [Test]
+    public async Task A_chain_is_not_idle_while_its_concurrency_limit_is_in_use()
+    {
+        await StartAsync(1, limiters => RateLimitSamples.AddChain(limiters));
+        SharedRateLimits limits = _instances[0].Host.Services.GetRequiredService<SharedRateLimits>();
+        using RateLimiter chain = RateLimiter.CreateChained(
+            limits.CreateFixedWindowLimiter("quota", VirtualInstances.ThirtyAnHour), new ConcurrencyLimiter(new() { PermitLimit = 1 }));
+
+        using RateLimitLease lease = await chain.AcquireAsync();
+
+        Assert.That((lease.IsAcquired, chain.IdleDuration), Is.EqualTo((true, (TimeSpan?)null)));
+        Assert.That(await SendAsync(120, "export"), Is.EqualTo(100));
+    }
+
+    [Test]
+    public async Task A_concurrency_policy_admits_two_requests_on_three_hosts()
+    {
+        var finish = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _page = _ => finish.Task;
+        await StartAsync(3, RateLimitSamples.AddConcurrencyLimit);
+        Task<HttpContext>[] requests = [.. Enumerable.Range(0, 15).Select(request => RequestAsync(request, "reports"))];
+
+        await Eventually.Async(() => requests.Count(request => request.IsCompleted) >= 13);
+        finish.SetResult();
+
+        Assert.That((await Task.WhenAll(requests)).Count(context => context.Response.StatusCode == StatusCodes.Status200OK), Is.EqualTo(2));
+        await Eventually.Async(async () => await SendAsync(3, "reports") == 3);
+    }
+
+    [Test]
+    public async Task The_headers_show_the_tightest_limit_and_a_refusal_says_when_to_retry()
+    {
+        _page = context =>
+        {
+            RateLimitSamples.WriteHeaders(context);
+            return Task.CompletedTask;
+        };
+        await StartAsync(2, limiters =>
+        {
+            RateLimitSamples.AddGlobalLimit(limiters.AddGossipFixedWindowLimiter("api", own => (own.PermitLimit, own.Window) = (2, TimeSpan.FromDays(1))));
+            RateLimitSamples.AddRejection(limiters);
+        });
+
+        HttpContext[] answers = [await RequestAsync(0, "api"), await RequestAsync(1, "api"), await RequestAsync(0, "api"), await RequestAsync(1, null)];
+
+        Assert.That(
+            answers.Select(answer => answer.Response).Select(response => $"{response.StatusCode}: {response.Headers["X-RateLimit-Remaining"]} of {response.Headers["X-RateLimit-Limit"]}"),
+            Is.EqualTo(new[] { "200: 1 of 2", "200: 0 of 2", "429: 0 of 2", "200: 996 of 1000" }));
+        Assert.That($"{answers[0].Response.Headers["X-RateLimit-Reset"]}", Is.EqualTo("86400"));
+        Assert.That(answers[2].Response.Headers.RetryAfter, Is.Not.Empty.And.EqualTo(answers[2].Response.Headers["X-RateLimit-Reset"]));
     }
 
     [Test]
@@ -154,7 +224,7 @@ public sealed class MiddlewareTests : IAsyncDisposable
                 options.Seeds = [.. _instances.Select(instance => $"{instance.Host.Cluster().LocalMember.EndPoint}")];
             }).AddMessaging(options => options.StartTimeout = options.FlushTimeout = Patience.Limit).AddRateLimiting(options => options.Timeout = Patience.Limit));
             IApplicationBuilder application = new ApplicationBuilder(host.Services).UseRateLimiter();
-            application.Run(_ => Task.CompletedTask);
+            application.Run(_page);
             _instances.Add((host, application.Build()));
         }
     }
@@ -165,14 +235,19 @@ public sealed class MiddlewareTests : IAsyncDisposable
         int admitted = 0;
         for (int request = 0; request < requests; request++)
         {
-            (IHost host, RequestDelegate pipeline) = _instances[request % _instances.Count];
-            var context = new DefaultHttpContext { RequestServices = host.Services };
-            context.Connection.RemoteIpAddress = from is null ? null : IPAddress.Parse(from);
-            context.SetEndpoint(policy is null ? null : new Endpoint(null, new EndpointMetadataCollection(new EnableRateLimitingAttribute(policy)), policy));
-            await pipeline(context);
-            admitted += context.Response.StatusCode == StatusCodes.Status200OK ? 1 : 0;
+            admitted += (await RequestAsync(request, policy, from)).Response.StatusCode == StatusCodes.Status200OK ? 1 : 0;
         }
 
         return admitted;
+    }
+
+    private async Task<HttpContext> RequestAsync(int request, string? policy, string? from = null)
+    {
+        (IHost host, RequestDelegate pipeline) = _instances[request % _instances.Count];
+        var context = new DefaultHttpContext { RequestServices = host.Services };
+        context.Connection.RemoteIpAddress = from is null ? null : IPAddress.Parse(from);
+        context.SetEndpoint(policy is null ? null : new Endpoint(null, new EndpointMetadataCollection(new EnableRateLimitingAttribute(policy)), policy));
+        await pipeline(context);
+        return context;
     }
 }

@@ -1,5 +1,6 @@
 using System.Threading.RateLimiting;
 using Gossip.Messaging;
+using Gossip.RateLimiting.Counting;
 using Gossip.RateLimiting.Sharing;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
@@ -91,8 +92,8 @@ public sealed class SharingTests
     public void A_window_ends_on_time_after_it_has_moved_to_an_instance_with_another_clock()
     {
         using var instances = new VirtualInstances(1);
-        RateLimiter Limiter() => instances[0].Limits.CreateSlidingWindowLimiter(
-            "key", new SlidingWindowRateLimiterOptions { PermitLimit = 3, Window = TimeSpan.FromSeconds(60), SegmentsPerWindow = 6 });
+        var options = new SlidingWindowRateLimiterOptions { PermitLimit = 3, Window = TimeSpan.FromSeconds(60), SegmentsPerWindow = 6 };
+        RateLimiter Limiter() => instances[0].Limits.CreateSlidingWindowLimiter("key", options);
         TimeSpan began = instances.Cluster.Elapsed;
         instances.Cluster.Run(async () => await Limiter().AcquireAsync(1));
         instances.Advance(25);
@@ -100,8 +101,10 @@ public sealed class SharingTests
         instances.Start(clockOffset: TimeSpan.FromSeconds(20));
         instances.Stop(instances[0]);
 
+        // A lease has only whole seconds.
+        Rule rule = Rule.Of(options);
         double FreeAt(int permits) => instances.Cluster.Run(async () =>
-            (await Limiter().AcquireAsync(permits)).TryGetMetadata(MetadataName.RetryAfter, out TimeSpan wait) ? (instances.Cluster.Elapsed + wait - began).TotalSeconds : 0);
+            ((await instances[0].Participant.Decider.DecideAsync(new Question(Key.Of("key", rule.Pace), rule, permits))).RetryAfter + instances.Cluster.Elapsed - began).TotalSeconds);
         Assert.That(new[] { FreeAt(1), FreeAt(2) }, Is.EqualTo(new[] { 60.0, 80.0 }).Within(0.01));
     }
 

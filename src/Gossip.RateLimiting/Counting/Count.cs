@@ -47,13 +47,14 @@ internal struct Count(Pace pace, long start, double used, int[]? segments)
         double missing = Used + Math.Max(permits, 1) - limit;
         if (missing > 0)
         {
-            // The conversion saturates.
-            return new Decision(TimeSpan.FromTicks(Math.Max(1, (long)((PeriodsToReturn(missing) * Pace.Period) - (now - Start)))));
+            return new Decision(TimeToReturn(missing, now), Describe(limit, now));
         }
 
         Add(permits);
-        return Decision.Granted;
+        return new Decision(TimeSpan.Zero, Describe(limit, now));
     }
+
+    public readonly Usage Describe(int limit, long now) => new((int)Math.Max(0, limit - Used), Used > 0 ? TimeToReturn(Used, now) : TimeSpan.Zero);
 
     /// <summary>Takes the permits, whatever the limit is.</summary>
     public void Add(int permits) => Add(permits, ^1);
@@ -79,6 +80,10 @@ internal struct Count(Pace pace, long start, double used, int[]? segments)
         Used += permits;
         Segments?[segment] = int.CreateSaturating((long)Segments[segment] + permits);
     }
+
+    /// <summary>The conversion saturates.</summary>
+    private readonly TimeSpan TimeToReturn(double permits, long now) =>
+        TimeSpan.FromTicks(Math.Max(1, (long)((PeriodsToReturn(permits) * Pace.Period) - (now - Start))));
 
     private readonly double PeriodsToReturn(double permits)
     {

@@ -4,9 +4,16 @@ namespace Gossip.RateLimiting.Counting;
 
 /// <summary>How many permits a key may use, and when they come back.</summary>
 /// <param name="Limit">The most permits that can be in use.</param>
-/// <param name="Pace">When they come back.</param>
+/// <param name="Pace">When they come back; the default for a concurrency limit.</param>
 internal readonly record struct Rule(int Limit, Pace Pace)
 {
+    public bool IsConcurrency => Pace == default;
+
+    /// <summary>How long it takes until all permits of a full count are back. The conversion saturates.</summary>
+    public TimeSpan LongestReset => TimeSpan.FromTicks((long)(Math.Max(Math.Max(1, Pace.Segments), Math.Ceiling(Limit / Pace.Refill)) * Pace.Period));
+
+    public static Rule Of(ConcurrencyLimiterOptions options) => new(Positive(options.PermitLimit, nameof(options.PermitLimit)), default);
+
     public static Rule Of(FixedWindowRateLimiterOptions options) => new(
         Positive(options.PermitLimit, nameof(options.PermitLimit)),
         new Pace(Ticks(options.Window, nameof(options.Window)), Pace.Everything, Segments: 0));

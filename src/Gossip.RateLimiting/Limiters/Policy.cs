@@ -8,6 +8,12 @@ internal sealed record Policy(Rule Rule, int QueueLimit, QueueProcessingOrder Or
 {
     public int QueueLimit { get; } = QueueLimit >= 0 ? QueueLimit : throw new ArgumentException($"QueueLimit is {QueueLimit}. Set it to 0 or more.");
 
+    public static Policy Of(ConcurrencyLimiterOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return new Policy(Rule.Of(options), options.QueueLimit, options.QueueProcessingOrder);
+    }
+
     public static Policy Of(FixedWindowRateLimiterOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

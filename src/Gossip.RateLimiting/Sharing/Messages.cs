@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Buffers.Binary;
+using Gossip.RateLimiting.Concurrency;
 using Gossip.RateLimiting.Counting;
 using MessagePack;
 
@@ -12,6 +14,8 @@ internal static class Messages
 {
     /// <summary>No period lasts longer, in ticks: 1,000 years.</summary>
     private const long OldestStart = -365_000 * TimeSpan.TicksPerDay;
+
+    private const int ReportHeadLength = 2 * sizeof(long);
 
     private delegate void ItemWriter<T>(ref MessagePackWriter writer, T item);
 
@@ -32,15 +36,67 @@ internal static class Messages
         return question;
     });
 
-    public static byte[] Write(IReadOnlyCollection<Decision> decisions) =>
-        Write(decisions, fields: 1, static (ref writer, decision) => writer.Write(decision.RetryAfter.Ticks));
-
-    public static List<Decision> ReadDecisions(byte[] message) => Read(message, fields: 1, static (ref reader) =>
+    public static byte[] Write(IReadOnlyCollection<Decision> decisions) => Write(decisions, fields: 3, static (ref writer, decision) =>
     {
-        long ticks = reader.ReadInt64();
-        Check(ticks >= 0);
-        return new Decision(TimeSpan.FromTicks(ticks));
+        writer.Write(decision.RetryAfter.Ticks);
+        writer.Write(decision.Usage?.Remaining ?? -1);
+        writer.Write(decision.Usage?.ResetAfter.Ticks ?? 0);
     });
+
+    /// <summary>An earlier version sends only the first field. An instance that passes its answer on sends -1 as the second.</summary>
+    public static List<Decision> ReadDecisions(byte[] message) => Read(
+        message,
+        fields: 3,
+        static (ref reader) =>
+        {
+            (long wait, int remaining, long reset) = (reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt64());
+            Check(wait >= 0 && remaining >= -1 && reset >= 0);
+            return new Decision(TimeSpan.FromTicks(wait), remaining < 0 ? null : new Usage(remaining, TimeSpan.FromTicks(reset)));
+        },
+        readFirstField: static (ref reader) =>
+        {
+            long wait = reader.ReadInt64();
+            Check(wait >= 0);
+            return new Decision(TimeSpan.FromTicks(wait));
+        });
+
+    /// <summary>Two numbers, and then items. One with the limit 0 tells the permits that are held.</summary>
+    public static byte[] Write(Report report)
+    {
+        Question[] items = [.. report.Held.Select(held => new Question(held.Key, default, held.Value)), .. report.Questions];
+        byte[] head = new byte[ReportHeadLength];
+        BinaryPrimitives.WriteInt64LittleEndian(head, report.Since);
+        BinaryPrimitives.WriteInt64LittleEndian(head.AsSpan(sizeof(long)), report.Number);
+        return [.. head, .. Write(items, fields: 5, static (ref writer, item) =>
+        {
+            writer.Write(item.Key.High);
+            writer.Write(item.Key.Low);
+            writer.Write(item.Rule.Limit);
+            writer.Write(item.Permits);
+            writer.Write(item.Waits);
+        })];
+    }
+
+    public static Report ReadReport(byte[] message)
+    {
+        Check(message.Length > ReportHeadLength);
+        var report = new Report(BinaryPrimitives.ReadInt64LittleEndian(message), BinaryPrimitives.ReadInt64LittleEndian(message.AsSpan(sizeof(long))), [], []);
+        foreach (Question item in Read(message[ReportHeadLength..], fields: 5, static (ref reader) =>
+            new Question(new Key(reader.ReadUInt64(), reader.ReadUInt64()), new Rule(reader.ReadInt32(), default), reader.ReadInt32()) { Waits = reader.ReadBoolean() }))
+        {
+            Check(item.Rule.Limit >= 0 && item.Permits >= 0);
+            if (item.Rule.Limit == 0)
+            {
+                Check(report.Held.TryAdd(item.Key, item.Permits));
+            }
+            else
+            {
+                report.Questions.Add(item);
+            }
+        }
+
+        return report;
+    }
 
     public static byte[] Write(IReadOnlyCollection<(Key Key, Count Count)> counts) => Write(counts, fields: 8, static (ref writer, item) =>
     {
@@ -100,7 +156,7 @@ internal static class Messages
         return output.WrittenSpan.ToArray();
     }
 
-    private static List<T> Read<T>(byte[] message, int fields, ItemReader<T> read)
+    private static List<T> Read<T>(byte[] message, int fields, ItemReader<T> read, ItemReader<T>? readFirstField = null)
     {
         try
         {
@@ -109,6 +165,12 @@ internal static class Messages
             for (int left = reader.ReadArrayHeader(); left > 0; left--)
             {
                 int unknown = reader.ReadArrayHeader() - fields;
+                if (unknown == 1 - fields && readFirstField is not null)
+                {
+                    items.Add(readFirstField(ref reader));
+                    continue;
+                }
+
                 Check(unknown >= 0);
                 items.Add(read(ref reader));
                 for (; unknown > 0; unknown--)

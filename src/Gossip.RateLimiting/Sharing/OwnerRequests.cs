@@ -15,12 +15,14 @@ internal enum Outcome
     Failed,
 }
 
-/// <summary>The two requests that instances send to the owner. An empty answer says that the instance has retired.</summary>
+/// <summary>The requests that instances send to the owner. An empty answer says that the instance has retired, or cannot decide yet.</summary>
 internal sealed class OwnerRequests(Messenger messenger)
 {
     public Request<byte[], byte[]> Questions { get; } = messenger.Request<byte[], byte[]>("gossip: rate limit questions", MessageScope.Application);
 
     public Request<byte[], byte[]> Counts { get; } = messenger.Request<byte[], byte[]>("gossip: rate limit counts", MessageScope.Application);
+
+    public Request<byte[], byte[]> Holdings { get; } = messenger.Request<byte[], byte[]>("gossip: held permits", MessageScope.Application);
 
     /// <summary>Sends a request whose answer has this many decisions.</summary>
     public async ValueTask<(Outcome Outcome, List<Decision>? Decisions)> SendAsync(

@@ -1,6 +1,6 @@
-using System.Buffers.Binary;
 using System.Diagnostics.Metrics;
 using Gossip.Messaging;
+using Gossip.RateLimiting.Concurrency;
 using Gossip.RateLimiting.Counting;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +8,8 @@ namespace Gossip.RateLimiting.Sharing;
 
 /// <summary>
 /// Connects a <see cref="Sharing.Decider"/> with the other instances. Each lists itself in a replicated map when it starts, answers requests, and
-/// hands its counts over before it stops.
+/// hands its counts over before it stops. A <see cref="Concurrency.Holder"/> has a list of its own: earlier versions have none, and
+/// an instance that stops holds permits until its last request has ended.
 /// </summary>
 internal sealed class Participant : IAsyncDisposable
 {
@@ -16,7 +17,7 @@ internal sealed class Participant : IAsyncDisposable
     private readonly TimeSpan _timeToHandOver;
     private readonly CancellationTokenSource _ending = new();
     private readonly Messenger _messenger;
-    private readonly ReplicatedMap<byte[]> _listed;
+    private readonly InstanceList _listed;
     private readonly Meter _meter;
     private readonly Task[] _loops;
     private readonly Lazy<Task> _retiring;
@@ -30,20 +31,26 @@ internal sealed class Participant : IAsyncDisposable
         options.Validate();
         (_messenger, Time) = (messenger, node.TimeProvider);
         _timeToHandOver = TimeSpan.FromSeconds(Math.Max(2, options.Timeout.TotalSeconds));
-        _listed = messenger.Map<byte[]>("gossip: rate limits", new ReplicatedMapOptions { Scope = MessageScope.Application });
         Decider = new Decider(messenger.NodeName, options, Time, logger);
-        _meter = RateLimitMetrics.Create(node, Decider);
+        Holder = new Holder(messenger.NodeName, options, Time, logger);
+        _listed = new InstanceList(messenger, "gossip: rate limits", Decider.Change);
+        var holders = new InstanceList(messenger, "gossip: concurrency limits", Holder.Change);
+        _meter = RateLimitMetrics.Create(node, Decider, Holder);
         _retiring = new Lazy<Task>(HandOverAsync);
 
         // The answers end with the messenger.
         var requests = new OwnerRequests(messenger);
         requests.Questions.Answer((message, sender, _) => AnswerQuestionsAsync(message, sender));
         requests.Counts.Answer((message, sender, _) => new(TakeCounts(message, sender)));
+        requests.Holdings.Answer((message, sender, _) => new(Holder.Take(sender.Name, Messages.ReadReport(message)) is { } decisions ? Messages.Write(decisions) : []));
+        messenger.LoadBeforeReady("the instances that share concurrency limits", timeout => holders.EnrolAsync(Time, timeout));
         messenger.LoadBeforeReady("the instances that share rate limits", timeout => EnrolAsync(requests, timeout));
-        _loops = [Decider.RunAsync(requests), FollowListAsync(_ending.Token)];
+        _loops = [Decider.RunAsync(requests), _listed.FollowAsync(_ending.Token), Holder.RunAsync(requests, _ending.Token), holders.FollowAsync(_ending.Token)];
     }
 
     public Decider Decider { get; }
+
+    public Holder Holder { get; }
 
     public TimeProvider Time { get; }
 
@@ -63,24 +70,7 @@ internal sealed class Participant : IAsyncDisposable
 
     private async Task EnrolAsync(OwnerRequests requests, CancellationToken timeout)
     {
-        byte[] since = new byte[sizeof(long)];
-        Instance? owner = null;
-        try
-        {
-            await _listed.WaitUntilLoadedAsync(timeout);
-        }
-        finally
-        {
-            Decider.Change(roster =>
-            {
-                ReadList(roster);
-                BinaryPrimitives.WriteInt64LittleEndian(since, roster.Enrol(Time.GetUtcNow()));
-                owner = roster.Owner;
-            });
-            await _listed.SetOwnedAsync(_messenger.NodeName, since, CancellationToken.None);
-        }
-
-        if (owner is not null)
+        if (await _listed.EnrolAsync(Time, timeout) is { } owner)
         {
             // The first question runs code that is not compiled yet, on both sides. That must not count as a silence.
             var nothing = new Question(default, new Rule(1, new Pace(1, Pace.Everything, 0)), Permits: 0);
@@ -101,24 +91,6 @@ internal sealed class Participant : IAsyncDisposable
             return; // a silent member learns it when it answers again
         }
     }
-
-    private async Task FollowListAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await foreach (MapChange<byte[]> _ in _listed.WatchAsync(cancellationToken))
-            {
-                Decider.Change(ReadList);
-            }
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
-        {
-            return; // this instance or its messenger has stopped
-        }
-    }
-
-    private void ReadList(Roster roster) => roster.Update(
-        _listed.Where(entry => entry.Value.Length >= sizeof(long)).Select(entry => new Instance(entry.Key, BinaryPrimitives.ReadInt64LittleEndian(entry.Value))));
 
     /// <summary>An instance that is not the owner asks the owner in turn: the sender may have no link with it.</summary>
     private async ValueTask<byte[]> AnswerQuestionsAsync(byte[] message, Member sender)
@@ -159,7 +131,7 @@ internal sealed class Participant : IAsyncDisposable
             // The owner holds questions back meanwhile, so that none reaches the next owner before the counts do.
             Decider.Change(roster =>
             {
-                ReadList(roster);
+                _listed.Read(roster);
                 _turnsAway = roster.Owner is null ? handedOver.Task : Task.CompletedTask;
             });
             Decider.Retire(handedOver);
@@ -168,7 +140,7 @@ internal sealed class Participant : IAsyncDisposable
 
         try
         {
-            await _listed.RemoveAsync(_messenger.NodeName, _ending.Token);
+            await _listed.LeaveAsync(_ending.Token);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {

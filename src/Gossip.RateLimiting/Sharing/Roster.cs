@@ -19,6 +19,12 @@ internal sealed class Roster(string name)
     /// <summary>The instance that counts, or <see langword="null"/> for this one.</summary>
     public Instance? Owner { get; private set; }
 
+    /// <summary>The other instances that are listed.</summary>
+    public IReadOnlyCollection<Instance> Others => _others;
+
+    /// <summary>The <see cref="Instance.Since"/> of this instance.</summary>
+    public long Since => _since;
+
     /// <summary>The number of instances that serve requests, with this one.</summary>
     public int Size => _others.Length + 1;
 
