@@ -126,7 +126,8 @@ public sealed class MiddlewareTests : IAsyncDisposable
         HttpContext[] answers = [await RequestAsync(0, "api"), await RequestAsync(1, "api"), await RequestAsync(0, "api"), await RequestAsync(1, null)];
 
         Assert.That(
-            answers.Select(answer => answer.Response).Select(response => $"{response.StatusCode}: {response.Headers["X-RateLimit-Remaining"]} of {response.Headers["X-RateLimit-Limit"]}"),
+            answers.Select(answer => answer.Response)
+                .Select(response => $"{response.StatusCode}: {response.Headers["X-RateLimit-Remaining"]} of {response.Headers["X-RateLimit-Limit"]}"),
             Is.EqualTo(new[] { "200: 1 of 2", "200: 0 of 2", "429: 0 of 2", "200: 996 of 1000" }));
         Assert.That($"{answers[0].Response.Headers["X-RateLimit-Reset"]}", Is.EqualTo("86400"));
         Assert.That(answers[2].Response.Headers.RetryAfter, Is.Not.Empty.And.EqualTo(answers[2].Response.Headers["X-RateLimit-Reset"]));

@@ -104,7 +104,10 @@ public sealed class SharingTests
         // A lease has only whole seconds.
         Rule rule = Rule.Of(options);
         double FreeAt(int permits) => instances.Cluster.Run(async () =>
-            ((await instances[0].Participant.Decider.DecideAsync(new Question(Key.Of("key", rule.Pace), rule, permits))).RetryAfter + instances.Cluster.Elapsed - began).TotalSeconds);
+        {
+            Decision decision = await instances[0].Participant.Decider.DecideAsync(new Question(Key.Of("key", rule.Pace), rule, permits));
+            return (instances.Cluster.Elapsed + decision.RetryAfter - began).TotalSeconds;
+        });
         Assert.That(new[] { FreeAt(1), FreeAt(2) }, Is.EqualTo(new[] { 60.0, 80.0 }).Within(0.01));
     }
 
