@@ -9,8 +9,7 @@ namespace Gossip.Caching.Hybrid;
 /// <summary>A <see cref="HybridCache"/> that announces what is removed from it, and removes what other instances announce.</summary>
 internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisposable
 {
-    /// <summary>What <see cref="HybridCache"/> takes for all tags, also for entries without any.</summary>
-    private const string AllTags = "*";
+    private const string AllTags = FrameworkCheck.AllTags;
 
     private readonly HybridCache _cache;
     private readonly IMemoryCache _local;
@@ -20,6 +19,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     private readonly string _tagsTopic;
     private readonly Invalidations _invalidations = new(AllTags);
     private readonly LoadGuard _loads;
+    private readonly SplitLoads _splitLoads;
     private readonly Announcer _announcer;
     private readonly NoticeListener _listener;
 
@@ -39,6 +39,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         _keysTopic = Notice.TopicFor($"Microsoft.Extensions.Caching.Hybrid/keys{suffix}");
         _tagsTopic = Notice.TopicFor($"Microsoft.Extensions.Caching.Hybrid/tags{suffix}");
         _loads = new LoadGuard(cache, local, _invalidations);
+        _splitLoads = new SplitLoads(cache, local, _invalidations);
         _announcer = new Announcer(messenger, new Notice(_tagsTopic, NameFormat.Write(AllTags)), logger);
         _listener = new NoticeListener(messenger, [_keysTopic, _tagsTopic], this, logger);
     }
@@ -54,13 +55,25 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     {
         // The tags are looked at again after the load, and a sequence may be good for one pass only.
         tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
-        return _loads.GetOrCreateAsync(new LoadGuard.Read<TState, T>(key, state, factory, options, tags), cancellationToken);
+        long began = _invalidations.Count;
+        ValueTask<T> reading = _loads.GetOrCreateAsync(new LoadGuard.Read<TState, T>(key, state, factory, options, tags), cancellationToken);
+        if (SplitLoads.IsFirstHalf<TState>(options))
+        {
+            _splitLoads.Remember(new SplitLoads.Load(key, tags, began));
+        }
+
+        return reading;
     }
 
     /// <inheritdoc />
     public override ValueTask SetAsync<T>(
         string key, T value, HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
+        if (_splitLoads.Current is { } load && load.Key == key)
+        {
+            return _splitLoads.StoreAsync(load, value, options, cancellationToken);
+        }
+
         // Invalid tags are refused before anything changes.
         ValueTask setting = _cache.SetAsync(key, value, options, tags, cancellationToken);
         return _includeSet && key is not null ? ChangeAsync(() => setting, _keysTopic, key) : setting;
@@ -71,9 +84,17 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         key is null ? _cache.RemoveAsync(key!, cancellationToken) : ChangeAsync(() => _cache.RemoveAsync(key, cancellationToken), _keysTopic, key);
 
     /// <inheritdoc />
-    public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default) => string.IsNullOrWhiteSpace(tag)
-        ? _cache.RemoveByTagAsync(tag, cancellationToken)
-        : ChangeAsync(() => _cache.RemoveByTagAsync(tag, cancellationToken), _tagsTopic, tag);
+    public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
+    {
+        if (string.IsNullOrWhiteSpace(tag))
+        {
+            return _cache.RemoveByTagAsync(tag, cancellationToken);
+        }
+
+        // The framework dates a split load by its second half, and would take its value for newer than this.
+        _invalidations.AddTag(tag);
+        return ChangeAsync(() => _cache.RemoveByTagAsync(tag, cancellationToken), _tagsTopic, tag);
+    }
 
     /// <inheritdoc />
     public ValueTask DisposeAsync()
@@ -122,16 +143,21 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         }
     }
 
+    private ValueTask InvalidateHereAsync(string tag)
+    {
+        _invalidations.AddTag(tag);
+        return InvalidateLocallyAsync(_cache, tag);
+    }
+
     /// <summary>
     /// The framework invalidates a tag locally, and then passes the token to the second level. A cancelled one leaves out that write: the sender has
     /// made it, and a second level that hangs would hold up later notices.
     /// </summary>
-    private async ValueTask InvalidateHereAsync(string tag)
+    internal static async ValueTask InvalidateLocallyAsync(HybridCache cache, string tag)
     {
-        _invalidations.AddTag(tag);
         try
         {
-            await _cache.RemoveByTagAsync(tag, new CancellationToken(canceled: true)).ConfigureAwait(false);
+            await cache.RemoveByTagAsync(tag, new CancellationToken(canceled: true)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

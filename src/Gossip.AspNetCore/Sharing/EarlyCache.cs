@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gossip.Caching.Hybrid;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
@@ -12,9 +13,6 @@ namespace Gossip.AspNetCore.Sharing;
 /// </summary>
 internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider time) : IBufferDistributedCache
 {
-    /// <summary>Begins the keys under which <c>HybridCache</c> notes when a tag was invalidated.</summary>
-    private const string TagPrefix = "__MSFT_HCT__";
-
     private readonly Lock _gate = new();
 
     /// <summary>The last change of each key; <see langword="null"/> from the start on.</summary>
@@ -105,7 +103,7 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
         }
 
         // HybridCache would remember a miss as "never invalidated". It takes an exception as "invalidated now".
-        return !_isStarting && (key.StartsWith(TagPrefix, StringComparison.Ordinal)
+        return !_isStarting && (key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal)
             ? throw new MapBehindException("What other instances have invalidated is unknown before the host starts.")
             : true);
     }

@@ -1,0 +1,100 @@
+using System.Reflection;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.Caching.Hybrid;
+
+/// <summary>
+/// Keeps the host from starting if the framework's cache has lost a behaviour that Gossip relies on and that the framework does not promise.
+/// The application chooses the version of that package, and would otherwise serve stale values without a sign.
+/// </summary>
+/// <param name="services">The services of the application.</param>
+/// <param name="create">Creates a cache from services.</param>
+internal sealed class FrameworkCheck(IServiceProvider services, Func<IServiceProvider, HybridCache> create) : IHostedLifecycleService
+{
+    /// <summary>The tag that stands for all entries, also for those without any.</summary>
+    public const string AllTags = "*";
+
+    /// <summary>Begins the keys under which the cache notes in its second level when a tag was invalidated.</summary>
+    public const string TagPrefix = "__MSFT_HCT__";
+
+    private const string Key = "key";
+    private const string Tag = "tag";
+
+    private static readonly HybridCacheEntryOptions Local = new() { Flags = HybridCacheEntryFlags.DisableDistributedCache };
+
+    private static readonly (string Behaviour, Func<HybridCache, TrialServices, Task<bool>> Holds)[] Behaviours =
+    [
+        ("keeps its entries in the IMemoryCache under their keys", KeepsEntriesUnderTheirKeysAsync),
+        ("invalidates a tag locally when the token is cancelled", (cache, _) => InvalidatesLocallyAsync(cache, Tag, [Tag])),
+        ($"invalidates all entries for the tag '{AllTags}'", (cache, _) => InvalidatesLocallyAsync(cache, AllTags, [])),
+        ($"reads the times of tags from keys that begin with '{TagPrefix}'", ReadsTagsWithPrefixAsync),
+    ];
+
+    /// <summary>Adds the check once, however many caches there are.</summary>
+    public static void Add(IServiceCollection services) => services.AddHostedService(provider => new FrameworkCheck(provider, CreateFrameworkCache));
+
+    /// <summary>Creates another cache of the type that <c>AddHybridCache</c> registers, with the default options.</summary>
+    public static HybridCache CreateFrameworkCache(IServiceProvider services) => (HybridCache)ActivatorUtilities.CreateInstance(
+        services,
+        new ServiceCollection().AddHybridCache().Services.Last(service => service.ServiceType == typeof(HybridCache)).ImplementationType!,
+        Microsoft.Extensions.Options.Options.Create(new HybridCacheOptions()),
+        services);
+
+    /// <inheritdoc />
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        foreach ((string behaviour, Func<HybridCache, TrialServices, Task<bool>> holds) in Behaviours)
+        {
+            using var trial = new TrialServices(services);
+            if (!await holds(create(trial), trial).ConfigureAwait(false))
+            {
+                string? version = typeof(HybridCacheOptions).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
+                throw new InvalidOperationException(
+                    $"The HybridCache of Microsoft.Extensions.Caching.Hybrid {version?.Split('+')[0]} no longer {behaviour}, so Gossip cannot remove stale "
+                    + "values from it. Update Gossip, or go back to an earlier version of that package. To keep the cache local instead, set "
+                    + "Gossip:Share:HybridCache to false, or remove the call of AddGossipInvalidation.");
+            }
+        }
+    }
+
+    /// <inheritdoc />
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc />
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc />
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc />
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc />
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static async Task<bool> KeepsEntriesUnderTheirKeysAsync(HybridCache cache, TrialServices trial)
+    {
+        await cache.SetAsync(Key, "old", Local).ConfigureAwait(false);
+        trial.Memory.Remove(Key);
+        return await IsLoadedAgainAsync(cache).ConfigureAwait(false);
+    }
+
+    private static async Task<bool> InvalidatesLocallyAsync(HybridCache cache, string tag, string[] tagsOfEntry)
+    {
+        await cache.SetAsync(Key, "old", Local, tagsOfEntry).ConfigureAwait(false);
+        await GossipHybridCache.InvalidateLocallyAsync(cache, tag).ConfigureAwait(false);
+        return await IsLoadedAgainAsync(cache).ConfigureAwait(false);
+    }
+
+    private static async Task<bool> ReadsTagsWithPrefixAsync(HybridCache cache, TrialServices trial)
+    {
+        await cache.SetAsync(Key, "old", Local, [Tag]).ConfigureAwait(false);
+        await IsLoadedAgainAsync(cache).ConfigureAwait(false);
+        return trial.WasRead(TagPrefix + Tag);
+    }
+
+    private static async Task<bool> IsLoadedAgainAsync(HybridCache cache) =>
+        await cache.GetOrCreateAsync(Key, static _ => ValueTask.FromResult("new"), Local).ConfigureAwait(false) == "new";
+}
