@@ -89,6 +89,30 @@ internal sealed class ServerTests : HubClusterTests
     }
 
     [Test]
+    public async Task The_crash_of_a_server_is_logged_once_as_a_possible_loss()
+    {
+        Servers.Hosts.DetectsSilence = true;
+        (HubServer first, HubServer second, HubServer third) = (await Servers.StartServerAsync(), await Servers.StartServerAsync(), await Servers.StartServerAsync());
+        TestClient client = await first.ConnectAsync("ada");
+        await client.Connection.InvokeAsync("Join", "chess");
+
+        Servers.Hosts.Kill(MessengerOf(second).Cluster);
+
+        await Eventually.Async(() => Warnings() >= 2);
+        await third.Hub.Clients.All.SendAsync("Say", "check");
+        Assert.That(await client.UntilAsync("check"), Is.Empty);
+        Assert.That(Warnings(), Is.EqualTo(2), "one of each survivor");
+        Assert.That(Servers.Hosts.Log.Entries.Select(entry => entry.Text), Has.None.Contains("could not be handled"));
+
+        int Warnings() => Servers.Hosts.Log.Entries.Count(entry => entry.Text.Contains("server 1 for clients of ChatHub may have been missed", StringComparison.Ordinal));
+    }
+
+    [Test]
+    public void Every_virtual_member_of_HubLifetimeManager_is_overridden() => Assert.That(
+        typeof(GossipHubLifetimeManager<ChatHub>).GetMethods().Where(method => method.IsVirtual && method.DeclaringType == typeof(HubLifetimeManager<ChatHub>)),
+        Is.Empty);
+
+    [Test]
     public async Task Hubs_continue_after_malformed_messages()
     {
         (HubServer first, HubServer second) = (await Servers.StartServerAsync(), await Servers.StartServerAsync());

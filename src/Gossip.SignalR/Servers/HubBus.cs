@@ -52,8 +52,8 @@ internal sealed class HubBus : IAsyncDisposable
     {
         await foreach (Received<ReadOnlyMemory<byte>> received in _subscription.ReadAsync(cancellationToken))
         {
-            // The clients of this server have its own messages already. An estimate comes for every client and group, and would only fill the log.
-            if (received.Publisher.Name != _messenger.NodeName && !received.IsEstimate)
+            // The clients of this server have its own messages already. An estimate comes for every topic, and one is enough.
+            if (received.Publisher.Name != _messenger.NodeName && (!received.IsEstimate || received.Topic == _ownTopic))
             {
                 yield return received;
             }

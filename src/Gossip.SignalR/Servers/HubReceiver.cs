@@ -57,8 +57,10 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
                 if (message.IsEstimate)
                 {
                     _log.MayHaveMissed(message.Publisher.Name, s_hub);
+                    continue;
                 }
-                else if (message.Missed > 0)
+
+                if (message.Missed > 0)
                 {
                     _log.Missed(message.Missed, message.Publisher.Name, s_hub);
                     continue;
