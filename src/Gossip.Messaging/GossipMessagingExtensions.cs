@@ -32,6 +32,7 @@ public static class GossipMessagingExtensions
             return builder;
         }
 
+        MessengerConfiguration.Add(services, name);
         services.AddOptions<MessengerOptions>(name).PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) =>
             options.Application = options.Application is "" ? hosting.Get(name).Application ?? "" : options.Application);
         services.AddKeyedSingleton(name, (provider, _) => new MessengerHost(name, provider));

@@ -20,7 +20,7 @@ internal sealed class GossipOptionsValidator(IServiceProvider services, IOptions
 
         var faults = new List<string>();
         GossipHostingOptions added = hosting.Get(name);
-        string[] clusters = [.. services.GetKeyedServices<ConfigurationSource>(KeyedService.AnyKey).Select(source => source.Section).OfType<IConfigurationSection>().Select(section => section.Path)];
+        string[] clusters = ConfigurationSource.PathsOfAll(services);
         foreach (ConfigurationSource source in services.GetKeyedServices<ConfigurationSource>(name))
         {
             string[] unknown = [.. HostingConfiguration.Unknown(source.Section, clusters)];
