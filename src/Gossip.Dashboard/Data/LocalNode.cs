@@ -26,9 +26,7 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
 
     public IReadOnlyList<Member> Neighbours => messenger?.Current?.GetLinkedMembers() ?? [];
 
-    public string? Messages => messenger?.Current?.GetStatistics() is { } all
-        ? $"{all.Published:N0} messages published, {all.Received:N0} received, {all.Missed:N0} missed, {all.Gaps:N0} gaps of unknown size"
-        : null;
+    public string? Messages => messenger?.Current?.GetStatistics() is { } all ? Describe(all) : null;
 
     public MemberReport? Report() => cluster.Current is { } current ? MemberReport.Of(current, messenger?.Current) : null;
 
@@ -36,4 +34,8 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
         messenger?.Current?.AskForReportAsync(member, cancellationToken) ?? Task.FromResult<MemberReport?>(null);
 
     public IAsyncEnumerable<NodeEvent> WatchAsync(CancellationToken cancellationToken) => view.WatchAsync(cancellationToken);
+
+    private static string Describe(MessengerStatistics all) =>
+        $"Messages of this node: {all.Published:N0} published, {all.Received:N0} received, {all.Missed:N0} missed."
+        + (all.Gaps == 0 ? "" : $" More may be missing, because a member crashed or was out of reach ({(all.Gaps == 1 ? "once" : $"{all.Gaps:N0} times")}).");
 }

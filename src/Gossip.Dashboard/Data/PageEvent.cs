@@ -7,6 +7,9 @@ namespace Gossip.Dashboard.Data;
 /// <param name="Text">What happened, after the name of the member.</param>
 internal sealed record PageEvent(DateTimeOffset Time, string Name, MemberState State, string Text)
 {
+    /// <summary>Which service the member is, if its tags say so.</summary>
+    public string Service { get; init; } = "";
+
     /// <summary>Tells what happened before anyone watched, as far as the members still show it. The latest comes first.</summary>
     public static IEnumerable<PageEvent> History(MemberSnapshot members) =>
         from member in members.Concat(members.Departed)
@@ -18,7 +21,10 @@ internal sealed record PageEvent(DateTimeOffset Time, string Name, MemberState S
             MemberState.Suspect => "is suspected",
             MemberState.Failed => "failed",
             _ => "left",
-        });
+        })
+        {
+            Service = ServiceText.Of(member),
+        };
 
     /// <summary>Describes a change.</summary>
     /// <param name="change">The change.</param>
@@ -43,7 +49,7 @@ internal sealed record PageEvent(DateTimeOffset Time, string Name, MemberState S
             NameConflict conflict => $"has a name that {conflict.Claimant} claims too",
             _ => null,
         };
-        return text is null ? null : new PageEvent(change.Time, change.Member.Name, change.Member.State, text);
+        return text is null ? null : new PageEvent(change.Time, change.Member.Name, change.Member.State, text) { Service = ServiceText.Of(change.Member) };
     }
 
     private static string Describe(MemberFailed failed)

@@ -36,6 +36,7 @@ internal static class PageJson
             json.WriteString("address", $"{member.EndPoint}");
             json.WriteString("state", StateOf(member.State));
             json.WriteNumber("since", member.StateChangedAt.ToUnixTimeMilliseconds());
+            json.WriteString("service", ServiceText.Of(member));
             json.WriteString("about", Describe(member));
             json.WriteEndObject();
         }
@@ -53,6 +54,7 @@ internal static class PageJson
             json.WriteString("name", shown.Name);
             json.WriteString("state", StateOf(shown.State));
             json.WriteString("text", shown.Text);
+            json.WriteString("service", shown.Service);
             json.WriteEndObject();
         }
 
@@ -118,7 +120,7 @@ internal static class PageJson
         ReadOnlySpan<byte> metadata = member.Metadata.Span;
         string text = Utf8.IsValid(metadata) ? Encoding.UTF8.GetString(metadata) : "\0";
         text = text.Any(char.IsControl) ? $"({metadata.Length} bytes)" : text;
-        return string.Join(' ', member.Tags.Select(tag => $"{tag.Key}={tag.Value}").Append(text)).TrimEnd();
+        return string.Join(' ', ServiceText.OtherTags(member).Select(tag => $"{tag.Key}={tag.Value}").Append(text)).TrimEnd();
     }
 
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write)
