@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Gossip.AspNetCore;
@@ -9,19 +11,22 @@ namespace Gossip.AspNetCore;
 /// </summary>
 internal sealed class BuildHook : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
-    private readonly IHostApplicationBuilder _builder;
-    private readonly Action<bool> _action;
+    private readonly IDictionary<object, object> _properties;
+    private readonly Action<HostBuilderContext, IServiceCollection, bool> _action;
     private readonly IDisposable _listening;
 
-    /// <param name="builder">The builder.</param>
-    /// <param name="action">The action. Its argument says whether another listener, such as a test factory, has added services.</param>
-    public BuildHook(IHostApplicationBuilder builder, Action<bool> action)
+    /// <param name="properties">The properties of the builder, by which it is recognised.</param>
+    /// <param name="action">The action. Its last argument says whether another listener, such as a test factory, has added services.</param>
+    public BuildHook(IDictionary<object, object> properties, Action<HostBuilderContext, IServiceCollection, bool> action)
     {
-        (_builder, _action) = (builder, action);
+        (_properties, _action) = (properties, action);
         _listening = DiagnosticListener.AllListeners.Subscribe(this);
     }
 
     public bool HasRun { get; private set; }
+
+    /// <summary>The services of the builder, once it has them. A <see cref="HostBuilder"/> creates them after the event.</summary>
+    public IServiceCollection? Services { get; set; }
 
     /// <summary>Each build has a listener of its own, and disposing that ends the subscription.</summary>
     public void OnNext(DiagnosticListener value)
@@ -34,16 +39,16 @@ internal sealed class BuildHook : IObserver<DiagnosticListener>, IObserver<KeyVa
 
     public void OnNext(KeyValuePair<string, object?> value)
     {
-        if (value is { Key: "HostBuilding", Value: IHostBuilder host } && ReferenceEquals(host.Properties, _builder.Properties))
+        if (value is { Key: "HostBuilding", Value: IHostBuilder host } && ReferenceEquals(host.Properties, _properties))
         {
             _listening.Dispose();
-            int count = _builder.Services.Count;
-            host.ConfigureServices((_, services) =>
+            int? count = Services?.Count;
+            host.ConfigureServices((context, services) =>
             {
                 if (!HasRun)
                 {
                     HasRun = true;
-                    _action(services.Count != count);
+                    _action(context, services, count is null ? HasSecondServer(services) : services.Count != count);
                 }
             });
         }
@@ -56,4 +61,7 @@ internal sealed class BuildHook : IObserver<DiagnosticListener>, IObserver<KeyVa
     public void OnError(Exception error)
     {
     }
+
+    /// <summary>Where services cannot be counted before a test factory adds its own, it shows by the server that it puts over that of the application.</summary>
+    private static bool HasSecondServer(IServiceCollection services) => services.Count(service => service.ServiceType == typeof(IServer)) > 1;
 }

@@ -17,4 +17,7 @@ public sealed class GossipSharingOptions
 
     /// <summary>Whether evictions from the in-memory output cache reach all instances.</summary>
     public bool OutputCache { get; set; } = true;
+
+    /// <summary>Whether an application with rate limits gets what Gossip's limiters need. If it is off, its <c>GlobalLimiter</c> is not wrapped either.</summary>
+    public bool RateLimits { get; set; } = true;
 }

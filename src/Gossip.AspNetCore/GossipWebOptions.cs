@@ -14,4 +14,13 @@ public sealed class GossipWebOptions
 
     /// <summary>Whether this is deliberately the only instance. It then needs no key, looks for no others, and listens on loopback only.</summary>
     public bool Alone { get; set; }
+
+    /// <summary>Whether you have checked what Gossip cannot see, such as uploads and signing keys. The start message then leaves out its checklist.</summary>
+    public bool Checked { get; set; }
+
+    /// <summary>
+    /// Whether the node gets the tags <c>app</c>, <c>version</c>, <c>pid</c>, <c>http</c> and <c>https</c>, by which an operator recognises it. On by default.
+    /// Your own tags with these names stay, and a node with <see cref="GossipOptions.Metadata"/> gets none.
+    /// </summary>
+    public bool InstanceTags { get; set; } = true;
 }

@@ -15,6 +15,9 @@ public sealed class SharingSummary(IEnumerable<string> shared, IEnumerable<strin
     /// <summary>What is local to each instance, each with what changes that. Only what shows in the application's services is here.</summary>
     public IReadOnlyList<string> Local { get; } = [.. local];
 
+    /// <summary>The lines that end the summary: effects that are easy to miss, and what Gossip cannot see.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <summary>Returns the summary for people.</summary>
     /// <param name="instances">The number of instances, with this one.</param>
     /// <returns>The lines.</returns>
@@ -30,6 +33,6 @@ public sealed class SharingSummary(IEnumerable<string> shared, IEnumerable<strin
             lines.Add($"Left as the application has set them up: {string.Join(", ", Chosen)}.");
         }
 
-        return Local.Count == 0 ? lines : [.. lines, "Local to each instance:", .. Local.Select(part => $"- {part}")];
+        return Local.Count == 0 ? [.. lines, .. Notes] : [.. lines, "Local to each instance, as far as Gossip can see:", .. Local.Select(part => $"- {part}"), .. Notes];
     }
 }

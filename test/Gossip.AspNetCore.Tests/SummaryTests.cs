@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Gossip.AspNetCore.Tests.Samples;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -13,13 +14,14 @@ namespace Gossip.AspNetCore.Tests;
 public sealed class SummaryTests
 {
     private const string Alone = "Gossip:Alone=true";
+    private const string Checked = "Gossip:Checked=true";
 
     [Test]
     public async Task The_log_and_the_dashboard_say_what_how_many_instances_share()
     {
         await using var apps = new Applications();
-        WebApplication first = await apps.StartAsync(WithSessions, apps.Production());
-        WebApplication second = apps.Build(WithSessions, [.. apps.Production(first), "environment=Development"]);
+        WebApplication first = await apps.StartAsync(WithSessions, [.. apps.Production(), Checked]);
+        WebApplication second = apps.Build(WithSessions, [.. apps.Production(first), "environment=Development", Checked]);
         second.MapGossip();
         await second.StartAsync().WaitAsync(Patience.Limit);
 
@@ -50,9 +52,7 @@ public sealed class SummaryTests
         Assert.That(app.Summary().Local, Is.EqualTo(new[]
         {
             "IMemoryCache. For entries that a change must remove everywhere, use AddHybridCache().",
-            "The framework's own rate limiters, if you use any. Limiters such as AddGossipFixedWindowLimiter count for all instances.",
             "Mailer: runs on every instance. To run on one, use AddHostedServiceOnOneInstance<Mailer>().",
-            "Blazor Server circuits. Turn on sticky sessions in the load balancer.",
         }));
     }
 
@@ -62,9 +62,67 @@ public sealed class SummaryTests
         await using var apps = new Applications();
 
         WebApplication app = await apps.StartAsync(
-            builder => builder.AddGossip().AddRateLimiting().Services.AddRateLimiter(_ => { }).AddHostedServiceOnOneInstance<Mailer>().AddHybridCache(), Alone);
+            builder => builder.AddGossip().Services.AddRateLimiter(_ => { }).AddHostedServiceOnOneInstance<Mailer>().AddSignalR().Services.AddHybridCache(), Alone);
 
         Assert.That(app.Summary().Local, Is.Empty);
+    }
+
+    [Test]
+    public async Task The_message_says_what_it_cannot_see_until_that_is_checked([Values] bool isChecked)
+    {
+        await using var apps = new Applications();
+        WebApplication app = apps.Build(
+            builder => builder.AddGossip().Services.AddRateLimiter(_ => { }).AddRazorComponents().AddInteractiveServerComponents(),
+            [.. apps.Production(), $"Gossip:Checked={isChecked}"]);
+
+        string[] checklist =
+        [
+            "Gossip cannot see everything. Check these, then set Gossip:Checked to true (docs/web-applications.md#checklist):",
+            "- Blazor Server needs sticky sessions in the load balancer.",
+            "- The framework's rate limiters count for each instance. Limiters such as AddGossipFixedWindowLimiter count for all.",
+            "- Signing keys, uploaded files, static state, the caches of libraries, and migrations at the start.",
+        ];
+        Assert.That(app.Summary().Describe(1).SkipWhile(line => line != checklist[0]), Is.EqualTo(isChecked ? [] : checklist));
+        Assert.That(Repository.Read("docs/web-applications.md"), Does.Contain("## Checklist"));
+    }
+
+    [Test]
+    public async Task Libraries_with_state_of_their_own_are_named()
+    {
+        await using var apps = new Applications();
+        WebApplication app = apps.Build(
+            builder =>
+            {
+                builder.Host.UseDefaultServiceProvider(options => options.ValidateOnBuild = false);
+                builder.AddGossip().Services.AddMcpServer().WithHttpTransport();
+                builder.Services.AddOpenIddict().AddServer(_ => { });
+                builder.Services.AddPiranha();
+            },
+            apps.Production());
+
+        Assert.That(app.Summary().Notes, Has.One.StartsWith("- OpenIddict").And.One.StartsWith("- MCP sessions").And.One.StartsWith("- Piranha"));
+    }
+
+    [TestCase(true, true, true)]
+    [TestCase(true, false, false)]
+    [TestCase(false, true, false)]
+    public async Task The_message_says_when_values_of_HybridCache_travel(bool hasViews, bool usesSecondLevel, bool travel)
+    {
+        await using var apps = new Applications();
+        WebApplication first = await apps.StartAsync(Configure, apps.Production());
+        WebApplication second = await apps.StartAsync(Configure, apps.Production(first));
+
+        await first.Get<HybridCache>().SetAsync("price", 1);
+
+        Assert.That(await second.Get<HybridCache>().GetOrCreateAsync("price", _ => ValueTask.FromResult(2)), Is.EqualTo(travel ? 1 : 2));
+        Assert.That(first.Summary().Notes, Has.Exactly(travel ? 1 : 0).StartsWith("HybridCache sends its values to all instances"));
+
+        void Configure(WebApplicationBuilder builder)
+        {
+            builder.AddGossip().Services.AddHybridCache(
+                options => options.DefaultEntryOptions = new() { Flags = usesSecondLevel ? null : HybridCacheEntryFlags.DisableDistributedCache });
+            _ = hasViews ? builder.Services.AddControllersWithViews() : null;
+        }
     }
 
     [Test]

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.CommandLine;
 using Microsoft.Extensions.Configuration.Memory;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Gossip.AspNetCore.Settings;
@@ -32,13 +33,16 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
     /// <summary>The platform that it is deployed to, if that is recognised.</summary>
     public Platform? Platform => Place == Place.Production ? Platform.Detect(Configuration) : null;
 
-    /// <param name="builder">The application.</param>
+    /// <param name="context">Its environment and configuration.</param>
+    /// <param name="services">Its services.</param>
     /// <param name="changes">What its code does to the options.</param>
     /// <param name="wasExtended">Whether services were added from outside during the build.</param>
-    public static Application Read(IHostApplicationBuilder builder, IEnumerable<Action<GossipWebOptions>> changes, bool wasExtended)
+    public static Application Read(HostBuilderContext context, IServiceCollection services, IEnumerable<Action<GossipWebOptions>> changes, bool wasExtended)
     {
-        bool isTest = IsTest(builder, wasExtended);
-        IConfiguration configuration = isTest ? Without([.. Connecting, nameof(GossipWebOptions.KeyFolder)], builder.Configuration, SetByTest(builder)) : builder.Configuration;
+        bool isTest = IsTest(services, wasExtended);
+        IConfiguration configuration = isTest
+            ? Without([.. Connecting, nameof(GossipWebOptions.KeyFolder)], context.Configuration, [.. SetByTest(context.Configuration)])
+            : context.Configuration;
         List<string> faults = [];
         GossipWebOptions options = WebConfiguration.Read(configuration.GetSection(SectionName), faults);
         foreach (Action<GossipWebOptions> change in changes)
@@ -46,21 +50,26 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
             change(options);
         }
 
-        Place place = isTest ? Place.Test : options.Alone ? Place.Alone : builder.Environment.IsDevelopment() ? Place.Development : Place.Production;
-        return new(builder.Environment, options.Alone ? Without(Connecting, configuration, kept: []) : configuration, place, options, faults)
+        Place place = isTest ? Place.Test : options.Alone ? Place.Alone : context.HostingEnvironment.IsDevelopment() ? Place.Development : Place.Production;
+        return new(context.HostingEnvironment, options.Alone ? Without(Connecting, configuration, kept: []) : configuration, place, options, faults)
         {
             IgnoresOthers = options.Alone && Finding.Any(setting => configuration.GetSection($"{SectionName}:{setting}").Exists()),
         };
     }
 
     /// <summary>A <c>WebApplicationFactory</c> with Kestrel shows only in that it adds services.</summary>
-    private static bool IsTest(IHostApplicationBuilder builder, bool wasExtended) =>
-        builder.Services.Find(typeof(IServer))?.Origin().Assembly.GetName().Name == "Microsoft.AspNetCore.TestHost"
+    private static bool IsTest(IServiceCollection services, bool wasExtended) =>
+        services.Find(typeof(IServer))?.Origin().Assembly.GetName().Name == "Microsoft.AspNetCore.TestHost"
         || (wasExtended && AppDomain.CurrentDomain.GetAssemblies().Any(assembly => assembly.GetName().Name == "Microsoft.AspNetCore.Mvc.Testing"));
 
-    /// <summary><c>UseSetting</c> arrives as arguments. Files, secrets and variables were written for real instances.</summary>
-    private static IConfigurationProvider[] SetByTest(IHostApplicationBuilder builder) =>
-        [.. (builder.Configuration as IConfigurationRoot)?.Providers.Where(source => source is CommandLineConfigurationProvider or MemoryConfigurationProvider) ?? []];
+    /// <summary><c>UseSetting</c> arrives as arguments, or in the settings of the host. Files, secrets and variables were written for real instances.</summary>
+    private static IEnumerable<IConfigurationProvider> SetByTest(IConfiguration configuration) =>
+        ((configuration as IConfigurationRoot)?.Providers ?? []).SelectMany(source => source switch
+        {
+            ChainedConfigurationProvider chained => SetByTest(chained.Configuration),
+            CommandLineConfigurationProvider or MemoryConfigurationProvider => [source],
+            _ => [],
+        });
 
     /// <summary>Copies a configuration. Some settings of the section, and the key, come only from the sources that are kept.</summary>
     private static IConfigurationRoot Without(string[] settings, IConfiguration configuration, IConfigurationProvider[] kept)

@@ -12,6 +12,7 @@ internal static class WebConfiguration
         [nameof(GossipSharingOptions.SignalR)] = (share, value) => share.SignalR = value,
         [nameof(GossipSharingOptions.HybridCache)] = (share, value) => share.HybridCache = value,
         [nameof(GossipSharingOptions.OutputCache)] = (share, value) => share.OutputCache = value,
+        [nameof(GossipSharingOptions.RateLimits)] = (share, value) => share.RateLimits = value,
     };
 
     /// <param name="section">The section of the cluster.</param>
@@ -22,7 +23,10 @@ internal static class WebConfiguration
         {
             KeyFolder = section[nameof(GossipWebOptions.KeyFolder)] is { } folder ? SettingText.Clean(folder) : null,
             Alone = Flag(section.GetSection(nameof(GossipWebOptions.Alone)), faults) ?? false,
+            Checked = Flag(section.GetSection(nameof(GossipWebOptions.Checked)), faults) ?? false,
+            InstanceTags = Flag(section.GetSection(nameof(GossipWebOptions.InstanceTags)), faults) ?? true,
         };
+        _ = WarmsUp(section, faults);
         IConfigurationSection share = section.GetSection(nameof(options.Share));
         if (!string.IsNullOrEmpty(share.Value))
         {
@@ -43,6 +47,9 @@ internal static class WebConfiguration
 
         return options;
     }
+
+    /// <summary>The warm-up begins before there are options, so only the configuration can switch it off.</summary>
+    public static bool WarmsUp(IConfigurationSection section, List<string> faults) => Flag(section.GetSection(nameof(WarmUp)), faults) ?? true;
 
     private static bool? Flag(IConfigurationSection setting, List<string> faults)
     {

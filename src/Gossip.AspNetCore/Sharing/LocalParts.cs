@@ -1,7 +1,4 @@
-using Gossip.RateLimiting;
-using Microsoft.AspNetCore.Components.Server;
 using Microsoft.AspNetCore.RateLimiting;
-using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +7,7 @@ using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Sharing;
 
-/// <summary>Finds what stays local to each instance until the application changes its code or its deployment.</summary>
+/// <summary>Finds what stays local to each instance until the application changes its code. Each finding ends with its cure.</summary>
 internal static class LocalParts
 {
     private const int MostNames = 5;
@@ -23,24 +20,10 @@ internal static class LocalParts
             yield return "IMemoryCache. For entries that a change must remove everywhere, use AddHybridCache().";
         }
 
-        if (HasRateLimits(services) && services.Find(typeof(SharedRateLimits)) is null)
-        {
-            yield return "The framework's own rate limiters, if you use any. Limiters such as AddGossipFixedWindowLimiter count for all instances.";
-        }
-
         if (BackgroundServices(services, application) is [var first, ..] names)
         {
             yield return $"{string.Join(", ", names.Take(MostNames))}{(names.Length > MostNames ? $" and {names.Length - MostNames} more" : "")}: "
                 + $"{(names.Length == 1 ? "runs" : "run")} on every instance. To run on one, use AddHostedServiceOnOneInstance<{first}>().";
-        }
-
-        if (services.Find(typeof(IConfigureOptions<CircuitOptions>)) is not null)
-        {
-            yield return "Blazor Server circuits. Turn on sticky sessions in the load balancer.";
-        }
-        else if (services.Find(typeof(HubLifetimeManager<>))?.Origin().Namespace?.StartsWith("Microsoft.Azure", StringComparison.Ordinal) == false)
-        {
-            yield return "SignalR connections. Turn on sticky sessions in the load balancer, or let clients use WebSockets and skip negotiation.";
         }
     }
 

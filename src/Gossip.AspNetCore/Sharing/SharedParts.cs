@@ -7,17 +7,24 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Sharing;
 
 /// <summary>Shares each part that the application uses with the framework's default, which is local to an instance.</summary>
 internal static class SharedParts
 {
+    private const string ValuesTravel =
+        "HybridCache sends its values to all instances, because it uses the shared IDistributedCache. To keep them local, give its "
+        + "DefaultEntryOptions the flag DisableDistributedCache.";
+
     public static void Add(IServiceCollection services, Application application)
     {
         GossipSharingOptions share = application.Options.Share;
         string[] alone = application.IgnoresOthers ? ["Everything: Gossip:Alone is true, so the seeds and the registry are ignored. To share, set it to false."] : [];
         string[] local = [.. alone, .. LocalParts.Find(services, application.Environment.ApplicationName)];
+        string[] checklist = application.Options.Checked || application.Options.Alone ? [] : Checklist.For(services);
+        object?[] hybridKeys = [.. HybridCachesOf(services).Where(cache => IsShared(cache) || GossipHybridCacheExtensions.CanConnect(cache)).Select(cache => cache.ServiceKey)];
         Func<IServiceProvider, Part>? keys = LoginKeys.Add(services, application);
         Part?[] others =
         [
@@ -25,13 +32,23 @@ internal static class SharedParts
         ];
 
         // Which limiters the application has chosen shows only in its requests.
-        if (LocalParts.HasRateLimits(services))
+        if (share.RateLimits && LocalParts.HasRateLimits(services))
         {
             services.AddGossip().AddRateLimiting();
         }
 
-        StartMessage.Add(services, provider => [.. others.Prepend(keys?.Invoke(provider)).OfType<Part>().Distinct()], local);
+        bool sharesCache = others.Any(part => part is { Switch: nameof(GossipSharingOptions.Sessions), State: PartState.Shared });
+        StartMessage.Add(
+            services,
+            provider => [.. others.Prepend(keys?.Invoke(provider)).OfType<Part>().Distinct()],
+            local,
+            provider => sharesCache && hybridKeys.Any(key => WritesToDistributedCache(provider, key)) ? [ValuesTravel, .. checklist] : checklist);
     }
+
+    /// <summary>The options of a keyed cache have the name of its key.</summary>
+    private static bool WritesToDistributedCache(IServiceProvider provider, object? key) =>
+        provider.GetRequiredService<IOptionsMonitor<HybridCacheOptions>>().Get(key?.ToString()) is { DistributedCacheServiceKey: null } options
+        && options.DefaultEntryOptions?.Flags?.HasFlag(HybridCacheEntryFlags.DisableDistributedCacheWrite) != true;
 
     private static Part? Sessions(IServiceCollection services, bool isOn)
     {
@@ -53,13 +70,18 @@ internal static class SharedParts
 
     private static Part[] HybridCaches(IServiceCollection services, bool isOn) =>
     [
-        .. from cache in services.Where(service => service.ServiceType == typeof(HybridCache)).Reverse().DistinctBy(service => service.ServiceKey).ToArray()
+        .. from cache in HybridCachesOf(services)
            select new Part(nameof(HybridCache), nameof(GossipSharingOptions.HybridCache), Share(
-               isShared: cache.IsFromAssemblyOf(typeof(GossipHybridCacheExtensions)),
+               isShared: IsShared(cache),
                isDefault: GossipHybridCacheExtensions.CanConnect(cache),
                isOn,
                () => GossipHybridCacheExtensions.Connect(services, cache, includeSet: true, cluster: ""))),
     ];
+
+    private static ServiceDescriptor[] HybridCachesOf(IServiceCollection services) =>
+        [.. services.Where(service => service.ServiceType == typeof(HybridCache)).Reverse().DistinctBy(service => service.ServiceKey)];
+
+    private static bool IsShared(ServiceDescriptor hybridCache) => hybridCache.IsFromAssemblyOf(typeof(GossipHybridCacheExtensions));
 
     private static Part? OutputCache(IServiceCollection services, bool isOn) =>
         services.Find(typeof(IOutputCacheStore)) is not { } store ? null : new("the output cache", nameof(GossipSharingOptions.OutputCache), Share(

@@ -15,9 +15,10 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
     /// <param name="services">The services.</param>
     /// <param name="parts">Returns the parts that Gossip can share.</param>
     /// <param name="local">The sentences about other parts.</param>
-    public static void Add(IServiceCollection services, Func<IServiceProvider, Part[]> parts, string[] local)
+    /// <param name="notes">Returns the lines that end the message.</param>
+    public static void Add(IServiceCollection services, Func<IServiceProvider, Part[]> parts, string[] local, Func<IServiceProvider, string[]> notes)
     {
-        services.AddSingleton(provider => Summarize(parts(provider), local, provider));
+        services.AddSingleton(provider => Summarize(parts(provider), local, notes(provider), provider));
         services.AddHostedService<StartMessage>();
     }
 
@@ -35,7 +36,7 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private static SharingSummary Summarize(Part[] parts, string[] local, IServiceProvider services) => new(
+    private static SharingSummary Summarize(Part[] parts, string[] local, string[] notes, IServiceProvider services) => new(
         shared: parts.Where(part => part.State == PartState.Shared).Select(part => part.Name),
         chosen: parts.Where(part => part.State == PartState.Chosen).Select(part => part.Name),
         local:
@@ -50,7 +51,10 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
                 ? ["Logins and sessions, if instances run from different folders. To share them, call AddDataProtection().SetApplicationName(...)."]
                 : Array.Empty<string>(),
             .. local,
-        ]);
+        ])
+    {
+        Notes = notes,
+    };
 
     [LoggerMessage(1, LogLevel.Information, "{Summary}")]
     private partial void Started(string summary);
