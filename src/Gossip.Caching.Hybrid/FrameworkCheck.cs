@@ -33,14 +33,16 @@ internal sealed class FrameworkCheck(IServiceProvider services, Func<IServicePro
     ];
 
     /// <summary>Adds the check once, however many caches there are.</summary>
-    public static void Add(IServiceCollection services) => services.AddHostedService(provider => new FrameworkCheck(provider, CreateFrameworkCache));
+    public static void Add(IServiceCollection services, ServiceDescriptor cache) =>
+        services.AddHostedService(provider => new FrameworkCheck(provider, trial => Create(cache, trial)));
 
-    /// <summary>Creates another cache of the type that <c>AddHybridCache</c> registers, with the default options.</summary>
-    public static HybridCache CreateFrameworkCache(IServiceProvider services) => (HybridCache)ActivatorUtilities.CreateInstance(
-        services,
-        new ServiceCollection().AddHybridCache().Services.Last(service => service.ServiceType == typeof(HybridCache)).ImplementationType!,
-        Microsoft.Extensions.Options.Options.Create(new HybridCacheOptions()),
-        services);
+    /// <summary>
+    /// Creates another cache from a registration of the application. A call of <c>AddHybridCache</c> here would bring its JSON serializer, and the
+    /// warnings about that, into trimmed applications that have no such cache.
+    /// </summary>
+    public static HybridCache Create(ServiceDescriptor cache, IServiceProvider trial) => (HybridCache)(cache.IsKeyedService
+        ? cache.KeyedImplementationFactory!(trial, cache.ServiceKey)
+        : ActivatorUtilities.CreateInstance(trial, cache.ImplementationType!, Microsoft.Extensions.Options.Options.Create(new HybridCacheOptions()), trial));
 
     /// <inheritdoc />
     public async Task StartingAsync(CancellationToken cancellationToken)

@@ -80,6 +80,6 @@ public static class GossipHybridCacheExtensions
             ? ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own))
             : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredKeyedService<GossipHybridCache>(own));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own), cluster);
-        FrameworkCheck.Add(services);
+        FrameworkCheck.Add(services, cache);
     }
 }

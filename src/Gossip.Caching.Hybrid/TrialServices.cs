@@ -1,17 +1,20 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 
 namespace Gossip.Caching.Hybrid;
 
-/// <summary>The services of a cache that <see cref="FrameworkCheck"/> tries out. Its levels, clock and log are not those of the application.</summary>
+/// <summary>The services of a cache that <see cref="FrameworkCheck"/> tries out. Its options, levels, clock and log are not those of the application.</summary>
 /// <param name="application">Supplies all other services.</param>
 internal sealed class TrialServices(IServiceProvider application) : IServiceProvider, IDisposable
 {
     private readonly EmptyLevel _secondLevel = new();
     private readonly RisingClock _clock = new();
+    private readonly OptionsMonitor<HybridCacheOptions> _defaults = new(new OptionsFactory<HybridCacheOptions>([], []), [], new OptionsCache<HybridCacheOptions>());
 
     /// <summary>The local level.</summary>
     public MemoryCache Memory { get; } = new(new MemoryCacheOptions());
@@ -23,12 +26,17 @@ internal sealed class TrialServices(IServiceProvider application) : IServiceProv
     public object? GetService(Type serviceType) =>
         serviceType == typeof(IMemoryCache) ? Memory
         : serviceType == typeof(IDistributedCache) ? _secondLevel
+        : serviceType == typeof(IOptionsMonitor<HybridCacheOptions>) ? _defaults
         : serviceType == typeof(TimeProvider) ? _clock
         : serviceType == typeof(ILoggerFactory) ? NullLoggerFactory.Instance
         : application.GetService(serviceType);
 
     /// <inheritdoc />
-    public void Dispose() => Memory.Dispose();
+    public void Dispose()
+    {
+        Memory.Dispose();
+        _defaults.Dispose();
+    }
 
     /// <summary>Entries and tags are compared by time. The result must not depend on a system clock that is being set back.</summary>
     private sealed class RisingClock : TimeProvider

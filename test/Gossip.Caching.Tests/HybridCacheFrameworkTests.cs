@@ -56,14 +56,32 @@ public sealed partial class HybridCacheFrameworkTests
         Assert.That(written, Is.Empty);
     }
 
+    [Test]
+    public async Task The_options_of_the_application_do_not_fail_the_check([Values(null, "prices")] string? key)
+    {
+        static void Configure(HybridCacheOptions options) => (options.DefaultEntryOptions, options.MaximumKeyLength, options.DistributedCacheServiceKey) =
+            (new() { Flags = HybridCacheEntryFlags.DisableLocalCache }, 1, "level");
+        await using var hosts = new GossipHosts();
+
+        IHost host = await hosts.StartAsync(services =>
+        {
+            services.AddKeyedSingleton<IDistributedCache>("level", new SecondLevel { IsDown = true }).AddMemoryCache(memory => memory.SizeLimit = 1);
+            (key is null ? services.AddHybridCache(Configure) : services.AddKeyedHybridCache(key, Configure)).AddGossipInvalidation();
+        });
+
+        Assert.That(host.Services.GetServices<IHostedService>(), Has.One.InstanceOf<FrameworkCheck>());
+    }
+
     [TestCase("keys", "under their keys")]
     [TestCase("token", "when the token is cancelled")]
     [TestCase("all", "for the tag '*'")]
     [TestCase("tags", "the times of tags")]
     public async Task A_cache_that_has_lost_a_behaviour_stops_the_start(string change, string named)
     {
-        await using ServiceProvider services = new ServiceCollection().AddHybridCache().Services.BuildServiceProvider();
-        var check = new FrameworkCheck(services, trial => new ChangedCache(FrameworkCheck.CreateFrameworkCache(trial), change));
+        IServiceCollection registered = new ServiceCollection().AddHybridCache().Services;
+        ServiceDescriptor cache = registered.Single(service => service.ServiceType == typeof(HybridCache));
+        await using ServiceProvider services = registered.BuildServiceProvider();
+        var check = new FrameworkCheck(services, trial => new ChangedCache(FrameworkCheck.Create(cache, trial), change));
 
         await Assert.ThatAsync(
             () => check.StartingAsync(CancellationToken.None),
