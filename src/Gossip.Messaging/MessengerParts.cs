@@ -206,6 +206,7 @@ internal sealed class MessengerParts
     private void Drain()
     {
         Life.MoveTo(MessengerState.Draining);
+        _leases.Drain();
         Shards.Retire();
     }
 

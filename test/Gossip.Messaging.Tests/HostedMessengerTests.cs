@@ -72,7 +72,7 @@ public sealed class HostedMessengerTests
         loaded.SetResult();
         await starting;
 
-        Assert.That((before.Status, before.Description), Is.EqualTo((HealthStatus.Unhealthy, "The messenger is still linking with the other members, or loading what they share.")));
+        Assert.That((before.Status, before.Description), Is.EqualTo((HealthStatus.Unhealthy, "The messenger is still linking with the other members, or loading what they share. It waits for the test.")));
         Assert.That((await health.CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
     }
 

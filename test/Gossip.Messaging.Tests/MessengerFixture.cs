@@ -9,7 +9,12 @@ internal sealed class MessengerFixture : IDisposable
     private readonly MessengerOptions? _options;
 
     public MessengerFixture(
-        int nodes, int seed = 1, GossipOptions? options = null, MessengerOptions? messengers = null, Func<GossipOptions, GossipOptions>? configure = null)
+        int nodes,
+        int seed = 1,
+        GossipOptions? options = null,
+        MessengerOptions? messengers = null,
+        Func<GossipOptions, GossipOptions>? configure = null,
+        bool startsInTurn = false)
     {
         _options = messengers;
         Cluster = new VirtualCluster(seed, options);
@@ -20,13 +25,21 @@ internal sealed class MessengerFixture : IDisposable
 
         Cluster.JoinAll();
         Assert.That(Cluster.RunUntil(Cluster.AllAgree, TimeSpan.FromSeconds(30)), $"seed {seed}");
-        Messengers = [.. Cluster.Nodes.Select(StartMessenger)];
+        foreach (VirtualNode node in Cluster.Nodes)
+        {
+            Messengers.Add(StartMessenger(node));
+            if (startsInTurn)
+            {
+                Advance(0.001);
+            }
+        }
+
         Link();
     }
 
     public VirtualCluster Cluster { get; }
 
-    public List<Messenger> Messengers { get; }
+    public List<Messenger> Messengers { get; } = [];
 
     public Messenger this[int node] => Messengers[node];
 

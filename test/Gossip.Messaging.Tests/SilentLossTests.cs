@@ -32,11 +32,12 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public void A_newcomer_is_warned_if_a_member_has_published_after_it_left([Values] bool publishes, [Values("stop", "crash", "witness")] string end)
+    public void A_newcomer_gets_what_a_member_publishes_after_it_left([Values] bool publishes, [Values("stop", "crash", "witness")] string end)
     {
         using var messengers = new MessengerFixture(2);
         messengers.Collect<int>(0, "numbers");
         messengers.Publish(1, "numbers", 1);
+        messengers.Advance(1);
         messengers.Cluster.Run(() => messengers[1].Cluster.LeaveAsync());
         messengers.Add(seed: 0);
         List<Received<int>> received = messengers.Collect<int>(2, "numbers");
@@ -52,9 +53,10 @@ public sealed class SilentLossTests
             messengers.Stop(end == "stop" ? 1 : 0);
         }
 
-        messengers.Advance(end == "crash" ? 31 : 1); // a member that has left is no longer watched
+        messengers.Advance(1);
 
-        Assert.That(received.Count(message => message.IsEstimate), Is.EqualTo(publishes ? 1 : 0));
+        Assert.That(received.Where(message => !message.IsEstimate).Select(message => message.Message), Is.EqualTo(publishes ? [2] : Array.Empty<int>()));
+        Assert.That(received.Count(message => message.IsEstimate), Is.EqualTo(end == "crash" ? 1 : 0));
     }
 
     [Test]
@@ -64,6 +66,7 @@ public sealed class SilentLossTests
         messengers.Collect<int>(0, "numbers");
         messengers.Cluster.Run(() => messengers[1].Cluster.LeaveAsync());
         messengers.Add(seed: 0);
+        messengers.Cluster.Network.Divide([messengers.Cluster.Nodes[1].Transport], [messengers.Cluster.Nodes[2].Transport]);
         List<Received<int>> received = messengers.Collect<int>(2, "numbers");
         messengers.Publish(1, "numbers", 1);
         messengers.Advance(1);
@@ -86,6 +89,8 @@ public sealed class SilentLossTests
         messengers.Cluster.Run(() => messengers[2].Cluster.LeaveAsync());
         messengers.LinkBetween(2, 0)!.Abort();
         messengers.LinkBetween(2, 1)!.Abort();
+        messengers.Advance(0.01);
+        messengers.CutOff(2);
         if (anotherJoins)
         {
             messengers.Add(seed: 0);
@@ -486,7 +491,7 @@ public sealed class SilentLossTests
                 messengers.Cluster.Nodes[1].Pause();
                 break;
             default:
-                messengers.Cluster.Run(() => messengers[0].Cluster.LeaveAsync()); // so that the link does not come back
+                messengers.Cluster.Network.Divide([messengers.Cluster.Nodes[0].Transport], [messengers.Cluster.Nodes[1].Transport]);
                 messengers.LinkBetween(1, 0)!.Abort();
                 messengers.Advance(0.001);
                 break;

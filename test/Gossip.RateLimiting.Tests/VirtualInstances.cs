@@ -63,10 +63,11 @@ internal sealed class VirtualInstances : IDisposable
     {
         Task[] stopping = [.. instances.Select(instance => Cluster.Simulator.Start(async () =>
         {
-            await instance.Participant.RetireAsync();
+            await instance.Node.Cluster.LeaveAsync();
             await Task.Delay(TimeSpan.FromMilliseconds(20), Cluster.Simulator.Time);
             Serving.Remove(instance);
             await Task.Delay(TimeSpan.FromMilliseconds(100), Cluster.Simulator.Time);
+            await instance.Participant.RetireAsync();
             await instance.Participant.DisposeAsync();
             await instance.Messenger.DisposeAsync();
             await instance.Node.LeaveAsync();

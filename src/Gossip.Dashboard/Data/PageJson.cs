@@ -100,6 +100,7 @@ internal static class PageJson
             json.WriteNumber("bytes", map.Bytes);
             json.WriteNumber("evicted", map.Evicted);
             json.WriteBoolean("behind", map.IsBehind);
+            json.WriteString("reason", map.BehindReason);
             json.WriteEndObject();
         }
 

@@ -21,6 +21,7 @@ internal sealed class MessengerConfiguration(string cluster, IServiceProvider se
         [nameof(MessengerOptions.RequestTimeout)] = Option<TimeSpan>(SettingText.TryParseTime, Time, (options, value) => options.RequestTimeout = value),
         [nameof(MessengerOptions.StartTimeout)] = Option<TimeSpan>(SettingText.TryParseTime, Time, (options, value) => options.StartTimeout = value),
         [nameof(MessengerOptions.FlushTimeout)] = Option<TimeSpan>(SettingText.TryParseTime, Time, (options, value) => options.FlushTimeout = value),
+        [nameof(MessengerOptions.ServeWhenCutOff)] = Option<bool>(SettingText.TryParseFlag, "true or false", (options, value) => options.ServeWhenCutOff = value),
         [nameof(MessengerOptions.Application)] = Option<string>(Parsers.Text, "a text", (options, value) => options.Application = value),
     };
 

@@ -13,6 +13,9 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
     /// <summary>The most members that are dialled although they have left.</summary>
     private const int MostGuests = 256;
 
+    /// <summary>How long a member that has left gets links, to serve its last clients. A host drains for ten minutes at most.</summary>
+    private static readonly TimeSpan LongestDrain = TimeSpan.FromMinutes(15);
+
     private readonly Lock _gate = new();
 
     /// <summary>The members that failed during the start, and when. They may only be cut off.</summary>
@@ -69,7 +72,7 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
     {
         if (IsOpen && guest.Name != context.Name && !_neighbours.ContainsKey(guest.Name) && _neighbours.Values.Count(other => other.HasLeft) < MostGuests)
         {
-            Add(guest, new Neighbour { Since = context.Time.GetTimestamp(), HasLeft = true });
+            Add(guest, new Neighbour { Since = context.Time.GetTimestamp(), Left = context.Time.GetTimestamp() });
         }
 
         return Task.CompletedTask;
@@ -167,7 +170,7 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
                 SelfLeft();
                 break;
             case MemberJoined or MemberUpdated when known is { HasLeft: true }:
-                (known.HasLeft, known.HasNoMessenger, known.Since) = (false, false, context.Time.GetTimestamp());
+                (known.Left, known.HasNoMessenger, known.Since) = (null, false, context.Time.GetTimestamp());
                 break;
             case MemberJoined or MemberUpdated when known is null && name != context.Name && IsOpen:
                 Add(change.Member, new Neighbour { Since = context.Time.GetTimestamp() });
@@ -195,7 +198,7 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
                 break;
             case MemberLeft when known is not null:
                 // It closes its links itself, once its clients are served.
-                (known.HasLeft, known.Since) = (true, context.Time.GetTimestamp());
+                known.Left = known.Since = context.Time.GetTimestamp();
                 if (known.Link is { IsGreeted: true } link)
                 {
                     link.HasLeft = true;
@@ -216,9 +219,10 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         {
             await context.Time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
             Array.ForEach(Links(), link => link.Beat());
-            foreach ((string name, Neighbour left) in _neighbours.Where(other => other.Value is { HasLeft: true, Link: null }).ToArray())
+            foreach ((string name, Neighbour left) in _neighbours.Where(other => other.Value.HasLeft).ToArray())
             {
-                if (context.Time.GetElapsedTime(left.Since) > Peers.Patience)
+                if (context.Time.GetElapsedTime(left.Left!.Value) + PeerLink.BetweenBeats > LongestDrain
+                    || (left.Link is null && context.Time.GetElapsedTime(left.Since) > Peers.Patience))
                 {
                     Remove(name, left);
                 }
@@ -338,7 +342,7 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         try
         {
             await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), stopping);
-            if (await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Contact.Lease), stopping) is Knock.Answered or Knock.Ignored || neighbour.Link is not null)
+            if (await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Contact.Lease), stopping) is not (Knock.Refused or Knock.Failed) || neighbour.Link is not null)
             {
                 return;
             }
@@ -366,8 +370,10 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>
         public CancellationTokenSource Gone { get; } = new();
 
-        /// <summary>Whether it is no live member. It gets links until it closes one.</summary>
-        public bool HasLeft { get; set; }
+        /// <summary>Since when it is no live member. It gets links until it closes one.</summary>
+        public long? Left { get; set; }
+
+        public bool HasLeft => Left is not null;
 
         public bool HasCrashed { get; set; }
 

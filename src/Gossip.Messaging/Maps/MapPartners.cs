@@ -106,9 +106,9 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
             dialogue.Ask(seat.Term, links);
         }
 
-        if (seat.NeedsComparison && dialogue.AnsweredTerm == seat.Term)
+        if (dialogue.AnsweredTerm is { } term && term > seat.CaughtUpTerm)
         {
-            quorum.CatchUp(seat.Peer, seat.Term);
+            quorum.CatchUp(seat.Peer, term);
         }
 
         // Writes begin to wait for a member only when they no longer queue behind what it has missed.

@@ -8,13 +8,15 @@ namespace Gossip.Messaging.Silence;
 /// An instance that is new, or that others may have taken for paused, counts for neither side until it has been sure. One that has ended counts as
 /// missing until then, unless it supported this one to its end: a minority must not become the majority because others end.
 /// </remarks>
-/// <param name="self">The birth and the instance of this process.</param>
 /// <param name="goesOnAlone">Whether a vote is enough to serve.</param>
-internal sealed class Electorate((long Birth, ulong Instance) self, bool goesOnAlone)
+internal sealed class Electorate(bool goesOnAlone)
 {
     /// <summary>The instances that others count and this one has not met, with their births.</summary>
     private readonly Dictionary<ulong, long> _strangers = [];
     private bool _isUnlisted;
+
+    /// <summary>The birth and the instance of this process.</summary>
+    public (long Birth, ulong Instance) Self { get; set; }
 
     public List<Voter> Voters { get; } = [];
 
@@ -96,7 +98,7 @@ internal sealed class Electorate((long Birth, ulong Instance) self, bool goesOnA
                 IsAwaited = voter.AwaitedUntil > now,
                 HasSaidGoodbye = voter.HasSaidGoodbye,
                 HasJustStopped = now <= voter.Stopped + Contact.Lease,
-                NeedsComparison = !voter.IsCaughtUp,
+                CaughtUpTerm = voter.CaughtUpTerm,
                 NeedsOffer = !voter.IsOffered && voter.Peer.Contact.IsInTouch(now),
             })],
         };
@@ -108,7 +110,7 @@ internal sealed class Electorate((long Birth, ulong Instance) self, bool goesOnA
         {
             if (Find(instance) is not { } named)
             {
-                _ = instance != self.Instance && regard.HasFlag(Regard.Counted) && _strangers.TryAdd(instance, birth);
+                _ = instance != Self.Instance && regard.HasFlag(Regard.Counted) && _strangers.TryAdd(instance, birth);
                 continue;
             }
 
@@ -139,7 +141,7 @@ internal sealed class Electorate((long Birth, ulong Instance) self, bool goesOnA
             {
                 tally.AddMissing(voter.Peer.Birth, voter.Peer.Instance, voter.HasSaidGoodbye);
             }
-            else if (voter.Said.Is(OwnState.Voting))
+            else if (voter.Votes)
             {
                 tally.AddInTouch(voter.Peer.Birth, voter.Peer.Instance);
             }
@@ -153,7 +155,7 @@ internal sealed class Electorate((long Birth, ulong Instance) self, bool goesOnA
         var tally = default(Tally);
         if (IsVoting)
         {
-            tally.AddInTouch(self.Birth, self.Instance);
+            tally.AddInTouch(Self.Birth, Self.Instance);
         }
 
         foreach ((ulong instance, long birth) in _strangers)
@@ -167,7 +169,7 @@ internal sealed class Electorate((long Birth, ulong Instance) self, bool goesOnA
     private int[] FindAwaited(Voter voter, List<Voter> seated) =>
     [
         .. from other in voter.Said.Others
-           where other.Value.Regard.HasFlag(Regard.Awaited) && other.Key != self.Instance && Find(other.Key) is not { HasEnded: true }
+           where other.Value.Regard.HasFlag(Regard.Awaited) && other.Key != Self.Instance && Find(other.Key) is not { HasEnded: true }
            select seated.FindIndex(seat => seat.Peer.Instance == other.Key),
     ];
 }

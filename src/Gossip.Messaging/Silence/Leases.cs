@@ -32,7 +32,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Standing = 3,
     }
 
-    public (long Birth, ulong Instance) Self { get; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
+    public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
 
     public SilenceLog Log => context.SilenceLog;
 
@@ -58,9 +58,8 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     public long Read() => _clock.Read();
 
     /// <summary>Says which members a new instance has to meet before it knows which may be running.</summary>
-    public string? FindUnmet() => !context.HasNode ? "This instance has not started."
-        : mesh.FindUnmet() is [_, ..] names ? $"This instance is new, and waits for a link with {string.Join(", ", names)}."
-        : null;
+    public string? FindUnmet() =>
+        context.HasNode && mesh.FindUnmet() is [_, ..] names ? $"This instance is new, and waits for a link with {string.Join(", ", names)}." : null;
 
     /// <inheritdoc cref="IRunningInstances.NotReadyReason"/>
     public string? FindUnregistered() => GoesOnAlone ? null : Registry?.NotReadyReason;
@@ -110,6 +109,13 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
         Array.ForEach(_quorums, quorum => quorum.Changed());
     }
+
+    /// <summary>This node has left the cluster. It is about to end, so it counts as younger than all that stay, and they do not need it for a tie.</summary>
+    public void Drain() => Change(_ =>
+    {
+        Self = (Self.Birth | (1L << 62), Self.Instance);
+        return true;
+    });
 
     /// <summary>Beats, from the first quorum on.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

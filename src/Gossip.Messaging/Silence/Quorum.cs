@@ -14,7 +14,7 @@ namespace Gossip.Messaging.Silence;
 /// <param name="sharesData">Whether <see cref="CatchUp"/> and <see cref="Offer"/> are needed.</param>
 internal sealed class Quorum(Leases leases, string what, MessageScope scope, bool sharesData)
 {
-    private readonly Electorate _electorate = new(leases.Self, leases.GoesOnAlone);
+    private readonly Electorate _electorate = new(leases.GoesOnAlone);
 
     /// <summary>The instances that were found gone while this one was not sure.</summary>
     private readonly List<string> _givenUp = [];
@@ -50,8 +50,8 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>This instance will never serve again, so the others need not count it.</summary>
     public void Withdraw(string reason) => leases.Change(this, () => _withdrawal = reason);
 
-    /// <inheritdoc cref="Voter.CatchUp"/>
-    public void CatchUp(Peer peer, int term) => leases.Change(this, () => Find(peer)?.CatchUp(term));
+    /// <summary>A comparison has ended that began in a term.</summary>
+    public void CatchUp(Peer peer, int term) => leases.Change(this, () => Find(peer)?.CaughtUpTerm = term);
 
     /// <inheritdoc cref="Voter.Offer"/>
     public void Offer(Peer peer) => leases.Change(this, () => Find(peer)?.Offer());
@@ -92,7 +92,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     internal void Update(RunningClock clock)
     {
-        long now = clock.Now;
+        (long now, _electorate.Self) = (clock.Now, leases.Self);
         _electorate.Voters.ForEach(voter => voter.Refresh(now, _isStarted && _withdrawal is null));
         Backing.Choose(_electorate.Voters, backsAll: leases.GoesOnAlone);
         _electorate.Listen(clock, leases.IsListed);

@@ -100,8 +100,8 @@ internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
     /// <summary>Whether it has stopped, and others may still hold its leases.</summary>
     public bool HasJustStopped { get; init; }
 
-    /// <summary>Whether <see cref="Quorum.CatchUp"/> is due.</summary>
-    public bool NeedsComparison { get; init; }
+    /// <inheritdoc cref="Voter.CaughtUpTerm"/>
+    public int CaughtUpTerm { get; init; }
 
     /// <summary>Whether <see cref="Quorum.Offer"/> is due.</summary>
     public bool NeedsOffer { get; init; }

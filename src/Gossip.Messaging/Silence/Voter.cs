@@ -9,15 +9,22 @@ namespace Gossip.Messaging.Silence;
 /// <param name="sharesData">Whether the two have to compare their data before they rely on each other.</param>
 internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesData)
 {
-    private int _caughtUpTerm = -1;
+    /// <summary>The term in which it began to back this instance.</summary>
+    private int _backingTerm;
     private bool _isOffered;
 
     public Peer Peer => peer;
 
     public Standing Said { get; private set; } = said;
 
-    /// <summary>Rises whenever it begins to back this instance, and with each connection. Before that, it may have confirmed writes that are missing here.</summary>
+    /// <summary>
+    /// Rises whenever it may have got confirmed writes that are missing here: when it begins to back this instance, when it gets its vote, and with each
+    /// connection.
+    /// </summary>
     public int Term { get; private set; }
+
+    /// <summary>The term in which the last comparison began that has ended.</summary>
+    public int CaughtUpTerm { get; set; } = -1;
 
     /// <summary>Until then it backs this instance, which has all that it had before.</summary>
     public long SupportsUntil { get; private set; }
@@ -46,7 +53,8 @@ internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesDat
     /// <inheritdoc cref="Regard.Backed"/>
     public bool IsBacked { get; private set; }
 
-    public bool IsCaughtUp => !sharesData || _caughtUpTerm == Term;
+    /// <summary>Whether its support counts for this instance's side.</summary>
+    public bool Votes => Said.Is(OwnState.Voting) && (!sharesData || CaughtUpTerm == Term);
 
     public bool IsOffered => !sharesData || _isOffered;
 
@@ -61,16 +69,14 @@ internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesDat
 
     public void Hear(Standing standing)
     {
-        Term += standing.Has(self, Regard.Backed) && !Said.Has(self, Regard.Backed) ? 1 : 0;
+        Term += standing.Is(OwnState.Voting) && !Said.Is(OwnState.Voting) ? 1 : 0;
+        _backingTerm = standing.Has(self, Regard.Backed) && !Said.Has(self, Regard.Backed) ? ++Term : _backingTerm;
         IsCounted |= standing.Is(OwnState.Voting);
         IsExcused &= !standing.Is(OwnState.Voting);
         Said = standing;
     }
 
-    public void Relink() => (Term, IsDismissed) = (Term + 1, false);
-
-    /// <summary>A comparison has ended that began in a term.</summary>
-    public void CatchUp(int term) => _caughtUpTerm = term;
+    public void Relink() => (_backingTerm, IsDismissed) = (++Term, false);
 
     /// <summary>It has all that this instance has, apart from what is on its way.</summary>
     public void Offer() => _isOffered = true;
@@ -80,7 +86,7 @@ internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesDat
     {
         Contact contact = peer.Contact;
         AwaitedUntil = HasEnded ? 0 : IsBacked ? contact.GrantedUntil : AwaitedUntil;
-        SupportsUntil = Said.Has(self, Regard.Backed) && IsCaughtUp ? contact.HeldUntil : Math.Min(SupportsUntil, now);
+        SupportsUntil = Said.Has(self, Regard.Backed) && (!sharesData || CaughtUpTerm >= _backingTerm) ? contact.HeldUntil : Math.Min(SupportsUntil, now);
         long? stopped = contact.Paused ?? (!HasEnded ? null : Said.Is(OwnState.Withdrawn) ? Stopped ?? now : contact.Lost);
         IsExcused |= Stopped is null && stopped < SupportsUntil;
         Stopped = stopped;

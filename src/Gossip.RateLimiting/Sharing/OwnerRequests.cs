@@ -30,7 +30,9 @@ internal sealed class OwnerRequests(Messenger messenger)
     {
         try
         {
-            if (!messenger.Cluster.TryGetMember(owner.Name, out Member? member))
+            // One that drains is linked, but may be no member.
+            if (!messenger.Cluster.TryGetMember(owner.Name, out Member? member)
+                && (member = messenger.GetLinkedMembers().FirstOrDefault(linked => linked.Name == owner.Name)) is null)
             {
                 return (Outcome.Failed, null);
             }

@@ -3,8 +3,7 @@ using Microsoft.Extensions.Hosting;
 namespace Gossip.RateLimiting.Sharing;
 
 /// <summary>
-/// Has the host create the participant before the messenger starts. Retires it before the node says goodbye, while it still gets links with
-/// newcomers, and ends it after the web server has drained.
+/// Has the host create the participant before the messenger starts. Retires and ends it after the web server has drained.
 /// </summary>
 internal sealed class ParticipantHost(Participant participant) : IHostedLifecycleService
 {
@@ -20,10 +19,9 @@ internal sealed class ParticipantHost(Participant participant) : IHostedLifecycl
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => _hasStarted ? participant.RetireAsync() : Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>An older kind of host calls only this.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) => StoppingAsync(cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken) => _hasStarted ? participant.RetireAsync() : Task.CompletedTask;
 
     public async Task StoppedAsync(CancellationToken cancellationToken) => await participant.DisposeAsync();
 }

@@ -21,9 +21,6 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>A link that has lasted this long is replaced without a pause.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a member that has left may keep a link, to serve its last clients. A host drains for ten minutes at most.</summary>
-    private static readonly TimeSpan LongestDrain = TimeSpan.FromMinutes(15);
-
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
     private readonly HashSet<Task> _running = [];
     private readonly List<MemberLink> _toldGoodbye = [];
@@ -237,7 +234,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     {
         Partner partner = PartnerOf(link.Member.Name);
         MemberLink? former = partner.Link;
-        (partner.Link, partner.ForeignIncarnation, partner.IsDraining) = (link, null, false);
+        (partner.Link, partner.ForeignIncarnation) = (link, null);
         former?.Abort();
         if (node.Local.IsLeaving && !node.Local.HasNamesake)
         {
@@ -331,11 +328,6 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             {
                 link.Close();
             }
-            else if (link.IsOpen && partner.IsDraining == isLive)
-            {
-                partner.IsDraining = !isLive;
-                link.AbortAfter(partner.IsDraining ? LongestDrain : Timeout.InfiniteTimeSpan);
-            }
         }
         else if (partner.Dialled is { } dialled && HasMoved(dialled))
         {
@@ -375,9 +367,6 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
         /// <summary>The member, while this node opens a link to it.</summary>
         public Member? Dialled { get; set; }
-
-        /// <summary>Whether the member has left, and still has its link.</summary>
-        public bool IsDraining { get; set; }
 
         /// <summary>Whether this node has sent its greeting, and waits for the answer.</summary>
         public bool HasGreeted { get; set; }

@@ -83,8 +83,8 @@ public sealed class ConfirmedWriteTests
     {
         using var maps = new MapCluster(3, Confirmed);
         maps.Cluster.Nodes[1].Pause();
-        maps.SetMany(0, "key", count: 30, length: 100_000);
-        maps.Cluster.Nodes[0].Crash(CrashKind.MachineLost);
+        maps.SetMany(2, "key", count: 30, length: 100_000);
+        maps.Cluster.Nodes[2].Crash(CrashKind.MachineLost);
 
         maps.Cluster.Nodes[1].Resume();
 
@@ -118,7 +118,7 @@ public sealed class ConfirmedWriteTests
         using var maps = new MapCluster(2, Confirmed);
         maps.Cluster.Run(() => maps.Cluster.Nodes[0].Cluster.LeaveAsync());
         maps.Add(seed: 1);
-        Assert.That(maps.Messengers[2].LinkCount, Is.EqualTo(1));
+        Assert.That(maps.Messengers[2].LinkCount, Is.EqualTo(2));
 
         maps.Set(0, "key", "old");
         Assert.That(maps[2].Read("key").Value, Is.EqualTo("old"));
@@ -127,7 +127,7 @@ public sealed class ConfirmedWriteTests
     }
 
     [Test]
-    public void A_member_that_has_left_throws_when_it_no_longer_hears_of_newer_ones()
+    public void A_member_that_has_left_reads_a_newer_ones_writes_without_a_third()
     {
         using var maps = new MapCluster(2, Confirmed);
         maps.Cluster.Run(() => maps.Cluster.Nodes[0].Cluster.LeaveAsync());
@@ -137,7 +137,7 @@ public sealed class ConfirmedWriteTests
         maps.Set(2, "key", "value");
         maps.Advance(90);
 
-        Assert.That(() => maps.Read(0, "key"), Throws.TypeOf<MapBehindException>());
+        Assert.That(maps.Read(0, "key"), Is.EqualTo("value"));
     }
 
     [Test]
@@ -185,7 +185,7 @@ public sealed class ConfirmedWriteTests
     [Test]
     public void In_a_partition_the_last_writer_wins_whatever_its_clock([Values(-400, 400)] int days)
     {
-        using var maps = new MapCluster(1, Confirmed);
+        using var maps = new MapCluster(1, Confirmed, new MessengerOptions { ServeWhenCutOff = true });
         maps.Add(prepare: node => node.JumpClock(TimeSpan.FromDays(days)));
         IDisposable partition = maps.Messengers.CutOff(0);
 

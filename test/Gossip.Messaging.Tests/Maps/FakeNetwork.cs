@@ -146,7 +146,10 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
     {
         _peers.Clear();
         Instance = (ulong)network.Random.NextInt64();
-        Exchange = new MapExchange(Instance, this, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this));
+        Exchange = new MapExchange(Instance, this, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this))
+        {
+            Leases = IdleLeases.Create(this),
+        };
         if (createsMap)
         {
             CreateMap();
@@ -234,7 +237,7 @@ internal sealed class FakePeer(FakeNetwork network, FakeLink link, FakeMember se
 
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
-        Assert.That(kind, Is.EqualTo(ExchangeKind.Maps));
+        Assert.That(kind, Is.AnyOf(ExchangeKind.Maps, ExchangeKind.UrgentMaps));
         network.Bytes += message.Length;
         network.Records?.Add(message);
         network.LongestMessage = Math.Max(network.LongestMessage, message.Length);
@@ -245,7 +248,7 @@ internal sealed class FakePeer(FakeNetwork network, FakeLink link, FakeMember se
     {
         if (!link.IsBroken && !_isLinked)
         {
-            _isLinked = true;
+            (_isLinked, Peer.Connection) = (true, this);
             _senderExchange.Linked(this);
         }
     });
@@ -267,7 +270,7 @@ internal sealed class FakePeer(FakeNetwork network, FakeLink link, FakeMember se
         if (!_isLinked && !link.IsBroken)
         {
             // The link begins here with the first message.
-            _isLinked = true;
+            (_isLinked, Peer.Connection) = (true, this);
             _senderExchange.Linked(this);
         }
 

@@ -11,16 +11,19 @@ internal sealed class MapCluster : IDisposable
     private readonly ReplicatedMapOptions _options;
     private readonly List<ReplicatedMap<string>> _maps = [];
 
-    public MapCluster(int members, ReplicatedMapOptions options)
+    /// <summary>The first member is the oldest.</summary>
+    public MapCluster(int members, ReplicatedMapOptions options, MessengerOptions? messengers = null)
     {
         _options = options;
-        Messengers = new MessengerFixture(members);
+        Messengers = new MessengerFixture(members, messengers: messengers, configure: node => node with { LoggerFactory = Logs.Create(node.NodeName) }, startsInTurn: true);
         Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(RoundTrip / 2) };
         _maps.AddRange(Messengers.Messengers.Select(messenger => messenger.Map<string>("map", options)));
         Advance(1);
     }
 
     public MessengerFixture Messengers { get; }
+
+    public NodeLogs Logs { get; } = new();
 
     public VirtualCluster Cluster => Messengers.Cluster;
 
@@ -29,15 +32,22 @@ internal sealed class MapCluster : IDisposable
     public ReplicatedMap<string> this[int member] => _maps[member];
 
     /// <summary>Starts another member, and waits until it is ready.</summary>
-    public ReplicatedMap<string> Add(int seed = 0, Action<VirtualNode>? prepare = null)
+    public ReplicatedMap<string> Add(int seed = 0, Action<VirtualNode>? prepare = null, ReplicatedMapOptions? options = null)
     {
-        VirtualNode node = Cluster.AddNode(configure: options => options with { Seeds = [$"{Cluster.Nodes[seed].EndPoint}"] });
+        Messenger messenger = Start(seed, prepare, options);
+        Cluster.Run(() => messenger.WaitUntilReadyAsync());
+        return _maps[^1];
+    }
+
+    /// <summary>Starts another member.</summary>
+    public Messenger Start(int seed = 0, Action<VirtualNode>? prepare = null, ReplicatedMapOptions? map = null)
+    {
+        VirtualNode node = Cluster.AddNode(configure: options => options with { Seeds = [$"{Cluster.Nodes[seed].EndPoint}"], LoggerFactory = Logs.Create(options.NodeName) });
         prepare?.Invoke(node);
         Messenger messenger = Messengers.StartMessenger(node);
         Messengers.Messengers.Add(messenger);
-        _maps.Add(messenger.Map<string>("map", _options));
-        Cluster.Run(() => messenger.WaitUntilReadyAsync());
-        return _maps[^1];
+        _maps.Add(messenger.Map<string>("map", map ?? _options));
+        return messenger;
     }
 
     /// <returns>How long the write has taken.</returns>

@@ -51,12 +51,14 @@ public sealed class MapExchangeTests
         var options = new ReplicatedMapOptions { ConfirmWrites = true, MaximumMemory = 1 << 20 };
         var network = new FakeNetwork { Abilities = Abilities.Expiry, Records = [] };
         FakeMember[] members = [network.Add("one", options), network.Add("other", options)];
+        network.Run(MapExchange.TickInterval);
         Array.ForEach(members, member => member.Replica.TakePart());
         for (int i = 0; i < 10; i++)
         {
             network.Run(MapExchange.TickInterval);
             members[0].Map.Touch("2");
             _ = members[0].Map.SetExpiringAsync($"{i}", "value", new MapExpiry { Sliding = 3 * MapExchange.TickInterval }).AsTask();
+            Array.ForEach(members, member => member.Exchange.Leases!.Change(_ => true));
             Array.ForEach(members, member => member.Exchange.Tick());
         }
 
@@ -67,6 +69,7 @@ public sealed class MapExchangeTests
             MapExchange exchange = Create(1, new FakeTimeProvider());
             ReplicatedMap<string> map = exchange.Map<string>("map", options);
             var peer = new RecordingPeer(0) { Abilities = Abilities.Expiry };
+            peer.Peer.Connection = peer;
             exchange.Find("map")!.TakePart();
             exchange.Linked(peer);
             exchange.Receive(peer, peer.Sent[0].Span);
@@ -172,7 +175,7 @@ public sealed class MapExchangeTests
     private RecordingPeer _peer = new(0);
 
     private static MapExchange Create(ulong instance, TimeProvider time) =>
-        new(instance, time, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new Meter("test"), time));
+        new(instance, time, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new Meter("test"), time)) { Leases = IdleLeases.Create(time) };
 
     private void Restart()
     {

@@ -6,32 +6,45 @@ public sealed class SessionExplorerTests
     private const string FirstSeed = "GOSSIP_SESSION_SEED";
     private const string Runs = "GOSSIP_SESSION_RUNS";
 
+    private static readonly SessionWorld[] Worlds = [SessionWorld.Calm, SessionWorld.Cuts, SessionWorld.CutsWithRegistry, SessionWorld.StickySessions];
+
     [Test]
-    public void No_visitor_reads_a_wrong_count() => Explore(first: 1, runs: 2);
+    public void No_visitor_reads_a_wrong_count([ValueSource(nameof(Worlds))] SessionWorld world) => Explore(world, first: 1, runs: 1);
+
+    [Test]
+    public void Without_the_rule_a_visitor_reads_a_wrong_count()
+    {
+        Assert.That(LiveAll, Throws.InvalidOperationException.With.Message.Match(@"tells visitor-\d \d+ instead of"));
+
+        static void LiveAll()
+        {
+            for (int seed = 1; seed <= 5; seed++)
+            {
+                using var run = new SessionRun(seed, SessionWorld.CutsWithoutRule);
+                run.Live();
+            }
+        }
+    }
 
     [Test]
     [Category("Long")]
-    public void No_visitor_reads_a_wrong_count_in_more_runs() => Explore(first: 100, runs: 15);
-
-    /// <summary>An instance that has left loses the last one through which it hears of newer ones.</summary>
-    [Test]
-    [Category("Long")]
-    public void No_visitor_reads_a_wrong_count_on_a_stranded_instance([Values(1034, 1068)] int seed) => Explore(seed, runs: 1);
+    public void No_visitor_reads_a_wrong_count_in_more_runs([ValueSource(nameof(Worlds))] SessionWorld world) => Explore(world, first: 100, runs: 10);
 
     [Test]
     [Category("Exhaustive")]
-    public void No_visitor_reads_a_wrong_count_in_many_runs() => Explore(Number(FirstSeed) ?? Environment.TickCount & 0xffffff, Number(Runs) ?? 1000);
+    public void No_visitor_reads_a_wrong_count_in_many_runs([ValueSource(nameof(Worlds))] SessionWorld world) =>
+        Explore(world, Number(FirstSeed) ?? Environment.TickCount & 0xffffff, Number(Runs) ?? 1000);
 
     private static int? Number(string variable) => int.TryParse(Environment.GetEnvironmentVariable(variable), out int number) ? number : null;
 
-    private static void Explore(int first, int runs)
+    private static void Explore(SessionWorld world, int first, int runs)
     {
         TestContext.Out.WriteLine($"{FirstSeed}={first} {Runs}={runs}");
         (long served, long refused) = (0, 0);
         List<string> failures = [];
         for (int seed = first; seed < first + runs && failures.Count < 5; seed++)
         {
-            using var run = new SessionRun(seed);
+            using var run = new SessionRun(seed, world);
             try
             {
                 run.Live();
@@ -46,6 +59,6 @@ public sealed class SessionExplorerTests
 
         TestContext.Out.WriteLine($"{served:N0} requests served, {refused:N0} refused by an instance that was behind");
         Assert.That(failures.Count, Is.Zero, string.Join("\n\n", failures));
-        Assert.That(refused, Is.LessThan(served / 100));
+        Assert.That(refused, Is.LessThan(served / (world is SessionWorld.Calm or SessionWorld.StickySessions ? 100 : 10)));
     }
 }

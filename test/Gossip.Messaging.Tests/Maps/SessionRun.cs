@@ -21,6 +21,9 @@ internal sealed class SessionRun : IDisposable
     private readonly double _latency;
     private readonly int _size;
     private readonly bool _hasWrongClocks;
+    private readonly SessionWorld _world;
+    private readonly VirtualRegistry? _registry;
+    private int _cuts;
     private string? _fault;
     private bool _isHalted;
     private TimeSpan _lastEvent;
@@ -28,11 +31,13 @@ internal sealed class SessionRun : IDisposable
     /// <summary>Cancelled when something happens.</summary>
     private CancellationTokenSource _event = new();
 
-    public SessionRun(int seed)
+    public SessionRun(int seed, SessionWorld world)
     {
+        _world = world;
         _random = new Random(seed);
         _cluster = new VirtualCluster(seed);
         (_latency, _size, _hasWrongClocks) = (0.0002 * Math.Pow(100, _random.NextDouble()), _random.Next(2, 5), _random.Next(2) == 0);
+        _registry = world == SessionWorld.CutsWithRegistry ? new VirtualRegistry(_cluster) : null;
         _cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromSeconds(_latency)) };
     }
 
@@ -44,8 +49,9 @@ internal sealed class SessionRun : IDisposable
         Pause,
         BreakLink,
         JumpClock,
-        Divide,
-        CutPair,
+
+        /// <summary>The fault of the network that the world has.</summary>
+        Cut,
     }
 
     public int Served { get; private set; }
@@ -72,7 +78,7 @@ internal sealed class SessionRun : IDisposable
         }
 
         Array.ForEach(former[_random.Next(former.Length + 1)..], instance => Plan(3 * _random.NextDouble(), () => Stop(instance)));
-        Step[] steps = [Step.Roll, .. _random.GetItems(Enum.GetValues<Step>(), _random.Next(1, 8))];
+        Step[] steps = [Step.Roll, Step.Cut, .. _random.GetItems(Enum.GetValues<Step>(), _random.Next(1, 8))];
         for (int count = _random.Next(5, 20); count > 0; count--)
         {
             Refill();
@@ -125,10 +131,12 @@ internal sealed class SessionRun : IDisposable
                 Tell(one, "pauses");
                 one.IsPaused = true;
                 one.Node.Pause();
+                one.Entry?.Stopped = _cluster.Elapsed;
                 Plan(0.1 * Math.Pow(300, _random.NextDouble()), () =>
                 {
                     Tell(one, "goes on");
                     one.IsPaused = false;
+                    one.Entry?.Stopped = one.HasEnded || one.HasLeft ? one.Entry.Stopped : null;
                     one.Node.Resume();
                 });
                 break;
@@ -146,11 +154,11 @@ internal sealed class SessionRun : IDisposable
             case Step.JumpClock:
                 SetClock(one.Node);
                 break;
-            case Step.Divide:
+            case Step.Cut when _world == SessionWorld.StickySessions:
                 Divide();
                 break;
-            case Step.CutPair:
-                CutPair();
+            case Step.Cut when _world != SessionWorld.Calm:
+                Cut();
                 break;
         }
     }
@@ -188,33 +196,48 @@ internal sealed class SessionRun : IDisposable
         _visitors.ForEach(visitor => visitor.Side = null);
     }
 
-    /// <summary>A third instance reaches both, so the visitors can go anywhere again once the two have given each other up.</summary>
-    private void CutPair()
+    /// <summary>
+    /// Cuts some instances off from some or all others, in one direction or both, while everything else goes on. Without a registry the rule holds for
+    /// 15 s, so there is one short cut at a time.
+    /// </summary>
+    private void Cut()
     {
-        Settle();
-        if (Staying is [var one, var other, _, ..])
+        Instance[] all = [.. Serving.OrderBy(_ => _random.Next())];
+        if (all.Length < 2 || (_registry is null && _cuts > 0))
         {
-            Halt();
-            Tell(one, $"is cut off from {other}");
-            using (_cluster.Network.Divide([one.Node.Transport], [other.Node.Transport]))
-            {
-                Advance(1);
-                _isHalted = false;
-                Advance(RandomTime(10));
-            }
-
-            Tell(one, "is no longer cut off");
-            Settle();
+            return;
         }
+
+        int count = _random.Next(1, all.Length);
+        (Instance[] from, Instance[] to) = (all[..count], _random.Next(2) == 0 ? all[count..] : all[count.._random.Next(count + 1, all.Length + 1)]);
+        (InMemoryTransport[] one, InMemoryTransport[] other) = ([.. from.Select(instance => instance.Node.Transport)], [.. to.Select(instance => instance.Node.Transport)]);
+        (string how, Partition cut) = _random.Next(_registry is null ? 3 : 4) switch
+        {
+            0 => ($"cannot send to {string.Join<Instance>(", ", to)}", _cluster.Network.Mute(one, other)),
+            3 => ("cut off from all others", _cluster.Network.Divide(one)),
+            _ => ($"cut off from {string.Join<Instance>(", ", to)}", _cluster.Network.Divide(one, other)),
+        };
+        Tell(from[0], $"and [{string.Join<Instance>(", ", from[1..])}] {how}");
+        double seconds = 0.1 * Math.Pow(_registry is null ? 100 : 600, _random.NextDouble());
+        _cuts++;
+        Plan(seconds, () =>
+        {
+            Tell(from[0], $"is no longer {how}");
+            cut.Dispose();
+        });
+        Plan(seconds + 5, () => _cuts--);
     }
 
     private Instance Add(bool hasMap = true)
     {
         string[] seeds = [.. _instances.Where(instance => !instance.HasEnded && !instance.HasLeft).Select(instance => $"{instance.Node.EndPoint}")];
-        VirtualNode node = _cluster.AddNode(configure: options => options with { Seeds = seeds });
+        VirtualRegistry.Entry? entry = _registry?.Add();
+        VirtualNode node = _cluster.AddNode(configure: options => entry is null ? options with { Seeds = seeds } : options with { SeedProvider = entry });
+        entry?.Node = node;
         SetClock(node);
-        Messenger messenger = _cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster)));
-        var instance = new Instance(node, messenger, hasMap ? messenger.Map<long>("sessions", new ReplicatedMapOptions { ConfirmWrites = true }) : null);
+        var options = new MessengerOptions { Registry = entry, ServeWhenCutOff = _world is SessionWorld.StickySessions or SessionWorld.CutsWithoutRule };
+        Messenger messenger = _cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster, options)));
+        var instance = new Instance(node, messenger, hasMap ? messenger.Map<long>("sessions", new ReplicatedMapOptions { ConfirmWrites = true }) : null) { Entry = entry };
         _instances.Add(instance);
         Tell(instance, hasMap ? "starts" : "starts without the map");
         Start(async () =>
@@ -246,17 +269,28 @@ internal sealed class SessionRun : IDisposable
         {
             Tell(instance, "leaves");
             instance.HasLeft = true;
+            instance.Entry?.Stopped = _cluster.Elapsed;
             Start(() => instance.Node.Cluster.LeaveAsync());
-            Plan(RandomTime(5), () => Start(async () =>
+            Plan(RandomTime(5), () => End(instance));
+        }
+    }
+
+    /// <summary>In a cut, an instance that drains may be the only one with the last writes. It then drains for longer.</summary>
+    private void End(Instance instance)
+    {
+        if (MayGo(instance))
+        {
+            Tell(instance, "stops");
+            instance.HasEnded = true;
+            Start(async () =>
             {
-                if (!instance.HasEnded)
-                {
-                    Tell(instance, "stops");
-                    instance.HasEnded = true;
-                    await instance.Messenger.DisposeAsync();
-                    await instance.Node.LeaveAsync();
-                }
-            }));
+                await instance.Messenger.DisposeAsync();
+                await instance.Node.LeaveAsync();
+            });
+        }
+        else if (!instance.HasEnded)
+        {
+            Plan(0.5, () => End(instance));
         }
     }
 
@@ -267,6 +301,7 @@ internal sealed class SessionRun : IDisposable
             CrashKind kind = _random.Next(2) == 0 ? CrashKind.MachineLost : CrashKind.ProcessLost;
             Tell(instance, $"is killed: {kind}");
             instance.HasEnded = true;
+            instance.Entry?.Stopped ??= _cluster.Elapsed;
             instance.Node.Crash(kind);
         }
     }
@@ -310,7 +345,13 @@ internal sealed class SessionRun : IDisposable
     {
         long count = (await instance.Map!.ReadAsync(visitor.Key)).Value;
         ObjectDisposedException.ThrowIf(instance.HasEnded, instance);
-        if (!visitor.Possible.Contains(count))
+        bool mayHaveExpired = _cluster.Elapsed - visitor.Served >= Expiry.Sliding - TimeSpan.FromSeconds(1);
+        visitor.Served = _cluster.Elapsed;
+        if (count == 0 && mayHaveExpired)
+        {
+            visitor.Possible.Add(0);
+        }
+        else if (!visitor.Possible.Contains(count))
         {
             Tell(instance, $"tells {visitor.Key} {count} instead of {string.Join(" or ", visitor.Possible)}, written at {visitor.Writer}");
             _fault ??= _story[^1];
@@ -378,7 +419,11 @@ internal sealed class SessionRun : IDisposable
     {
         for (TimeSpan start = _cluster.Elapsed; !condition(); Advance(Math.Max(_latency, (_cluster.Elapsed - start).TotalSeconds / 10)))
         {
-            Require(_cluster.Elapsed - start < TimeSpan.FromMinutes(2), fault);
+            if (_cluster.Elapsed - start >= TimeSpan.FromMinutes(2))
+            {
+                Array.ForEach([.. _instances.Where(instance => !instance.HasEnded)], instance => Tell(instance, $"has {instance.Messenger.LinkCount} links. {instance.Messenger.NotReadyReason}"));
+                throw new InvalidOperationException(fault);
+            }
         }
     }
 
@@ -450,6 +495,8 @@ internal sealed class SessionRun : IDisposable
 
         public ReplicatedMap<long>? Map => map;
 
+        public VirtualRegistry.Entry? Entry { get; init; }
+
         public bool IsReady { get; set; }
 
         public bool IsPaused { get; set; }
@@ -470,6 +517,9 @@ internal sealed class SessionRun : IDisposable
         /// <summary>Its last confirmed count, and those that it has tried to write since.</summary>
         public List<long> Possible { get; set; } = [0];
 
+        /// <summary>When it last renewed its entry. In a long cut, no instance may serve it.</summary>
+        public TimeSpan Served { get; set; }
+
         public long Highest { get; set; }
 
         public string Writer { get; set; } = "none";
@@ -479,4 +529,23 @@ internal sealed class SessionRun : IDisposable
 
         public bool IsBusy { get; set; }
     }
+}
+
+/// <summary>What happens to the network in a <see cref="SessionRun"/>, and what the instances do about it.</summary>
+public enum SessionWorld
+{
+    /// <summary>Only single links break.</summary>
+    Calm,
+
+    /// <summary>Cuts of up to 10 s.</summary>
+    Cuts,
+
+    /// <summary>Cuts of up to a minute, which overlap.</summary>
+    CutsWithRegistry,
+
+    /// <summary>Like <see cref="Cuts"/>, and both sides go on.</summary>
+    CutsWithoutRule,
+
+    /// <summary>Both sides of a partition go on, and each visitor stays on one.</summary>
+    StickySessions,
 }

@@ -1,0 +1,15 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
+
+namespace Gossip.Messaging.Tests;
+
+/// <summary>The leases of a messenger that has no node, and does not beat by itself.</summary>
+internal static class IdleLeases
+{
+    public static Leases Create(TimeProvider time)
+    {
+        var context = new MessengerContext(new GossipOptions { TimeProvider = time }, new MessengerOptions(), TaskScheduler.Default, randomSeed: 1);
+        var peers = new Peers(time, "");
+        return new Leases(context, peers, new Mesh(context, peers) { ClusterEnded = () => { }, SelfLeft = () => { }, IsStarting = () => false });
+    }
+}

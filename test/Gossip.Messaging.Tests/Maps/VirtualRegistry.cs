@@ -1,0 +1,46 @@
+using Gossip.Hosting.Registry;
+using Gossip.Simulation;
+
+namespace Gossip.Messaging.Tests.Maps;
+
+/// <summary>A registry that every node of a simulation reaches. An entry lasts for 15 s after its node has paused, left or ended.</summary>
+internal sealed class VirtualRegistry(VirtualCluster cluster)
+{
+    private readonly List<Entry> _entries = [];
+
+    private IEnumerable<Entry> Alive => _entries.Where(entry => !(cluster.Elapsed - entry.Stopped >= TimeSpan.FromSeconds(15)));
+
+    /// <summary>Returns the view of a node that is about to start.</summary>
+    public Entry Add()
+    {
+        _entries.Add(new Entry(this, [.. Alive]));
+        return _entries[^1];
+    }
+
+    internal sealed class Entry(VirtualRegistry registry, Entry[] elders) : IRunningInstances, ISeedProvider
+    {
+        private bool _isAdmitted;
+
+        public VirtualNode? Node { get; set; }
+
+        /// <summary>Since when it has not been renewed.</summary>
+        public TimeSpan? Stopped { get; set; }
+
+        public bool IsWatched => true;
+
+        public bool IsListed => Stopped is null;
+
+        public string? NotReadyReason => IsAdmitted ? null : "Other instances are registered, and this one reaches none.";
+
+        private bool IsAdmitted => _isAdmitted = _isAdmitted
+            || (Node is not null && (!elders.Intersect(registry.Alive).Any() || elders.Any(other => Reaches(other) && other.IsAdmitted)));
+
+        public bool MayBeRunning(string name) =>
+            !IsListed || registry.Alive.Any(other => other != this && (other.Node?.Name == name || (other.IsAdmitted && !Reaches(other))));
+
+        public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
+            new([.. registry.Alive.Where(other => other != this && other.Node is not null && other.Stopped is null).Select(other => $"{other.Node!.EndPoint}")]);
+
+        private bool Reaches(Entry other) => other.Node is not null && Node!.Sees(other.Node);
+    }
+}
