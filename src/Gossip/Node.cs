@@ -184,9 +184,9 @@ internal sealed class Node
         IReadOnlyList<string> heldUp = await host.FinishAsync(CloseTransportAsync, Context.Options.Limits.LeaveTimeout)
             ? await host.StopAsync(Context.Options.Limits.LeaveTimeout)
             : ["the transport"];
-        if (Context.Loop is { } loop && !await host.FinishAsync(loop.StopAsync, heldUp.Count == 0 ? Context.Options.Limits.LeaveTimeout : TimeSpan.Zero))
+        if (Context.Loop?.StopAsync() is { IsCompleted: false } ended && heldUp.Count == 0 && !await host.FinishAsync(() => ended, Context.Options.Limits.LeaveTimeout))
         {
-            heldUp = [.. heldUp, "the thread of the links"];
+            heldUp = ["the thread of the links"];
         }
 
         Abandon();

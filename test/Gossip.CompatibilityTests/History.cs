@@ -12,6 +12,9 @@ internal static class History
     /// <summary>The release that added messaging and the packages on top of it.</summary>
     public const string SecondRelease = "5f4fbe9a6f924b55921675d79451c4726aeac2c4";
 
+    /// <summary>The release that added sessions, jobs, rate limits and the one line.</summary>
+    public const string ThirdRelease = "f2e1d58ffecc28188d2accb69b8319e0936b2498";
+
     /// <summary>Writes files of a commit into a folder. Skips the test if this copy of the repository does not have the commit.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="folder">An existing folder.</param>

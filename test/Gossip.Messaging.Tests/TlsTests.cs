@@ -34,6 +34,23 @@ public sealed class TlsTests
     }
 
     [Test]
+    public async Task Confirmed_writes_work_over_TLS_on_the_thread_of_the_links()
+    {
+        var options = new ReplicatedMapOptions { ConfirmWrites = true, CatchUpTimeout = Patience.Limit };
+        await using Cluster alice = await StartAsync("alice"), bob = await StartAsync("bob");
+        await bob.JoinAsync([$"alice/{alice.LocalMember.EndPoint}"], _limit.Token);
+        await using Messenger first = Messenger.Start(alice, SocketTests.Patient), second = Messenger.Start(bob, SocketTests.Patient);
+        (ReplicatedMap<byte[]> one, ReplicatedMap<byte[]> other) = (first.Map<byte[]>("map", options), second.Map<byte[]>("map", options));
+        await Task.WhenAll(first.WaitUntilReadyAsync(_limit.Token), second.WaitUntilReadyAsync(_limit.Token));
+
+        foreach (int length in (int[])[1, 1_000_000, 10, 500_000])
+        {
+            await one.SetAsync("key", new byte[length], _limit.Token);
+            Assert.That((await other.ReadAsync("key", _limit.Token)).Value, Has.Length.EqualTo(length));
+        }
+    }
+
+    [Test]
     public async Task A_member_cannot_open_a_link_under_the_name_of_another()
     {
         await using Cluster alice = await StartAsync("alice");

@@ -54,7 +54,8 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
     /// </summary>
     public string[] FindUnmet()
     {
-        string[] unsettled = FindUnsettled();
+        string[] unsettled = [.. FindUnsettled().Where(name =>
+            Find(name) is not { Link.MayStaySilent: true } silent || context.Time.GetElapsedTime(silent.Since) < context.Options.StartTimeout)];
         lock (_gate)
         {
             return _unmet.Count == 0 || peers.Connections.Any(connection => connection.Peer.IsOfApplication) ? unsettled : [.. unsettled.Union(_unmet.Keys)];
@@ -246,10 +247,7 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
             Array.ForEach(gone, name => _unmet.Remove(name));
         }
 
-        if (gone.Length > 0)
-        {
-            peers.Changes.Announce();
-        }
+        peers.Changes.Announce();
     }
 
     private void Add(Member member, Neighbour neighbour)

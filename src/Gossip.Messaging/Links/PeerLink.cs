@@ -50,6 +50,9 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     /// <summary>Whether the other side has said that it has no messenger. It may start one later.</summary>
     public bool IsDeclined => link.HasMemberDeclined;
 
+    /// <summary>Whether the other side may have no messenger, and would not say so.</summary>
+    public bool MayStaySilent => !IsGreeted && !link.CanMemberDecline;
+
     public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
         Queue(kind, message);

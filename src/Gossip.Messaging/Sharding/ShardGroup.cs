@@ -112,7 +112,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     {
         Verdict? verdict = Quorum?.Verdict;
         Quorum?.Report.Update(_isAvailable ? verdict!.Doubt : null, verdict!.Awake);
-        bool takesPart = _isAvailable && !(verdict?.UnsureFor > pause.Ticks * 2 / 5);
+        bool takesPart = _isAvailable && !(verdict?.UnsureFor > pause.Ticks * 4 / 5);
         if (takesPart == _self.TakesPart && _isSure == (verdict?.Doubt is null))
         {
             return;

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Links;
+
 namespace Gossip.Messaging.Silence;
 
 /// <summary>
@@ -13,6 +15,7 @@ internal sealed class Electorate(bool goesOnAlone)
 {
     /// <summary>The instances that others count and this one has not met, with their births.</summary>
     private readonly Dictionary<ulong, long> _strangers = [];
+    private readonly Dictionary<ulong, Voter> _byInstance = [];
     private bool _isUnlisted;
 
     /// <summary>The birth and the instance of this process.</summary>
@@ -26,7 +29,19 @@ internal sealed class Electorate(bool goesOnAlone)
     /// <inheritdoc cref="OwnState.Voting"/>
     public bool IsVoting => !IsNew && !_isUnlisted && !Voters.Exists(voter => voter.MayHaveGoneOn);
 
-    public Voter? Find(ulong instance) => Voters.Find(voter => voter.Peer.Instance == instance);
+    public Voter? Find(ulong instance) => _byInstance.GetValueOrDefault(instance);
+
+    public void Add(Voter voter)
+    {
+        if (_byInstance.TryAdd(voter.Peer.Instance, voter))
+        {
+            Voters.Add(voter);
+        }
+    }
+
+    /// <summary>Forgets those that are out, once no other can still name them.</summary>
+    public void Forget(IReadOnlyList<Peer> remembered) =>
+        Voters.RemoveAll(voter => voter.IsOut && !remembered.Contains(voter.Peer) && _byInstance.Remove(voter.Peer.Instance));
 
     /// <summary>This process did not run for a while. Each instance that counted on it may have noticed that. After a long pause, any may have found it gone.</summary>
     public void Paused(long since, long now) =>
@@ -85,12 +100,13 @@ internal sealed class Electorate(bool goesOnAlone)
     public Verdict Describe(long now)
     {
         List<Voter> seated = Voters.FindAll(voter => !voter.IsOut);
+        Dictionary<ulong, int> seats = seated.Index().ToDictionary(seat => seat.Item.Peer.Instance, seat => seat.Index);
         return new Verdict
         {
             Start = StartTally(),
             IsAlwaysMost = goesOnAlone,
             LargestCapacity = seated.Max(voter => voter.HasEnded ? null : (long?)voter.Said.Capacity) ?? 0,
-            Seats = [.. seated.Select(voter => new Seat(voter.Peer, voter.Term, goesOnAlone ? [] : FindAwaited(voter, seated))
+            Seats = [.. seated.Select(voter => new Seat(voter.Peer, voter.Term, goesOnAlone ? [] : FindAwaited(voter, seats))
             {
                 IsStarted = voter.Said.Is(OwnState.Started) && !voter.HasEnded,
                 IsVoting = voter.Said.Is(OwnState.Voting),
@@ -124,9 +140,11 @@ internal sealed class Electorate(bool goesOnAlone)
             named.IsCounted |= regard.HasFlag(Regard.Counted) && !named.IsOut;
         }
 
-        foreach (Voter ended in Voters.Where(voter => voter.HasEnded && !voter.IsExcused && !witness.HasEnded && witness.Said.Is(OwnState.Sure)))
+        // A supporter that is sure, and no longer counts one that has ended, has all that this had.
+        foreach (Voter voter in Voters)
         {
-            ended.IsDismissed |= !witness.Said.Has(ended.Peer.Instance, Regard.Counted) && clock.Now > ended.Stopped + Contact.Lease;
+            voter.IsDismissed |= voter.HasEnded && clock.Now > voter.Stopped + Contact.Lease
+                && !witness.HasEnded && witness.Said.Is(OwnState.Sure) && !witness.Said.Has(voter.Peer.Instance, Regard.Counted);
         }
     }
 
@@ -166,10 +184,10 @@ internal sealed class Electorate(bool goesOnAlone)
         return tally;
     }
 
-    private int[] FindAwaited(Voter voter, List<Voter> seated) =>
+    private int[] FindAwaited(Voter voter, Dictionary<ulong, int> seats) =>
     [
         .. from other in voter.Said.Others
            where other.Value.Regard.HasFlag(Regard.Awaited) && other.Key != Self.Instance && Find(other.Key) is not { HasEnded: true }
-           select seated.FindIndex(seat => seat.Peer.Instance == other.Key),
+           select seats.GetValueOrDefault(other.Key, -1),
     ];
 }

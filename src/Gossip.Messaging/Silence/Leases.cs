@@ -95,19 +95,23 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>Makes a change that may concern all quorums.</summary>
     /// <param name="change">Gets the clock, and returns whether they have to look again.</param>
-    public void Change(Func<RunningClock, bool> change)
+    /// <param name="group">The only one that it concerns, if that is so.</param>
+    public void Change(Func<RunningClock, bool> change, ulong? group = null)
     {
+        Quorum[] concerned;
         lock (_gate)
         {
-            if (!(Advance() | change(_clock)))
+            bool wasPaused = Advance();
+            if (!change(_clock) && !wasPaused)
             {
                 return;
             }
 
-            Array.ForEach(_quorums, quorum => quorum.Update(_clock));
+            concerned = group is null || wasPaused ? _quorums : Array.FindAll(_quorums, quorum => quorum.Key == group);
+            Array.ForEach(concerned, quorum => quorum.Update(_clock));
         }
 
-        Array.ForEach(_quorums, quorum => quorum.Changed());
+        Array.ForEach(concerned, quorum => quorum.Changed());
     }
 
     /// <summary>This node has left the cluster. It is about to end, so it counts as younger than all that stay, and they do not need it for a tie.</summary>
@@ -165,7 +169,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         var operation = (Operation)message[0];
         long number = BinaryPrimitives.ReadInt64LittleEndian(message[1..]);
         Standing? standing = operation == Operation.Standing ? Standing.Read(message[HeaderLength..]) : null;
-        Change(_ => connection.Peer.Connection == connection && Receive(connection, operation, number, standing));
+        Change(_ => connection.Peer.Connection == connection && Receive(connection, operation, number, standing), standing is null ? null : (ulong)number);
     }
 
     private static byte[] Write(Operation operation, long number, int more = 0)
@@ -226,7 +230,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     private bool Beat(Knocker knocker)
     {
-        foreach (Peer peer in peers.All.Where(IsShared))
+        foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().ToArray())
         {
             Contact contact = peer.Contact;
             if (peer.Connection is { } connection && connection.LastHeard != contact.LastArrival)

@@ -59,6 +59,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>Returns once a standing that one peer has got is queued for all.</summary>
     public void WaitUntilTold() => leases.Change(this, () => { });
 
+    /// <summary>The other instances that are not out.</summary>
+    internal IEnumerable<Peer> Peers => _electorate.Voters.Where(voter => !voter.IsOut).Select(voter => voter.Peer);
+
     internal bool Includes(Peer peer) => Find(peer) is { IsOut: false };
 
     internal void Linked(Connection connection)
@@ -71,7 +74,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     {
         if (peer.IsIn(scope) && Find(peer) is null)
         {
-            _electorate.Voters.Add(new Voter(peer, leases.Self.Instance, standing, sharesData));
+            _electorate.Add(new Voter(peer, leases.Self.Instance, standing, sharesData));
         }
 
         Find(peer)?.Hear(standing);
@@ -88,7 +91,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         }
     }
 
-    internal void Forget(IReadOnlyList<Peer> remembered) => _electorate.Voters.RemoveAll(voter => voter.IsOut && !remembered.Contains(voter.Peer));
+    internal void Forget(IReadOnlyList<Peer> remembered) => _electorate.Forget(remembered);
 
     internal void Update(RunningClock clock)
     {
@@ -108,7 +111,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             _givenUp.Clear();
         }
 
-        _verdict = _electorate.Describe(now) with
+        _verdict = (sharesData ? _electorate.Describe(now) : new Verdict()) with
         {
             SureUntil = until,
             Doubt = until > now ? null : doubt ?? _electorate.Explain(now),
@@ -121,7 +124,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         TellChange(now, isSure: until > now);
     }
 
-    private Voter? Find(Peer peer) => _electorate.Voters.Find(voter => voter.Peer == peer);
+    private Voter? Find(Peer peer) => _electorate.Find(peer.Instance) is { } voter && voter.Peer == peer ? voter : null;
 
     private void TellChange(long now, bool isSure)
     {

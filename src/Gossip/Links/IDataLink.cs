@@ -18,6 +18,9 @@ internal interface IDataLink
     /// <inheritdoc cref="Link.HasMemberDeclined"/>
     bool HasMemberDeclined { get; }
 
+    /// <inheritdoc cref="Link.CanMemberDecline"/>
+    bool CanMemberDecline { get; }
+
     /// <inheritdoc cref="Link.Attach"/>
     void Attach(ILinkProtocol protocol);
 

@@ -71,6 +71,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     /// <summary>Whether the other side has said that it has no protocol to attach. It may attach one later.</summary>
     public bool HasMemberDeclined => _hasDeclined;
 
+    /// <summary>Whether the other side would say that.</summary>
+    public virtual bool CanMemberDecline => true;
+
     /// <summary>Queues a frame. Does nothing if the link has ended or sends its last frames.</summary>
     /// <param name="frame">The frame.</param>
     /// <param name="written">Completed when the frame has been written, or never will be.</param>

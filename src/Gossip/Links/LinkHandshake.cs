@@ -85,6 +85,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
                     new Greeting(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..]))
                     {
                         TakesDatagrams = bytes[(2 * sizeof(ulong))..] is [var abilities, ..] && (abilities & Greeting.TakesDatagramsBit) != 0,
+                        CanDecline = bytes.Length > 2 * sizeof(ulong),
                     },
                 _ => throw new WireException("The first frame of a link is not a greeting."),
             };
@@ -118,6 +119,9 @@ internal readonly record struct Greeting(ulong Instance, ulong Number)
 
     /// <summary>Whether the node knows <see cref="FrameKind.Detour"/> and <see cref="FrameKind.Datagram"/>.</summary>
     public bool TakesDatagrams { get; init; }
+
+    /// <summary>Whether the node knows <see cref="FrameKind.Declined"/>. Commit 5f4fbe9 does not.</summary>
+    public bool CanDecline { get; init; }
 
     public bool IsOlderThan(Greeting other) => Instance == other.Instance && Number < other.Number;
 }

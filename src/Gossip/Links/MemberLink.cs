@@ -20,6 +20,8 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
     /// <summary>The address that this node advertised when the link began.</summary>
     public IPEndPoint LocalEndPoint { get; } = node.Local.EndPoint;
 
+    public override bool CanMemberDecline => greeting.CanDecline;
+
     public LinkedMessages Messages => field ??= new LinkedMessages(node, this);
 
     /// <summary>Whether the link can be a detour for packets. TLS has no datagrams, and chooses the links for its packets itself.</summary>

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using ZiggyCreatures.Caching.Fusion;
 
@@ -13,6 +15,13 @@ internal static class CacheEndpoints
             await cache.GetOrCreateAsync(key, _ => ValueTask.FromResult(load), forAnHour, [$"tag of {key}"]));
         app.MapPost("/hybrid/{key}/remove", async (HybridCache cache, string key) => await cache.RemoveAsync(key));
         app.MapPost("/hybrid/{key}/remove-tag", async (HybridCache cache, string key) => await cache.RemoveByTagAsync($"tag of {key}"));
+
+        app.MapPost("/session/{key}", async ([FromServices] IDistributedCache cache, string key) =>
+        {
+            byte[] visits = [.. await cache.GetAsync(key) ?? [], 0];
+            await cache.SetAsync(key, visits, new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromHours(1) });
+            return visits.Length;
+        });
 
         app.MapGet("/fusion/{key}", async (IFusionCache cache, string key, int load) => await cache.GetOrSetAsync(key, load, tags: [$"tag of {key}"]));
         app.MapPost("/fusion/{key}/remove", async (IFusionCache cache, string key) => await cache.RemoveAsync(key, Announce));

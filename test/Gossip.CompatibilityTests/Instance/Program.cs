@@ -1,4 +1,4 @@
-// An application that uses only the public API of commit 5f4fbe9. Tests drive it over HTTP. It stops in order when its input ends.
+// An application that uses only the public API of commit 5f4fbe9, and for sessions that of f2e1d58. Tests drive it over HTTP. It stops in order when its input ends.
 using Gossip.CompatibilityTests.Instance;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection;
@@ -18,6 +18,12 @@ builder.Services.AddFusionCache().WithDefaultEntryOptions(options =>
     options.SkipBackplaneNotifications = true;
 }).WithGossipBackplane();
 builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(Path.Combine(folder, "keys"));
+#if SESSIONS
+if (builder.Configuration["Sessions"] is not null)
+{
+    builder.Services.AddGossipDistributedCache();
+}
+#endif
 
 await using WebApplication app = builder.Build();
 var shared = new MessagingEndpoints(app);

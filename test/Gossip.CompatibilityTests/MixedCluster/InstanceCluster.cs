@@ -4,7 +4,8 @@ using NUnit.Framework.Interfaces;
 namespace Gossip.CompatibilityTests.MixedCluster;
 
 /// <summary>An encrypted cluster of processes on loopback. Its disposal ends them.</summary>
-internal sealed class InstanceCluster : IAsyncDisposable
+/// <param name="settings">More arguments for each instance.</param>
+internal sealed class InstanceCluster(params string[] settings) : IAsyncDisposable
 {
     private readonly string _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
     private readonly List<RunningInstance> _instances = [];
@@ -16,21 +17,29 @@ internal sealed class InstanceCluster : IAsyncDisposable
     /// <param name="folder">The folder of an earlier instance, or else it gets an empty one.</param>
     public async Task<RunningInstance> StartAsync(string name, Code code, RunningInstance[] others, string? folder = null)
     {
+        RunningInstance instance = await StartBesideAsync(name, code, others, folder);
+        foreach (RunningInstance member in others.Append(instance))
+        {
+            await member.UntilAsync<int>("/links", links => links == others.Length, $"has {others.Length} links");
+        }
+
+        return instance;
+    }
+
+    /// <summary>Starts an instance, and waits only until it says that it is ready.</summary>
+    public async Task<RunningInstance> StartBesideAsync(string name, Code code, RunningInstance[] others, string? folder = null)
+    {
         folder ??= TemporaryFolder.Create(name);
         var instance = new RunningInstance(name, folder, ChildProcess.Start("dotnet",
         [
             await InstanceProgram.PathAsync(code), "--urls=http://127.0.0.1:0", $"--contentRoot={folder}", $"--Folder={folder}",
             "--hostBuilder:reloadConfigOnChange=false", $"--Gossip:NodeName={name}", "--Gossip:BindEndPoints=127.0.0.1:0",
             "--Gossip:Keys=config:Key", $"--Key={_key}",
+            .. settings,
             .. others.Select((other, index) => $"--Gossip:Seeds:{index}={other.Seed}"),
         ]));
         _instances.Add(instance);
         await instance.ReadyAsync();
-        foreach (RunningInstance member in others.Append(instance))
-        {
-            await member.UntilAsync<int>("/links", links => links == others.Length, $"has {others.Length} links");
-        }
-
         return instance;
     }
 

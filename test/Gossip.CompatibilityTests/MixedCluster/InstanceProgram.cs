@@ -8,6 +8,9 @@ internal enum Code
     /// <summary>Commit 5f4fbe9.</summary>
     Released,
 
+    /// <summary>Commit f2e1d58, the first with sessions.</summary>
+    WithSessions,
+
     /// <summary>This tree.</summary>
     Present,
 }
@@ -20,20 +23,21 @@ internal static class InstanceProgram
     /// <summary>A build includes the restore of packages, and may share the machine with other tests.</summary>
     private static readonly TimeSpan BuildLimit = 15 * Patience.Limit;
 
-    private static readonly Lazy<Task<string>> s_released = new(BuildReleasedAsync);
+    private static readonly Lazy<Task<string>> s_released = new(() => BuildReleasedAsync(History.SecondRelease));
+    private static readonly Lazy<Task<string>> s_withSessions = new(() => BuildReleasedAsync(History.ThirdRelease));
 
     /// <summary>Returns the path of the assembly. Builds the released code if artifacts/ does not have it yet.</summary>
     public static async Task<string> PathAsync(Code code)
     {
         // Always first, so that no process starts for a test that is skipped, and none runs during the build.
-        string released = await s_released.Value;
+        string released = await (code == Code.WithSessions ? s_withSessions : s_released).Value;
         string output = Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory);
-        return code == Code.Released ? released : Path.Combine(Repository.Root, Project, output, "Instance.dll");
+        return code != Code.Present ? released : Path.Combine(Repository.Root, Project, output, "Instance.dll");
     }
 
-    private static async Task<string> BuildReleasedAsync()
+    private static async Task<string> BuildReleasedAsync(string commit)
     {
-        string tree = Path.Combine(Repository.Root, "artifacts", "released", History.SecondRelease[..7]);
+        string tree = Path.Combine(Repository.Root, "artifacts", "released", commit[..7]);
         string project = Path.Combine(tree, Project);
         string assembly = Path.Combine(project, "bin", "Debug", "net10.0", "Instance.dll");
         string[] sources = [.. Directory.GetFiles(Path.Combine(Repository.Root, Project)).Order(StringComparer.Ordinal)];
@@ -46,7 +50,7 @@ internal static class InstanceProgram
 
         Directory.CreateDirectory(project);
         File.Delete(builtFrom);
-        await History.ExtractAsync(History.SecondRelease, tree, "src", "Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig");
+        await History.ExtractAsync(commit, tree, "src", "Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig");
         Array.ForEach(Directory.GetFiles(project), File.Delete);
         Array.ForEach(sources, source => File.Copy(source, Path.Combine(project, Path.GetFileName(source))));
 

@@ -3,6 +3,7 @@ using System.Net;
 using Gossip.Hosting.Registry;
 using Gossip.Security;
 using Gossip.Simulation.Network;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
@@ -253,7 +254,7 @@ public sealed class FolderRegistryTests
     }
 
     [Test]
-    public async Task Old_entries_are_not_tried_and_expired_ones_are_deleted()
+    public async Task Old_entries_are_tried_for_one_round_and_expired_ones_are_deleted()
     {
         foreach (int minutes in new[] { 1, 11 })
         {
@@ -263,8 +264,40 @@ public sealed class FolderRegistryTests
 
         Instance instance = await StartAsync("a");
 
+        Assert.That(await instance.SeedsAsync(), Is.Not.Empty.And.All.EqualTo("b/10.0.0.99:7946"));
+        await instance.StepAsync();
+        Assert.That(await instance.SeedsAsync(), Is.Empty);
         await instance.HealthyAsync();
         Assert.That(Directory.GetFiles(_folder, "*old*").Single(), Does.EndWith("old1.json"));
+    }
+
+    [Test]
+    public async Task A_newcomer_joins_an_instance_whose_entry_is_old_after_an_outage()
+    {
+        Instance first = await StartAsync("a");
+        File.SetLastWriteTimeUtc(Files.Single(), DateTime.UtcNow.AddSeconds(-20));
+
+        Instance newcomer = await StartAsync("b");
+
+        await Instance.TogetherAsync(first, newcomer);
+        Assert.That((first.Rounds, newcomer.Rounds), Is.EqualTo((1, 1)));
+    }
+
+    [Test]
+    public async Task An_instance_may_be_running_until_it_has_missed_three_renewals()
+    {
+        Instance first = await StartAsync("a");
+        await StartAsync("b", Firewall);
+        RegistryView running = first.Host.Services.GetRequiredKeyedService<RegistryView>("");
+
+        await first.StepAsync(3);
+        Assert.That((running.IsListed, running.MayBeRunning("b")), Is.EqualTo((true, true)));
+        await first.StepAsync();
+        Assert.That(running.MayBeRunning("b"), Is.False);
+
+        Break();
+        await first.StepAsync(3);
+        Assert.That((running.IsListed, running.MayBeRunning("b")), Is.EqualTo((false, true)), "without the registry it cannot know");
     }
 
     [Test]

@@ -102,7 +102,47 @@ public sealed class OneInstanceTests
     }
 
     [Test]
-    public void Each_side_of_a_partition_runs_the_service_and_one_stops_afterwards([Range(1, 3)] int seed)
+    public void A_service_moves_to_the_side_with_most_instances_without_an_overlap([Range(1, 3)] int seed, [Values(2, 3)] int instances)
+    {
+        using Application application = Create(seed).With(instances);
+
+        using (application.Holder.CutOff())
+        {
+            application.Advance(14.5);
+        }
+
+        application.Advance(30);
+        Assert.That((application.Overlaps, application.Working.Count), Is.EqualTo((0, 1)));
+    }
+
+    [Test]
+    public void An_instance_that_is_cut_off_ends_the_service_and_says_why()
+    {
+        using Application application = Create().With(instances: 3);
+
+        application.Holder.CutOff();
+        application.Advance(5);
+
+        Assert.That(application.Working, Is.Empty);
+        Assert.That(application.Logged(220).Single(), Does.Contain("not in touch with most"));
+    }
+
+    [Test]
+    public void A_short_pause_does_not_interrupt_the_service()
+    {
+        using Application application = Create().With(instances: 3);
+        Instance holder = application.Holder;
+
+        holder.Node.Pause();
+        application.Advance(3);
+        holder.Node.Resume();
+
+        application.Advance(30);
+        Assert.That((application.Beginnings, application.Holder), Is.EqualTo((1, holder)));
+    }
+
+    [Test]
+    public void Without_a_registry_each_side_of_a_long_partition_runs_the_service([Range(1, 3)] int seed)
     {
         using Application application = Create(seed).With(instances: 3);
 
@@ -110,10 +150,11 @@ public sealed class OneInstanceTests
         {
             application.Advance(40);
             Assert.That(application.Working, Has.Count.EqualTo(2));
+            Assert.That(application.Logged(222).Single(), Does.Contain("Gossip:Registry"));
         }
 
         application.Advance(60);
-        Assert.That((application.Beginnings, application.Working.Count), Is.EqualTo((2, 1)));
+        Assert.That((application.Beginnings, application.Working.Count), Is.EqualTo((3, 1)));
     }
 
     [Test]

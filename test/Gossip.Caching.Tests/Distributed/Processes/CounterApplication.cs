@@ -15,6 +15,12 @@ internal static class CounterApplication
 {
     public static async Task Main(string[] args)
     {
+        if (args is [nameof(BlockedApplication), ..])
+        {
+            await BlockedApplication.RunAsync(args[1..]);
+            return;
+        }
+
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
         builder.Logging.AddFilter("Microsoft", LogLevel.Error).AddSimpleConsole(options => options.SingleLine = true);
         builder.Services.AddGossip(builder.Configuration.GetSection("Gossip"));
