@@ -4,4 +4,8 @@ namespace Gossip.Messaging;
 /// <typeparam name="T">The type of the values.</typeparam>
 /// <param name="IsFound">Whether there is an entry with the key.</param>
 /// <param name="Value">Its value; the default of the type if there is none.</param>
-public readonly record struct MapRead<T>(bool IsFound, T? Value);
+public readonly record struct MapRead<T>(bool IsFound, T? Value)
+{
+    /// <summary>Whether the entry was written with <see cref="ReplicatedMap{T}.SetMarkedAsync"/>.</summary>
+    public bool IsMarked { get; init; }
+}

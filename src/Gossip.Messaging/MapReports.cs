@@ -32,7 +32,7 @@ internal static class MapReports
         writer.WriteArrayHeader(maps.Count);
         foreach (MapStatistics map in maps)
         {
-            writer.WriteArrayHeader(Fields + 1);
+            writer.WriteArrayHeader(Fields + 2);
             writer.Write(map.Name);
             writer.Write(map.Entries);
             writer.Write(map.Bytes);
@@ -40,6 +40,7 @@ internal static class MapReports
             writer.Write(map.Evicted);
             writer.Write(map.Expired);
             writer.Write(map.BehindReason);
+            writer.Write(map.RefusedWrites);
         }
 
         writer.Flush();
@@ -75,17 +76,23 @@ internal static class MapReports
                     IsBehind = reader.ReadBoolean(),
                     Evicted = reader.ReadInt64(),
                     Expired = reader.ReadInt64(),
-                    BehindReason = fields > Fields && reader.NextMessagePackType == MessagePackType.String && --fields > 0 ? Shorten(reader.ReadString()!) : null,
                 });
-                for (; fields > Fields; fields--)
+                for (int field = Fields; field < fields; field++)
                 {
-                    // Skipping nested values would recurse as deep as the sender likes.
-                    if (reader.NextMessagePackType is MessagePackType.Array or MessagePackType.Map)
+                    switch (reader.NextMessagePackType)
                     {
-                        return null;
+                        case MessagePackType.String when field == Fields:
+                            maps[^1] = maps[^1] with { BehindReason = Shorten(reader.ReadString()!) };
+                            break;
+                        case MessagePackType.Integer when field == Fields + 1:
+                            maps[^1] = maps[^1] with { RefusedWrites = reader.ReadInt64() };
+                            break;
+                        case MessagePackType.Array or MessagePackType.Map:
+                            return null; // skipping nested values would recurse as deep as the sender likes
+                        default:
+                            reader.Skip();
+                            break;
                     }
-
-                    reader.Skip();
                 }
             }
 

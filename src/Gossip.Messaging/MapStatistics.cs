@@ -23,4 +23,7 @@ public sealed record MapStatistics
 
     /// <summary>The number of entries of this copy that have expired.</summary>
     public long Expired { get; init; }
+
+    /// <summary>The number of calls of <see cref="ReplicatedMap{T}.ReportRefusedWrite"/> on this member.</summary>
+    public long RefusedWrites { get; init; }
 }

@@ -67,6 +67,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <summary>The keys at one moment.</summary>
     public IEnumerable<string> Keys => this.Select(entry => entry.Key);
 
+    /// <summary>The keys of the entries of <see cref="SetMarkedAsync"/> at one moment. One that has expired can be among them for a few seconds more.</summary>
+    public IReadOnlyList<string> MarkedKeys => _replica.MarkedKeys;
+
     /// <summary>The values at one moment.</summary>
     public IEnumerable<T> Values => this.Select(entry => entry.Value);
 
@@ -96,6 +99,17 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         ArgumentNullException.ThrowIfNull(key);
         value = default;
         return _replica.Find(key) is { } entry && TryRead(entry, out value);
+    }
+
+    /// <summary>Like <see cref="TryGetValue"/>, but finds only an entry of <see cref="SetMarkedAsync"/>.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value, if there is a marked entry with this key.</param>
+    /// <returns>Whether there is a marked entry with this key.</returns>
+    public bool TryGetMarked(string key, [MaybeNullWhen(false)] out T value)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        value = default;
+        return _replica.Find(key) is ExpiringEntry { IsMarked: true } entry && TryRead(entry, out value);
     }
 
     /// <summary>Reads a value, and renews its sliding expiry. It is local, and completes immediately unless this copy <see cref="IsBehind"/>.</summary>
@@ -163,6 +177,26 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     public ValueTask SetExpiringAsync(string key, T value, MapExpiry expiry, CancellationToken cancellationToken = default) =>
         Set(key, value, isOwned: false, Lifetime.Of(expiry, _replica.Clock), cancellationToken);
 
+    /// <summary>
+    /// Like <see cref="SetExpiringAsync"/>, for a value that readers must tell from ordinary ones, such as a reference to other entries. They do so by
+    /// <see cref="MapRead{T}.IsMarked"/>. A member whose version of this library knows no marks gets a removal of the key instead.
+    /// </summary>
+    /// <inheritdoc cref="SetExpiringAsync"/>
+    public ValueTask SetMarkedAsync(string key, T value, MapExpiry expiry, CancellationToken cancellationToken = default) => Set(
+        key, value, isOwned: false, Lifetime.Of(expiry, _replica.Clock) ?? new(Lifetime.Never, Lifetime.Never, Sliding: 0, Renewed: 0), cancellationToken, isMarked: true);
+
+    /// <summary>
+    /// Reports a value that the caller could not store, because of a limit. It is counted in <see cref="MapStatistics.RefusedWrites"/>, and logged as an
+    /// error at most once in 10 seconds.
+    /// </summary>
+    /// <param name="reason">The limit and the cure, as sentences for people, without the key or the value.</param>
+    public void ReportRefusedWrite(string reason)
+    {
+        ArgumentNullException.ThrowIfNull(reason);
+        _replica.CountRefusedWrite();
+        _diagnostics.WriteRefused(Name, reason);
+    }
+
     /// <summary>Adds an entry that belongs to this member, or replaces its value. It disappears everywhere when this member leaves, fails or restarts.</summary>
     /// <inheritdoc cref="SetAsync"/>
     public ValueTask SetOwnedAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: true, life: null, cancellationToken);
@@ -182,6 +216,16 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return _replica.Options.ConfirmWrites ? RemoveConfirmedAsync(key, cancellationToken)
             : IsLoaded ? new(_replica.Remove(key, out _))
             : RemoveWhileLoadingAsync(key, _replica.Remove(key, out _), cancellationToken);
+    }
+
+    /// <summary>Sends this copy's shared entry or removal of a key to the other members, whichever member wrote it. It changes no stamp and no expiry.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="cancellationToken">Stops waiting for the other members.</param>
+    /// <returns>A task that completes, or fails, as that of <see cref="SetAsync"/> does: with confirmed writes, when no member reads an older version.</returns>
+    public ValueTask ConfirmAsync(string key, CancellationToken cancellationToken = default)
+    {
+        CheckKey(key);
+        return WaitFor(_replica.Confirm(key), cancellationToken);
     }
 
     /// <summary>Watches the map. First come the current entries, then every change, in order for each key.</summary>
@@ -255,7 +299,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return wasHere;
     }
 
-    private ValueTask Set(string key, T value, bool isOwned, Lifetime? life, CancellationToken cancellationToken)
+    private ValueTask Set(string key, T value, bool isOwned, Lifetime? life, CancellationToken cancellationToken, bool isMarked = false)
     {
         cancellationToken.ThrowIfCancellationRequested();
         CheckKey(key);
@@ -267,8 +311,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
 
         // A copy that is behind would not know which version it replaces.
         return IsBehind
-            ? SetLaterAsync(key, bytes.ToArray(), isOwned, life, cancellationToken)
-            : WaitFor(_replica.Set(key, bytes.ToArray(), isOwned, life), cancellationToken);
+            ? SetLaterAsync(key, bytes.ToArray(), isOwned, life, isMarked, cancellationToken)
+            : WaitFor(_replica.Set(key, bytes.ToArray(), isOwned, life, isMarked), cancellationToken);
     }
 
     private ReadOnlySpan<byte> Serialize(T value)
@@ -283,11 +327,11 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return output.WrittenSpan;
     }
 
-    private async ValueTask SetLaterAsync(string key, byte[] value, bool isOwned, Lifetime? life, CancellationToken cancellationToken)
+    private async ValueTask SetLaterAsync(string key, byte[] value, bool isOwned, Lifetime? life, bool isMarked, CancellationToken cancellationToken)
     {
         long start = _replica.Clock.Age;
         await CatchUpAsync(cancellationToken);
-        await WaitFor(_replica.Set(key, value, isOwned, life?.LeftAt(_replica.Clock.Age - start)), cancellationToken);
+        await WaitFor(_replica.Set(key, value, isOwned, life?.LeftAt(_replica.Clock.Age - start), isMarked), cancellationToken);
     }
 
     private static ValueTask WaitFor(TaskCompletionSource? confirmed, CancellationToken cancellationToken) =>
@@ -299,7 +343,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return Use(key, _replica.Clock.Age);
     }
 
-    private MapRead<T> Use(string key, long age) => _replica.Use(key, age) is { } entry && TryRead(entry, out T? value) ? new(IsFound: true, value) : default;
+    private MapRead<T> Use(string key, long age) => _replica.Use(key, age) is { } entry && TryRead(entry, out T? value)
+        ? new(IsFound: true, value) { IsMarked = entry is ExpiringEntry { IsMarked: true } }
+        : default;
 
     private async ValueTask CatchUpAsync(CancellationToken cancellationToken) =>
         ThrowUnless(await _replica.CaughtUp.UntilAsync(IsDoneWaiting, _replica.Options.CatchUpTimeout, _time, cancellationToken));

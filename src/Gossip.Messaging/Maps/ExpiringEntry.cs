@@ -27,6 +27,9 @@ internal sealed class ExpiringEntry(string key, Stamp stamp, byte[]? value, Life
     /// <summary>The latest deadline of the versions that it has replaced here. Other members may still have those.</summary>
     public long Hides { get; set; }
 
+    /// <summary>See <see cref="ReplicatedMap{T}.SetMarkedAsync"/>. Here and not in the base class, where it would make every entry larger.</summary>
+    public bool IsMarked { get; init; }
+
     public Lifetime Life => new(Deadline, Limit, Sliding, Renewed);
 
     /// <summary>Moves the deadline, but only to a later time. Can be called from any thread.</summary>
@@ -50,7 +53,7 @@ internal sealed class ExpiringEntry(string key, Stamp stamp, byte[]? value, Life
     public bool SetTouched(bool value) => Interlocked.Exchange(ref _isTouched, value);
 
     /// <inheritdoc />
-    public override MapEntry With(Stamp other) => new ExpiringEntry(Key, other, Value, Life);
+    public override MapEntry With(Stamp other) => new ExpiringEntry(Key, other, Value, Life) { IsMarked = IsMarked };
 }
 
 /// <summary>How long a version lives, in ticks. See <see cref="ExpiringEntry"/>.</summary>

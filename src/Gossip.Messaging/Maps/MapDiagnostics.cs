@@ -15,7 +15,7 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
 
     private readonly MapLog _log = new(logger);
     private readonly Lock _gate = new();
-    private readonly (long Next, long LeftOut)[] _causes = new (long, long)[4];
+    private readonly (long Next, long LeftOut)[] _causes = new (long, long)[5];
 
     /// <summary>An entry from another member was dropped.</summary>
     public void EntryRefused(string map, string member, MapRefusal reason)
@@ -46,6 +46,14 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
         if (Allows(3, out LeftOut leftOut))
         {
             _log.FileNotWritten(map, reason, leftOut);
+        }
+    }
+
+    public void WriteRefused(string map, string reason)
+    {
+        if (Allows(4, out LeftOut leftOut))
+        {
+            _log.WriteRefused(map, reason, leftOut);
         }
     }
 
@@ -98,4 +106,7 @@ internal sealed partial class MapLog(ILogger logger)
 
     [LoggerMessage(204, LogLevel.Error, "Map '{Map}' could not be saved: {Reason}{LeftOut}")]
     public partial void FileNotWritten(string map, string reason, LeftOut leftOut);
+
+    [LoggerMessage(206, LogLevel.Error, "Map '{Map}': a value was not stored. {Reason}{LeftOut}")]
+    public partial void WriteRefused(string map, string reason, LeftOut leftOut);
 }

@@ -20,11 +20,13 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
     /// <exception cref="ArgumentException">The entry is too large for the map.</exception>
     /// <exception cref="InvalidOperationException">The map is full.</exception>
-    public void Set(string key, byte[] value, bool isOwned, Lifetime? life)
+    public void Set(string key, byte[] value, bool isOwned, Lifetime? life, bool isMarked)
     {
         MapEntry? shared = _contents.Shared.Find(key, MapEntry.HashKey(key));
         var stamp = Stamp.After(Math.Max(shared?.Stamp.Time ?? 0, _contents.Find(key)?.Stamp.Time ?? 0), map.Now, map.Self);
-        MapEntry entry = life is { } durations ? new ExpiringEntry(key, stamp, value, durations.From(map.Clock.Age)) : new MapEntry(key, stamp, value);
+        MapEntry entry = life is { } durations
+            ? new ExpiringEntry(key, stamp, value, durations.From(map.Clock.Age)) { IsMarked = isMarked }
+            : new MapEntry(key, stamp, value);
         if (entry.Memory > map.Options.MaximumMemory / 2)
         {
             throw new ArgumentException(

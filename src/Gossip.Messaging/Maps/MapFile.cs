@@ -20,6 +20,9 @@ internal sealed class MapFile(string path, string map, MapClock clock)
     /// <summary>The same, with entries that expire. Written only if there are some, because the first release cannot read it.</summary>
     private const string FormatWithExpiry = "Gossip map 3";
 
+    /// <summary>The same, with marked entries. Written only if there are some, because earlier releases would take them for ordinary ones.</summary>
+    private const string FormatWithMarks = "Gossip map 4";
+
     /// <summary>Has one more time in its header and after each entry.</summary>
     private const string FormerFormat = "Gossip map 1";
 
@@ -121,7 +124,9 @@ internal sealed class MapFile(string path, string map, MapClock clock)
         var hash = new XxHash3();
         var part = new MapWriter(PartLength);
         (long age, long now) = (clock.Age, clock.Own);
-        part.Write(image.Entries.Any(entry => entry is ExpiringEntry) ? FormatWithExpiry : Format);
+        part.Write(image.Entries.Any(entry => entry is ExpiringEntry { IsMarked: true }) ? FormatWithMarks
+            : image.Entries.Any(entry => entry is ExpiringEntry) ? FormatWithExpiry
+            : Format);
         part.Write(map);
         part.Write(image.Forgotten);
         part.Write(image.Hash);
@@ -156,7 +161,7 @@ internal sealed class MapFile(string path, string map, MapClock clock)
 
         var reader = new MapReader(bytes[..length]);
         string format = reader.ReadKey();
-        if (format is not (Format or FormatWithExpiry or FormerFormat) || reader.ReadKey() != map)
+        if (format is not (Format or FormatWithExpiry or FormatWithMarks or FormerFormat) || reader.ReadKey() != map)
         {
             throw new InvalidDataException($"it is not a file of the map '{map}'.");
         }

@@ -44,7 +44,7 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     /// removal. Nothing less counts, because a wrong answer removes the entry on all members.
     /// </summary>
     public static bool WasRemovedThere(MapLink link, MapEntry entry) =>
-        !entry.IsRemoval && link.Understands(entry) && entry.Change <= link.Told && entry.Stamp.Time < link.Summary.Forgotten;
+        !entry.IsRemoval && link.Understands(entry) && !link.Mistakes(entry) && entry.Change <= link.Told && entry.Stamp.Time < link.Summary.Forgotten;
 
     /// <summary>Returns whether a removal is older than what this member remembers.</summary>
     public bool HasForgotten(MapEntry entry) => entry.IsRemoval && entry.Stamp.Time <= Forgotten;

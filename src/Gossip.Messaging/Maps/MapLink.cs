@@ -94,6 +94,9 @@ internal sealed class MapLink(Connection connection, MapState map)
     /// <summary>Returns whether the member can be sent a version. The first release knows no expiry.</summary>
     public bool Understands(MapEntry entry) => entry is not ExpiringEntry || Connection.Abilities.HasFlag(Abilities.Expiry);
 
+    /// <summary>Returns whether the member would take a marked version for an ordinary one. Marks came with leases.</summary>
+    public bool Mistakes(MapEntry? entry) => entry is ExpiringEntry { IsMarked: true } && !Connection.Abilities.HasFlag(Abilities.Leases);
+
     public void Send(ReadOnlyMemory<byte> message) => map.Send(Connection, message);
 
     /// <summary>Sends the current version of an entry when its turn comes.</summary>
@@ -286,6 +289,12 @@ internal sealed class MapLink(Connection connection, MapState map)
             MapEntry? entry = kind == MapOffer.Owned
                 ? _contents.FindOwned(map.Self, key) ?? new MapEntry(key, new Stamp(0, map.Self), value: null)
                 : _contents.Shared.Find(key, MapEntry.HashKey(key));
+            if (Mistakes(entry))
+            {
+                // A removal with the stamp just before it replaces the same versions, and loses against it if the member passes it on.
+                entry = new MapEntry(key, entry!.Stamp with { Writer = entry.Stamp.Writer - 1 }, value: null);
+            }
+
             if (batch.Length > 0 && batch.Length + (entry?.Value?.Length ?? 0) + MapEntry.MaximumKeyLength > PieceLength)
             {
                 return;

@@ -66,6 +66,9 @@ internal ref struct MapReader(ReadOnlySpan<byte> input)
         byte[]? value = kind == MapOffer.Renewal ? [] : flags.HasFlag(MapEntryFlags.Removed) ? null : Take(ReadLength(MapEntry.MaximumValueLength)).ToArray();
         return flags.HasFlag(MapEntryFlags.Expires)
             ? new ExpiringEntry(key, stamp, value, new Lifetime(ReadTime(), ReadTime(), ReadTime(), ReadTime()).From(toOwnAge(ReadTime())))
+            {
+                IsMarked = value is not null && flags.HasFlag(MapEntryFlags.Marked),
+            }
             : new MapEntry(key, stamp, value);
     }
 

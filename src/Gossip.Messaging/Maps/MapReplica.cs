@@ -27,6 +27,7 @@ internal sealed class MapReplica
     private readonly MapPartners? _partners;
     private readonly MapRoom? _room;
     private readonly MapConfirmations? _confirmations;
+    private long _refusedWrites;
     private bool _isClosed;
     private volatile bool _hasEnded;
 
@@ -93,7 +94,11 @@ internal sealed class MapReplica
         BehindReason = IsBehind ? Doubt : null,
         Evicted = _map.Contents.Lapses.Evicted,
         Expired = _map.Contents.Lapses.Expired,
+        RefusedWrites = Interlocked.Read(ref _refusedWrites),
     });
+
+    /// <inheritdoc cref="SharedEntries.MarkedKeys"/>
+    public string[] MarkedKeys => Locked(() => _map.Contents.Shared.MarkedKeys.ToArray());
 
     /// <summary>Whether the application has changed a shared entry.</summary>
     public bool HasWritten { get; private set; }
@@ -112,6 +117,8 @@ internal sealed class MapReplica
 
     /// <summary>What readers see of a key. Can be called from any thread, and does not wait.</summary>
     public MapEntry? Find(string key) => _map.Contents.Find(key) is { } entry && !HasExpired(entry) ? entry : null;
+
+    public void CountRefusedWrite() => Interlocked.Increment(ref _refusedWrites);
 
     public bool IsBehindAt(long age) => age >= _partners?.SureUntil;
 
@@ -150,14 +157,14 @@ internal sealed class MapReplica
 
     /// <inheritdoc cref="MapEntries.Set"/>
     /// <returns>What completes when the other members have the write, if it has to wait for them.</returns>
-    public TaskCompletionSource? Set(string key, byte[] value, bool isOwned, Lifetime? life)
+    public TaskCompletionSource? Set(string key, byte[] value, bool isOwned, Lifetime? life, bool isMarked = false)
     {
         TaskCompletionSource? confirmed;
         MapLink[] flushed;
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
-            _entries.Set(key, value, isOwned, life);
+            _entries.Set(key, value, isOwned, life, isMarked);
             HasWritten |= !isOwned;
 
             // A writer that would only wait sends by itself. Among several, the links' own threads send the writes together.
@@ -189,6 +196,15 @@ internal sealed class MapReplica
             return wasOwned || wasShared;
         }
     }
+
+    /// <summary>Sends the version of a key again.</summary>
+    /// <returns>What completes when the other members have it, if it has to wait for them.</returns>
+    public TaskCompletionSource? Confirm(string key) => Locked(() =>
+    {
+        ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+        _links.Offer(key, MapOffer.Shared);
+        return Written(flushes: false);
+    });
 
     public MapSubscription Subscribe()
     {

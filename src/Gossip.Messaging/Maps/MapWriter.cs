@@ -57,7 +57,8 @@ internal sealed class MapWriter(int capacity = 256)
     public void Write(MapEntry entry, MapOffer kind, long age = 0, long now = 0)
     {
         Write((byte)((kind == MapOffer.Owned ? MapEntryFlags.Owned : kind == MapOffer.Renewal ? MapEntryFlags.Renewal : 0)
-            | (entry.IsRemoval ? MapEntryFlags.Removed : 0) | (entry is ExpiringEntry ? MapEntryFlags.Expires : 0)));
+            | (entry.IsRemoval ? MapEntryFlags.Removed : 0) | (entry is ExpiringEntry ? MapEntryFlags.Expires : 0)
+            | (entry is ExpiringEntry { IsMarked: true } ? MapEntryFlags.Marked : 0)));
         Write(entry.Key);
         Write(entry.Stamp.Time);
         Write(entry.Stamp.Writer);
@@ -142,6 +143,7 @@ internal enum MapEntryFlags : byte
     Removed = 2,
     Expires = 4,
     Renewal = 8,
+    Marked = 16,
 }
 
 /// <summary>What a member is told about a key.</summary>

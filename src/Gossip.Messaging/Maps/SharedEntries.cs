@@ -14,6 +14,9 @@ internal sealed class SharedEntries(ulong seed)
     private readonly long[] _due = [.. Enumerable.Repeat(long.MaxValue, BucketCount)];
     private readonly int[] _fixedCounts = new int[BucketCount];
 
+    /// <summary>The keys of the marked entries.</summary>
+    public HashSet<string> MarkedKeys { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The hash of each bucket's content; 0 if it is empty.</summary>
     public ReadOnlySpan<ulong> Hashes => _hashes;
 
@@ -96,5 +99,9 @@ internal sealed class SharedEntries(ulong seed)
         Count += entry.IsRemoval ? 0 : sign;
         RemovalCount += entry.IsRemoval ? sign : 0;
         Memory += sign * entry.Memory;
+        if (entry is ExpiringEntry { IsMarked: true })
+        {
+            _ = sign > 0 ? MarkedKeys.Add(entry.Key) : MarkedKeys.Remove(entry.Key);
+        }
     }
 }
