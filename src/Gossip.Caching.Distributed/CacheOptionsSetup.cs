@@ -1,4 +1,3 @@
-using Gossip.Messaging;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 
@@ -27,9 +26,9 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
             faults.Add($"{Section}:{nameof(options.MaximumMemory)} is {options.MaximumMemory} bytes, allowed is at least 1 MiB");
         }
 
-        if (options.MaximumValueLength is < 1 or > ReplicatedMapOptions.MaximumValueLength)
+        if (options.MaximumValueLength is < 1 or > LargeValue.MaximumLength)
         {
-            faults.Add($"{Section}:{nameof(options.MaximumValueLength)} is {options.MaximumValueLength} bytes, allowed is 1 byte to 1 MiB");
+            faults.Add($"{Section}:{nameof(options.MaximumValueLength)} is {options.MaximumValueLength} bytes, allowed is 1 byte to 1 GiB");
         }
 
         if (options.CatchUpTimeout < ShortestTimeout || options.CatchUpTimeout > LongestTimeout)

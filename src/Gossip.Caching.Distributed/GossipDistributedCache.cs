@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 
@@ -21,20 +20,23 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
         SaveOnlyAtStop = true,
     });
 
-    public byte[]? Get(string key) => ToArray(_map.Read(key));
+    public StoredValues Values => field ??= new StoredValues(_map);
 
-    public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) => ToArray(await ReadAsync(key, token).ConfigureAwait(false));
+    public byte[]? Get(string key) => Values.Read(StoredKeys.Of(key)).ToArray();
+
+    public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
+        (await Values.ReadAsync(StoredKeys.Of(key), token).ConfigureAwait(false)).ToArray();
 
     public bool TryGet(string key, IBufferWriter<byte> destination)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        return CopyTo(destination, _map.Read(key));
+        return Values.Read(StoredKeys.Of(key)).CopyTo(destination);
     }
 
     public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        return CopyTo(destination, await ReadAsync(key, token).ConfigureAwait(false));
+        return (await Values.ReadAsync(StoredKeys.Of(key), token).ConfigureAwait(false)).CopyTo(destination);
     }
 
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => Block(() => SetAsync(key, value, options));
@@ -50,57 +52,23 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
     public ValueTask SetAsync(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        if (IsTooLong(key))
-        {
-            throw new ArgumentException(
-                $"The key has {Encoding.UTF8.GetByteCount(key):N0} bytes as UTF-8, and the distributed cache allows {ReplicatedMapOptions.MaximumKeyLength}. "
-                + "Use a shorter key, or its hash.",
-                nameof(key));
-        }
-
-        if (value.Length > settings.MaximumValueLength)
-        {
-            throw new ArgumentException(
-                $"The value has {value.Length:N0} bytes, and {CacheOptionsSetup.Section}:{nameof(settings.MaximumValueLength)} allows "
-                + $"{settings.MaximumValueLength:N0}. Store less, or keep it in a database.",
-                nameof(value));
-        }
-
         var expiry = new MapExpiry { At = options.AbsoluteExpiration, After = options.AbsoluteExpirationRelativeToNow, Sliding = options.SlidingExpiration };
-        return _map.SetExpiringAsync(key, value.IsSingleSegment ? value.First : value.ToArray(), expiry, token);
+        return WriteAsync(StoredKeys.Of(key), value, expiry, token);
     }
 
-    public void Refresh(string key) => _map.Touch(key);
+    public void Refresh(string key) => Values.Touch(StoredKeys.Of(key));
 
     /// <summary>Never waits: the session middleware calls this at the end of every request that leaves its session unchanged, or has none.</summary>
     public Task RefreshAsync(string key, CancellationToken token = default)
     {
         token.ThrowIfCancellationRequested();
-        _map.Touch(key);
+        Refresh(key);
         return Task.CompletedTask;
     }
 
     public void Remove(string key) => Block(() => RemoveAsync(key));
 
-    public Task RemoveAsync(string key, CancellationToken token = default) => IsTooLong(key) ? Task.CompletedTask : _map.RemoveAsync(key, token).AsTask();
-
-    private static bool IsTooLong(string key)
-    {
-        ArgumentNullException.ThrowIfNull(key);
-        return Encoding.UTF8.GetByteCount(key) > ReplicatedMapOptions.MaximumKeyLength;
-    }
-
-    private static byte[]? ToArray(MapRead<ReadOnlyMemory<byte>> read) => read.IsFound ? read.Value.ToArray() : null;
-
-    private static bool CopyTo(IBufferWriter<byte> destination, MapRead<ReadOnlyMemory<byte>> read)
-    {
-        if (read.IsFound)
-        {
-            destination.Write(read.Value.Span);
-        }
-
-        return read.IsFound;
-    }
+    public Task RemoveAsync(string key, CancellationToken token = default) => Values.RemoveAsync(StoredKeys.Of(key), token);
 
     /// <summary>
     /// The interface demands synchronous writes. One must not continue in the context of the thread that it blocks, such as that of a Blazor circuit.
@@ -111,9 +79,52 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
         writing.GetAwaiter().GetResult();
     }
 
-    private ValueTask<MapRead<ReadOnlyMemory<byte>>> ReadAsync(string key, CancellationToken token)
+    private async ValueTask WriteAsync(string key, ReadOnlySequence<byte> value, MapExpiry expiry, CancellationToken token)
     {
-        token.ThrowIfCancellationRequested();
-        return _map.ReadAsync(key, token);
+        try
+        {
+            if (await StoreAsync(key, value, expiry, token).ConfigureAwait(false) is { } refusal)
+            {
+                throw new ArgumentException($"The value has {value.Length:N0} bytes, and {refusal}", nameof(value));
+            }
+        }
+        catch (ArgumentOutOfRangeException exception) when (exception.ParamName == nameof(expiry))
+        {
+            // The value has already expired, and still replaces the former one.
+            await Values.RemoveAsync(key, token).ConfigureAwait(false);
+        }
+        catch (ArgumentException exception) when (exception.ParamName == nameof(value))
+        {
+            // Callers such as the session middleware do not pass the exception on.
+            _map.ReportRefusedWrite(exception.Message);
+            throw;
+        }
+    }
+
+    /// <returns>Why the value is refused, and the cure; <see langword="null"/> if it is stored.</returns>
+    private async ValueTask<string?> StoreAsync(string key, ReadOnlySequence<byte> value, MapExpiry expiry, CancellationToken token)
+    {
+        const string Memory = $"{CacheOptionsSetup.Section}:{nameof(settings.MaximumMemory)}";
+        if (value.Length > settings.MaximumValueLength)
+        {
+            return $"{CacheOptionsSetup.Section}:{nameof(settings.MaximumValueLength)} allows {settings.MaximumValueLength:N0}. Store less, or keep it in a database.";
+        }
+
+        if (value.Length <= ReplicatedMapOptions.MaximumValueLength)
+        {
+            await Values.WriteSmallAsync(key, value, expiry, token).ConfigureAwait(false);
+            return null;
+        }
+
+        // While a large value is replaced, both versions take memory.
+        if (value.Length > settings.MaximumMemory / 3)
+        {
+            return $"a third of {Memory} allows {settings.MaximumMemory / 3:N0}. Raise that limit on all instances, or keep the value in a database.";
+        }
+
+        return await Values.WriteLargeAsync(key, value, expiry, token).ConfigureAwait(false)
+            ? null
+            : "its beginning was gone before its end was written: the cache is full of entries that are evicted later, or this instance was paused. "
+                + $"Raise {Memory} on all instances, or keep the value in a database.";
     }
 }

@@ -4,6 +4,7 @@ using Gossip.Hosting;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -56,6 +57,9 @@ public static class GossipDistributedCacheExtensions
             .ValidateOnStart();
         services.AddKeyedSingleton(cluster, (provider, _) => new GossipDistributedCache(
             provider.GetRequiredKeyedService<Messenger>(cluster), provider.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value));
+        services.AddSingleton<IHostedService>(provider => new PartSweeper(
+            () => provider.GetRequiredKeyedService<GossipDistributedCache>(cluster).Values,
+            provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider));
         services.OpenWithMessenger(
             (provider, _) =>
             {

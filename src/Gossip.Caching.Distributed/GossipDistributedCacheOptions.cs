@@ -14,8 +14,11 @@ public sealed class GossipDistributedCacheOptions
     /// </summary>
     public long MaximumMemory { get; set; } = Math.Min(256 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
 
-    /// <summary>The length of the longest value, 1 byte to 1 MiB. Default: 1 MiB. Setting a longer value throws.</summary>
-    public long MaximumValueLength { get; set; } = ReplicatedMapOptions.MaximumValueLength;
+    /// <summary>
+    /// The length of the longest value, 1 byte to 1 GiB. Default: 1 GiB. A value above 1 MiB must also fit into a third of <see cref="MaximumMemory"/>.
+    /// Setting a longer value throws, and is logged.
+    /// </summary>
+    public long MaximumValueLength { get; set; } = LargeValue.MaximumLength;
 
     /// <summary>
     /// A folder in which the entries survive an orderly stop of all instances. Instances of one application may share it. It is created if necessary. Default: none. The entries

@@ -136,7 +136,7 @@ internal sealed class CacheLifeCycleTests
     }
 
     [Test]
-    public async Task HybridCache_works_with_a_key_that_is_too_long_for_the_second_level()
+    public async Task HybridCache_works_with_a_key_that_is_too_long_for_a_map()
     {
         HybridCache cache = Hybrid(await _hosts.StartAsync(services => services.AddHybridCache()));
         string key = new('k', 1000);

@@ -26,6 +26,8 @@ internal abstract class DistributedCacheContract
     [TestCase(1)]
     [TestCase(1024)]
     [TestCase(1 << 20)]
+    [TestCase((1 << 20) + 1)]
+    [TestCase(1_500_000)]
     public async Task A_value_is_read_as_soon_as_it_is_set(int length)
     {
         byte[] value = [.. Enumerable.Range(0, length).Select(number => (byte)(number % 251))];

@@ -1,4 +1,4 @@
-using Gossip.Messaging;
+using Gossip.Caching.Distributed;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Tests.Distributed;
@@ -27,27 +27,29 @@ internal sealed class GossipContractTests : SharedCacheContract
     public async Task A_value_without_an_expiry_does_not_inherit_one() => Assert.That(await ForgetsTheFormerExpiryAsync(), Is.True);
 
     [Test]
-    public async Task A_value_above_the_limit_is_refused_and_the_former_one_stays()
+    public async Task An_expiry_in_the_past_removes_the_entry()
     {
         await Writer.SetAsync("key", Value, Forever);
 
-        Assert.That(
-            () => Writer.SetAsync("key", new byte[(1 << 20) + 1], Forever),
-            Throws.ArgumentException.With.Message.Contains("1,048,577 bytes, and Gossip:DistributedCache:MaximumValueLength allows 1,048,576"));
-        Assert.That(await Reader.GetAsync("key"), Is.EqualTo(Value));
+        await Writer.SetAsync("key", [4], new() { AbsoluteExpiration = Now.AddMinutes(-1) });
+
+        Assert.That(await Reader.GetAsync("key"), Is.Null);
     }
 
     [Test]
-    public async Task A_key_above_the_limit_cannot_be_set_and_is_missing_for_all_other_calls()
+    public async Task Keys_of_any_length_and_content_are_told_apart()
     {
-        string longest = new('ü', ReplicatedMapOptions.MaximumKeyLength / 2);
-        await Writer.SetAsync(longest, Value, Forever);
+        string longest = new('ü', 256), huge = new('k', 1 << 20);
+        string[] keys = [longest, $"{longest}!", $"{longest}?", huge, $"{huge}k", "\ud800", "\ud801", "\ufffd", StoredKeys.Of(huge)];
+        for (int i = 0; i < keys.Length; i++)
+        {
+            await Writer.SetStringAsync(keys[i], $"{i}");
+        }
 
-        Assert.That(() => Writer.SetAsync($"{longest}!", Value, Forever), Throws.ArgumentException.With.Message.Contains("513 bytes"));
-        await Writer.RefreshAsync($"{longest}!");
-        await Writer.RemoveAsync($"{longest}!");
-        Assert.That(await Reader.GetAsync($"{longest}!"), Is.Null);
-        Assert.That(await Reader.GetAsync(longest), Is.EqualTo(Value));
+        await Reader.RemoveAsync(keys[2]);
+
+        Assert.That(keys.Select(key => Reader.GetString(key)), Is.EqualTo(["0", "1", null, "3", "4", "5", "6", "7", "8"]));
+        Assert.That(StoredKeys.Of(longest), Is.EqualTo(longest), "as earlier versions store it");
     }
 
     [Test]

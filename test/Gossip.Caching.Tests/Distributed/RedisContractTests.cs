@@ -50,6 +50,15 @@ internal sealed class RedisContractTests : SharedCacheContract
     [Test]
     public async Task A_value_without_an_expiry_inherits_the_former_one() => Assert.That(await ForgetsTheFormerExpiryAsync(), Is.False);
 
+    [Test]
+    public async Task An_expiry_in_the_past_is_refused_and_changes_nothing()
+    {
+        await Writer.SetAsync("key", Value, Forever);
+
+        Assert.That(() => Writer.SetAsync("key", [4], new() { AbsoluteExpiration = Now.AddMinutes(-1) }), Throws.TypeOf<ArgumentOutOfRangeException>());
+        Assert.That(await Reader.GetAsync("key"), Is.EqualTo(Value));
+    }
+
     protected override Task PassAsync(TimeSpan time) =>
         _connection.GetDatabase().ScriptEvaluateAsync(Age, values: [(long)time.TotalMilliseconds, -time.Ticks]);
 }

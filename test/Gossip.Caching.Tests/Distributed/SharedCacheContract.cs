@@ -24,15 +24,6 @@ internal abstract class SharedCacheContract : DistributedCacheContract
     }
 
     [Test]
-    public async Task An_expiry_in_the_past_is_refused_and_changes_nothing()
-    {
-        await Writer.SetAsync("key", Value, Forever);
-
-        Assert.That(() => Writer.SetAsync("key", [4], new() { AbsoluteExpiration = Now.AddMinutes(-1) }), Throws.TypeOf<ArgumentOutOfRangeException>());
-        Assert.That(await Reader.GetAsync("key"), Is.EqualTo(Value));
-    }
-
-    [Test]
     public async Task A_cancelled_call_throws_and_changes_nothing()
     {
         var cancelled = new CancellationToken(canceled: true);

@@ -1,0 +1,35 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text.Unicode;
+using Gossip.Messaging;
+
+namespace Gossip.Caching.Distributed;
+
+/// <summary>Turns the keys of an application, which can be any string, into keys of the map.</summary>
+internal static class StoredKeys
+{
+    /// <summary>Begins the keys that the cache makes itself. U+FFFF is not a character, so it is in no ordinary text.</summary>
+    public const string Reserved = "\uFFFFgossip:";
+
+    /// <summary>Returns the key itself, or its hash if it is too long, not valid Unicode, or reserved.</summary>
+    public static string Of(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        Span<byte> utf8 = stackalloc byte[ReplicatedMapOptions.MaximumKeyLength];
+        bool fits = Utf8.FromUtf16(key, utf8, out _, out _, replaceInvalidSequences: false) == OperationStatus.Done;
+        return fits && !key.StartsWith(Reserved, StringComparison.Ordinal) ? key : $"{Reserved}key1:{Hash(key)}";
+    }
+
+    /// <summary>Hashes the code units, because an encoder would make all halves of surrogate pairs the same.</summary>
+    private static string Hash(string key)
+    {
+        byte[] units = new byte[key.Length * sizeof(char)];
+        for (int i = 0; i < key.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt16LittleEndian(units.AsSpan(i * sizeof(char)), key[i]);
+        }
+
+        return Convert.ToHexStringLower(SHA256.HashData(units));
+    }
+}
