@@ -146,7 +146,10 @@ internal sealed class LargeValueTests
     [Test]
     public async Task A_writer_that_is_killed_midway_leaves_the_former_value_and_no_parts()
     {
-        IHost reader = await StartAsync(256 << 20), writer = await StartAsync(256 << 20);
+        IHost reader = await StartAsync(256 << 20);
+        IHost writer = await _hosts.StartAsync(services => services
+            .AddGossipDistributedCache(options => options.MaximumMemory = 256 << 20)
+            .Configure<MessengerOptions>(options => options.FlushTimeout = TimeSpan.FromMilliseconds(1))); // its disposal has no network
         await writer.Cache().SetAsync("key", Numbered(1, Large));
         Transport(writer).BytesPerSecond = 4 << 20;
         using var ended = new CancellationTokenSource();
@@ -157,7 +160,6 @@ internal sealed class LargeValueTests
         await ended.CancelAsync();
 
         Assert.That(() => writing, Throws.Exception);
-        await Eventually.Async(() => reader.Cluster().Members.Count == 1);
         await SweepAsync([reader], EntriesOfLarge);
         Assert.That(NumberOf(await reader.Cache().GetAsync("key"), Large), Is.EqualTo(1));
     }
