@@ -146,10 +146,12 @@ internal sealed class LargeValueTests
     [Test]
     public async Task A_writer_that_is_killed_midway_leaves_the_former_value_and_no_parts()
     {
-        IHost reader = await StartAsync(256 << 20);
-        IHost writer = await _hosts.StartAsync(services => services
+        var time = new RunningTime(_hosts.Time);
+        Task<IHost> StartAsync() => _hosts.StartAsync(services => services
             .AddGossipDistributedCache(options => options.MaximumMemory = 256 << 20)
-            .Configure<MessengerOptions>(options => options.FlushTimeout = TimeSpan.FromMilliseconds(1))); // its disposal has no network
+            .Configure<GossipOptions>(options => options.TimeProvider = time)
+            .Configure<MessengerOptions>(options => options.FlushTimeout = TimeSpan.FromMilliseconds(1))); // a killed host is disposed without a network
+        IHost reader = await StartAsync(), writer = await StartAsync();
         await writer.Cache().SetAsync("key", Numbered(1, Large));
         Transport(writer).BytesPerSecond = 4 << 20;
         using var ended = new CancellationTokenSource();
@@ -160,6 +162,7 @@ internal sealed class LargeValueTests
         await ended.CancelAsync();
 
         Assert.That(() => writing, Throws.Exception);
+        await Eventually.Async(() => reader.Cluster().Members.Count == 1);
         await SweepAsync([reader], EntriesOfLarge);
         Assert.That(NumberOf(await reader.Cache().GetAsync("key"), Large), Is.EqualTo(1));
     }
@@ -285,4 +288,16 @@ internal sealed class LargeValueTests
             return Array.TrueForAll(hosts, host => host.CacheStatistics().Entries == entries);
         },
         $"{entries} entries are left");
+
+    /// <summary>Adds real time to clocks that crawl, so that a crash is noticed.</summary>
+    private sealed class RunningTime(TimeProvider crawling) : TimeProvider
+    {
+        private readonly long _start = System.GetTimestamp();
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override DateTimeOffset GetUtcNow() => crawling.GetUtcNow() + System.GetElapsedTime(_start);
+
+        public override long GetTimestamp() => crawling.GetTimestamp() + System.GetElapsedTime(_start).Ticks;
+    }
 }
