@@ -20,6 +20,8 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
         SaveOnlyAtStop = true,
     });
 
+    private readonly long _surelyFits = Math.Min(ReplicatedMapOptions.MaximumValueLength, Math.Min(settings.MaximumValueLength, settings.MaximumMemory / 3));
+
     public StoredValues Values => field ??= new StoredValues(_map);
 
     public byte[]? Get(string key) => Values.Read(StoredKeys.Of(key)).ToArray();
@@ -53,7 +55,11 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
     {
         ArgumentNullException.ThrowIfNull(options);
         var expiry = new MapExpiry { At = options.AbsoluteExpiration, After = options.AbsoluteExpirationRelativeToNow, Sliding = options.SlidingExpiration };
-        return WriteAsync(StoredKeys.Of(key), value, expiry, token);
+
+        // A write that cannot be refused needs no continuation, so a synchronous caller does not wait for a second thread of the pool.
+        return expiry.At is null && value.Length <= _surelyFits
+            ? Values.WriteSmallAsync(StoredKeys.Of(key), value, expiry, token)
+            : WriteAsync(StoredKeys.Of(key), value, expiry, token);
     }
 
     public void Refresh(string key) => Values.Touch(StoredKeys.Of(key));

@@ -45,8 +45,9 @@ internal sealed class StoredValues(ReplicatedMap<ReadOnlyMemory<byte>> map)
         }
     }
 
-    public ValueTask WriteSmallAsync(string key, ReadOnlySequence<byte> bytes, MapExpiry expiry, CancellationToken token) =>
-        ReplaceAsync(FindLarge(key), map.SetExpiringAsync(key, Flatten(bytes), expiry, token), token);
+    public ValueTask WriteSmallAsync(string key, ReadOnlySequence<byte> bytes, MapExpiry expiry, CancellationToken token) => FindLarge(key) is { } replaced
+        ? ReplaceAsync(replaced, map.SetExpiringAsync(key, Flatten(bytes), expiry, token), token)
+        : map.SetExpiringAsync(key, Flatten(bytes), expiry, token);
 
     /// <summary>Writes each part when the one before is confirmed, so that other writes pass in between.</summary>
     /// <returns><see langword="false"/> if a part was gone before the end of the write.</returns>

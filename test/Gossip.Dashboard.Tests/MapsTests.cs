@@ -10,7 +10,7 @@ internal sealed class MapsTests
     {
         MapsOf = member =>
         [
-            new MapStatistics { Name = "<b>carts", Entries = 1200, Bytes = 3 << 19, Evicted = 7, IsBehind = member == "shop-2", BehindReason = member == "shop-2" ? "It waits for <i>x." : null },
+            new MapStatistics { Name = "<b>carts", Entries = 1200, Bytes = 3 << 19, Evicted = 7, RefusedWrites = 2, IsBehind = member == "shop-2", BehindReason = member == "shop-2" ? "It waits for <i>x." : null },
         ],
     };
 
@@ -36,7 +36,7 @@ internal sealed class MapsTests
 
         Assert.That(
             await browser.EvaluateAsync("[...document.querySelectorAll('#copies td')].map(cell => cell.textContent).join('|')"),
-            Is.EqualTo("<b>carts|shop-2|1,200|1.5 MiB|7|behindIt waits for <i>x.|<b>carts|shop-1|1,200|1.5 MiB|7|current"));
+            Is.EqualTo("<b>carts|shop-2|1,200|1.5 MiB|7|2|behindIt waits for <i>x.|<b>carts|shop-1|1,200|1.5 MiB|7|2|current"));
         await browser.AttachPictureAsync("maps");
         Assert.That(browser.Complaints, Is.Empty);
     }

@@ -99,6 +99,7 @@ internal static class PageJson
             json.WriteNumber("entries", map.Entries);
             json.WriteNumber("bytes", map.Bytes);
             json.WriteNumber("evicted", map.Evicted);
+            json.WriteNumber("refused", map.RefusedWrites);
             json.WriteBoolean("behind", map.IsBehind);
             json.WriteString("reason", map.BehindReason);
             json.WriteEndObject();

@@ -20,6 +20,8 @@ internal sealed class RequestHandlers(MessengerContext context)
     /// <summary>The outcome of a request that was answered. Others are a <see cref="RequestFailure"/> and a text.</summary>
     public const byte Answered = byte.MaxValue;
 
+    private const string NoHandler = "it has no handler for this type of request.";
+
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, Handler> _answerers = [];
     private readonly Dictionary<(Connection Connection, ulong Number), CancellationTokenSource> _underWay = [];
@@ -75,6 +77,13 @@ internal sealed class RequestHandlers(MessengerContext context)
         var cancelled = new CancellationTokenSource();
         lock (_gate)
         {
+            // A flush and the load of a map wait for this refusal, and must not wait for the thread pool.
+            if (!_answerers.ContainsKey(request.Type))
+            {
+                connection.Send(ExchangeKind.Requests, Address(Fail(RequestFailure.NotSupported, NoHandler), number));
+                return;
+            }
+
             if (!_underWay.TryAdd((connection, number), cancelled))
             {
                 throw new WireException("A member sent two requests with the same number.");
@@ -152,7 +161,7 @@ internal sealed class RequestHandlers(MessengerContext context)
 
         if (handler is null || handler.Scope > request.Scope)
         {
-            return Fail(RequestFailure.NotSupported, "it has no handler for this type of request.");
+            return Fail(RequestFailure.NotSupported, NoHandler);
         }
 
         using Activity? activity = request.Trace is null ? null : Tracing.Start("answer", ActivityKind.Server, handler.Name, context.Name, request.Trace);

@@ -72,6 +72,12 @@ internal sealed class Electorate(bool goesOnAlone)
     /// <summary>Returns until when those that support this instance are most; 0 if they are not.</summary>
     public long FindSureUntil(RunningClock clock)
     {
+        // The others may end as soon as a newcomer is ready. Each that supports it by then does not count against it.
+        if (IsNew && Voters.Exists(voter => Counts(voter) && voter.Said.Is(OwnState.Sure) && voter.Peer.Contact.IsInTouch(clock.Now) && !voter.HasEnded && !voter.Supports(clock.Now)))
+        {
+            return 0;
+        }
+
         long latest = Voters.TrueForAll(voter => voter.IsOut) ? long.MaxValue : clock.RunsUntil;
         return IsMostUntil(latest) ? latest
             : Voters.Select(voter => voter.SupportsUntil).Where(until => until > clock.Now && until < latest).OrderDescending().FirstOrDefault(IsMostUntil);
@@ -112,7 +118,7 @@ internal sealed class Electorate(bool goesOnAlone)
                 IsVoting = voter.Said.Is(OwnState.Voting),
                 IsCounted = Counts(voter),
                 IsAwaited = voter.AwaitedUntil > now,
-                HasSaidGoodbye = voter.HasSaidGoodbye,
+                HasEndedInSight = voter.HasEndedInSight,
                 HasJustStopped = now <= voter.Stopped + Contact.Lease,
                 CaughtUpTerm = voter.CaughtUpTerm,
                 NeedsOffer = !voter.IsOffered && voter.Peer.Contact.IsInTouch(now),
@@ -157,7 +163,7 @@ internal sealed class Electorate(bool goesOnAlone)
         {
             if (!voter.Supports(time - 1))
             {
-                tally.AddMissing(voter.Peer.Birth, voter.Peer.Instance, voter.HasSaidGoodbye);
+                tally.AddMissing(voter.Peer.Birth, voter.Peer.Instance, voter.HasEndedInSight);
             }
             else if (voter.Votes)
             {

@@ -7,15 +7,15 @@ internal struct Tally
     private (int Count, (long Birth, ulong Instance) Oldest) _against;
     private bool _mayRun;
 
-    /// <summary>Whether those in touch are most. So they are if all others have said goodbye: each has then named all that it knew.</summary>
+    /// <summary>Whether those in touch are most. So they are if all others have ended in sight (<see cref="Voter.HasEndedInSight"/>).</summary>
     public readonly bool IsMost => !_mayRun || _for.Count > _against.Count || (_for.Count == _against.Count && _for.Oldest.CompareTo(_against.Oldest) < 0);
 
     public void AddInTouch(long birth, ulong instance) => Add(ref _for, (birth, instance));
 
-    public void AddMissing(long birth, ulong instance, bool hasSaidGoodbye = false)
+    public void AddMissing(long birth, ulong instance, bool hasEndedInSight = false)
     {
         Add(ref _against, (birth, instance));
-        _mayRun |= !hasSaidGoodbye;
+        _mayRun |= !hasEndedInSight;
     }
 
     private static void Add(ref (int Count, (long, ulong) Oldest) side, (long, ulong) voter) =>

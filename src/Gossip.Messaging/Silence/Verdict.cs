@@ -56,7 +56,7 @@ internal sealed record Verdict
 
             if (seat.IsCounted && !(has[i] && isCovered))
             {
-                tally.AddMissing(seat.Peer.Birth, seat.Peer.Instance, seat.HasSaidGoodbye);
+                tally.AddMissing(seat.Peer.Birth, seat.Peer.Instance, seat.HasEndedInSight);
             }
             else if (seat is { IsCounted: true, IsVoting: true })
             {
@@ -95,7 +95,7 @@ internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
 
     public bool IsAwaited { get; init; }
 
-    public bool HasSaidGoodbye { get; init; }
+    public bool HasEndedInSight { get; init; }
 
     /// <summary>Whether it has stopped, and others may still hold its leases.</summary>
     public bool HasJustStopped { get; init; }

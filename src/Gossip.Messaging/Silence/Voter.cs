@@ -58,9 +58,13 @@ internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesDat
 
     public bool IsOffered => !sharesData || _isOffered;
 
-    public bool HasSaidGoodbye => peer.End == PeerEnd.Goodbye || Said.Is(OwnState.Withdrawn);
+    public bool HasEnded => peer.End is PeerEnd.Goodbye or PeerEnd.Crashed || Said.Is(OwnState.Withdrawn);
 
-    public bool HasEnded => HasSaidGoodbye || peer.End == PeerEnd.Crashed;
+    /// <summary>
+    /// Whether it has ended, and has named all that may have its writes. After a crash that is so unless it had long been out of touch: no newcomer gets
+    /// ready without this instance before the membership has given it up.
+    /// </summary>
+    public bool HasEndedInSight => HasEnded && (peer.End != PeerEnd.Crashed || peer.Contact.Lost < peer.Contact.HeldUntil + (4 * Contact.Lease));
 
     /// <summary>Whether it is neither waited for nor counted, until it is heard again.</summary>
     public bool IsOut => IsDismissed || peer.Contact.IsGone;

@@ -46,7 +46,7 @@ internal sealed class SessionUpgradeTests
         await end.CancelAsync();
 
         Assert.That(await visiting, Has.All.GreaterThan(10));
-        Assert.That(await _serving[0].PostAsync<int>("/session/idle"), Is.EqualTo(2));
+        Assert.That(await _serving[^1].PostAsync<int>("/session/idle"), Is.EqualTo(2));
     }
 
     /// <summary>The instance gets requests for most of the time in which it drains.</summary>

@@ -1,5 +1,6 @@
 using Gossip.Simulation;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Gossip.Jobs.Tests.Simulated;
 
@@ -55,7 +56,7 @@ internal sealed class Application(Action<IServiceCollection> jobs, int seed = 1)
         GossipOptions Configure(GossipOptions options)
         {
             time = options.TimeProvider;
-            return options with { Seeds = seeds };
+            return options with { Seeds = seeds, LoggerFactory = new LoggerFactory([Log], new LoggerFilterOptions { MinLevel = LogLevel.Warning }) };
         }
     }
 

@@ -96,6 +96,20 @@ public sealed class MajorityTests
     }
 
     [Test]
+    public void The_older_of_two_may_be_killed_while_the_other_stands_still()
+    {
+        using var maps = new MapCluster(2, Confirmed);
+        maps.Set(0, "key", "value");
+        maps.Cluster.Nodes[1].Pause();
+        maps.Advance(0.3);
+        maps.Cluster.Nodes[0].Crash(CrashKind.ProcessLost);
+        maps.Advance(0.7);
+        maps.Cluster.Nodes[1].Resume();
+
+        Assert.That(maps.Read(1, "key"), Is.EqualTo("value"));
+    }
+
+    [Test]
     public void A_pause_of_either_of_two_costs_the_other_no_error([Values(0, 1)] int paused, [Values(1, 8, 40)] int seconds)
     {
         using var maps = new MapCluster(2, Confirmed);
