@@ -7,7 +7,9 @@ using Gossip.Security;
 namespace Gossip.SessionBench;
 
 /// <summary>The instances of the application with one store, each in its own process, and their visitors.</summary>
-internal sealed class Farm(string store) : IAsyncDisposable
+/// <param name="store">The store.</param>
+/// <param name="program">Another build of this program that runs the instances.</param>
+internal sealed class Farm(string store, string? program = null) : IAsyncDisposable
 {
     public const string KeyFile = "cluster.key";
 
@@ -26,7 +28,7 @@ internal sealed class Farm(string store) : IAsyncDisposable
         await File.WriteAllBytesAsync(Path.Combine(_folder.FullName, KeyFile), Keyring.GenerateKey());
         while (_processes.Count < instances)
         {
-            _processes.Add(Child.Start(Environment.ProcessPath!, "instance", store, address, _folder.FullName));
+            _processes.Add(Child.Start(program ?? Environment.ProcessPath!, "instance", store, address, _folder.FullName));
             string[] ready = (await _processes[^1].ReadLineAsync()).Split(' ');
             _instances.Add(IPEndPoint.Parse(ready[0]));
             address = ready[1];

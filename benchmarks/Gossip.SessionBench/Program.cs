@@ -10,16 +10,17 @@ if (args is ["instance", string kind, string address, string folder])
 
 Option<int> instances = Turns.Count("--instances", "The number of instances for each store.", 3);
 Option<int> visitors = Turns.Count("--visitors", "The number of concurrent requests for pages.", 32);
+var earlier = new Option<string>("--earlier") { Description = "This program as another commit builds it. Its cache takes the place of Redis and Garnet." };
 var root = new RootCommand("Compares the distributed cache with Redis and Garnet: single calls with 1 KB, and pages with a session of 1 KB.")
 {
-    instances, visitors, Turns.Rounds, Turns.WarmUp, Turns.Milliseconds,
+    instances, visitors, earlier, Turns.Rounds, Turns.WarmUp, Turns.Milliseconds,
 };
 root.SetAction(async parsed =>
 {
     await using Turns<Farm> turns = Turns.Of<Farm>(parsed);
-    foreach (string store in (string[])["redis", "garnet", "gossip"])
+    foreach (string store in (string[])(parsed.GetValue(earlier) is null ? ["redis", "garnet", "gossip"] : ["earlier", "gossip"]))
     {
-        await turns.AddAsync(store, new Farm(store), farm => farm.StartAsync(parsed.GetValue(instances), parsed.GetValue(visitors)));
+        await turns.AddAsync(store, store == "earlier" ? new Farm("gossip", parsed.GetValue(earlier)) : new Farm(store), farm => farm.StartAsync(parsed.GetValue(instances), parsed.GetValue(visitors)));
     }
 
     double seconds = Turns.Seconds(parsed);

@@ -78,7 +78,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
 
     private async Task LoadAsync(Cluster cluster, CancellationToken stopping)
     {
-        while (cluster.Members.Count > 1 && !await CompareAsync(stopping).ConfigureAwait(false))
+        while ((cluster.Members.Count > 1 || messenger.LinkCount > 0) && !await CompareAsync(stopping).ConfigureAwait(false))
         {
             await Task.Delay(BetweenFirstComparisons, time, stopping).ConfigureAwait(false);
         }

@@ -48,4 +48,7 @@ internal static partial class JobLog
 
     [LoggerMessage(313, LogLevel.Warning, "The job {Job} could not release the lock {Lock}")]
     public static partial void LockNotReleased(this ILogger logger, string job, string @lock, Exception exception);
+
+    [LoggerMessage(314, LogLevel.Warning, "The schedule of {Job} may not mean what you expect. {Reason}")]
+    public static partial void ScheduleIsDoubtful(this ILogger logger, string job, string reason);
 }

@@ -14,6 +14,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     private readonly Changes _changes = new();
     private volatile MessengerState _state;
     private volatile bool _isLinked;
+    private long _started;
 
     /// <summary>The loads that have not ended, also those of maps that were opened after the start.</summary>
     private readonly List<Loading> _loading = [];
@@ -60,7 +61,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     /// <param name="findDoubt">Says what it waits for, as a sentence.</param>
     public void Load(string what, Func<CancellationToken, Task> load, bool isRequired = false, Func<string?>? findDoubt = null)
     {
-        var loading = new Loading(what, isRequired, findDoubt) { Since = context.Time.GetTimestamp() };
+        var loading = new Loading(what, isRequired, findDoubt) { Since = context.HasNode ? context.Time.GetTimestamp() : null };
         lock (_gate)
         {
             _loading.Add(loading);
@@ -92,6 +93,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     /// <summary>Takes the two steps.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        _started = context.Time.GetTimestamp();
         try
         {
             await StepAsync(LinkAsync, () => Loads.Any(load => load.IsRequired) ? null : MissingLinks, cancellationToken);
@@ -134,7 +136,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
 
     private async Task LinkAsync(CancellationToken cancellationToken)
     {
-        await context.Node.WaitForFirstSearchAsync(cancellationToken);
+        await mesh.WaitForFirstSearchAsync(cancellationToken);
         await mesh.WaitForAllMembersAsync(cancellationToken);
     }
 
@@ -158,9 +160,14 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     /// <summary>A time-out is no proof that the others have nothing. They may stop as soon as this instance is ready.</summary>
     private async Task RequireAsync(Loading loading, Func<CancellationToken, Task> load, CancellationToken stopping)
     {
+        long since = loading.Since ?? _started;
+        TimeSpan first = Timeout - context.Time.GetElapsedTime(since);
         using ITimer reminder = context.Time.CreateTimer(
-            _ => context.Log.StillWaits(Math.Round(context.Time.GetElapsedTime(loading.Since).TotalSeconds), Describe(loading)), null, Timeout, 6 * Timeout);
-        await context.Node.WaitForFirstSearchAsync(stopping);
+            _ => context.Log.StillWaits(Math.Round(context.Time.GetElapsedTime(since).TotalSeconds), Describe(loading)),
+            null,
+            first > TimeSpan.Zero ? first : TimeSpan.Zero,
+            6 * Timeout);
+        await mesh.WaitForFirstSearchAsync(stopping);
         loading.HasSearched = true;
         await mesh.WaitUntilMetAsync(stopping);
         await load(stopping);
@@ -186,7 +193,8 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
 
         public Func<string?>? FindDoubt => findDoubt;
 
-        public long Since { get; init; }
+        /// <summary>When it was added; <see langword="null"/> if that was before the start.</summary>
+        public long? Since { get; init; }
 
         public bool HasSearched { get; set; }
     }

@@ -50,6 +50,8 @@ public sealed partial class Cluster
             }
         }
 
+        public Member? TakeDraining() => cluster.Context.Draining.Reader.TryRead(out Member? member) ? member : null;
+
         public Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken) => cluster.RunAsync(
             async stopping =>
             {

@@ -41,6 +41,9 @@ internal interface IMessengerNode
     /// <summary>Moves the links, the node's loops and those of a messenger to a thread of their own, if the transport has sockets.</summary>
     void LeaveThreadPool(ActorHost messenger);
 
+    /// <summary>Returns a node that has answered a push/pull after it had left; <see langword="null"/> if there are no more.</summary>
+    Member? TakeDraining();
+
     /// <summary>Pings a member on a new connection.</summary>
     Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken);
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Threading.Channels;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
@@ -45,6 +46,9 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
 
     /// <summary>Wakes the push/pull syncer when this node knows more members, or when the others must learn that it is back.</summary>
     public Signal SyncWanted { get; } = new();
+
+    /// <summary>The nodes that have answered a push/pull after they had left, until a messenger takes them. The table does not list them.</summary>
+    public Channel<Member> Draining { get; } = Channel.CreateBounded<Member>(new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropOldest });
 
     /// <summary>
     /// Creates a random generator for one part of the node, so that its numbers do not depend on how often another part draws.

@@ -36,7 +36,6 @@ public sealed class CronDialectTests
     [TestCase("0 0 9 ? * 2-6", "0 0 9 ? * MON-FRI", "0 0 9 ? * TUE-SAT")]
     [TestCase("0 0 9 ? * 6L", "0 0 9 ? * FRIL", "0 0 9 ? * SATL")]
     [TestCase("0 0 9 ? * 6#3", "0 0 9 ? * FRI#3", "0 0 9 ? * SAT#3")]
-    [TestCase("0 0 13 * FRI", "0 0 13 * *; 0 0 * * FRI", "0 0 0 13 * FRI")]
     public void An_expression_with_two_meanings_is_refused_with_one_for_each(string cron, string first, string second)
     {
         Assert.That(() => FirstDueTimes(cron), Throws.ArgumentException.With.Message.Contains($"write '{first}'").And.Message.Contains($"write '{second}'"));

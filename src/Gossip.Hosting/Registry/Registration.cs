@@ -28,7 +28,8 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
                 await RoundAsync(cluster, sightings, stopping);
                 Interlocked.Increment(ref _rounds);
             }
-            while (await timer.WaitForNextTickAsync(stopping) && !cluster.Completion.IsCompleted && cluster.LocalMember.State != MemberState.Left);
+            while (await timer.WaitForNextTickAsync(stopping) && !cluster.Completion.IsCompleted
+                && (cluster.LocalMember.State != MemberState.Left || view.FindLinked is not null));
         }
         catch (OperationCanceledException)
         {
@@ -84,7 +85,7 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
         report.Ended(failure, isNeeded: !sightings.IsComplete);
     }
 
-    private bool IsCutOff(Cluster cluster) => cluster.Members.Count == 1 || !view.IsAdmitted(cluster);
+    private bool IsCutOff(Cluster cluster) => cluster.LocalMember.State != MemberState.Left && (cluster.Members.Count == 1 || !view.IsAdmitted(cluster));
 
     private async Task RemoveAsync()
     {

@@ -7,12 +7,13 @@ using Microsoft.Extensions.Options;
 
 namespace Gossip.Hosting.Registry;
 
-/// <summary>Runs the <see cref="Registry.Registration"/> of a cluster that has a registry, from the start of its node until the host begins to stop.</summary>
+/// <summary>Runs the <see cref="Registry.Registration"/> of a cluster that has a registry, from the start of its node until the host stops.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and a second stop may still cancel it.")]
 internal sealed class RegistryHost(string name, IServiceProvider services)
 {
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
+    private RegistryView? _view;
 
     /// <summary>The registration, once the node has started.</summary>
     public Registration? Registration { get; private set; }
@@ -30,20 +31,26 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
     /// <summary>Begins the rounds, if the node takes its seeds from a registry.</summary>
     public void Start(Cluster cluster, GossipOptions options)
     {
-        RegistryView view = services.GetRequiredKeyedService<RegistryView>(name);
+        RegistryView view = _view = services.GetRequiredKeyedService<RegistryView>(name);
         if (view.IsUsed)
         {
             _running = RunAsync(cluster, options, new RegistrySetting(name, services).CreateStore(options), view);
         }
     }
 
-    /// <summary>Begins to remove the entry, without waiting for that.</summary>
-    public void BeginStop() => _stopping.Cancel();
+    /// <summary>Begins to remove the entry without waiting for that, unless the instance has <see cref="RegistryView.FindLinked">a messenger</see>.</summary>
+    public void BeginStop()
+    {
+        if (_view?.FindLinked is null)
+        {
+            _stopping.Cancel();
+        }
+    }
 
     /// <summary>Removes the entry, and waits for at most <see cref="Registration.RemovalLimit"/>.</summary>
     public Task StopAsync()
     {
-        BeginStop();
+        _stopping.Cancel();
         return _running;
     }
 

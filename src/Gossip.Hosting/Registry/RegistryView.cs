@@ -19,6 +19,12 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     /// <summary>Whether the node takes seeds from here.</summary>
     public bool IsUsed { get; set; }
 
+    /// <summary>
+    /// Returns the names of the instances that a messenger is linked with, if there is one. Those that drain are no members. They have what newcomers need,
+    /// so an instance with a messenger keeps its entry until it ends.
+    /// </summary>
+    public Func<IEnumerable<string>>? FindLinked { get; set; }
+
     /// <summary>Whether the registry has a say in readiness.</summary>
     public bool GuardsReadiness { get; set; }
 
@@ -29,6 +35,8 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
 
     /// <inheritdoc />
     public bool IsListed => _renewed is { } renewed && renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - (Sightings.Interval / 2);
+
+    private IEnumerable<string> Linked => FindLinked?.Invoke() ?? [];
 
     private Sighting[] Alive => _latest?.Alive ?? [];
 
@@ -45,7 +53,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
         }
 
         MemberSnapshot members = cluster.Members;
-        HashSet<string> met = [.. members.Concat(members.Departed).Select(member => member.Name).Where(name => name != cluster.LocalMember.Name)];
+        HashSet<string> met = [.. members.Concat(members.Departed).Select(member => member.Name).Concat(Linked).Where(name => name != cluster.LocalMember.Name)];
         if (met.Count == 0)
         {
             return round.Incomplete is null && !round.Alive.Any(other => other.IsElder);
@@ -71,7 +79,10 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
 
     /// <summary>Returns the live instances that are not members.</summary>
     public Sighting[] Unreached(Cluster cluster) =>
-        [.. Alive.Where(other => other.Row.Entry!.Name == cluster.LocalMember.Name || !cluster.Members.Any(member => member.Name == other.Row.Entry.Name))];
+    [
+        .. Alive.Where(other => other.Row.Entry!.Name == cluster.LocalMember.Name
+            || !cluster.Members.Select(member => member.Name).Concat(Linked).Contains(other.Row.Entry.Name)),
+    ];
 
     /// <summary>Returns the instances that may be alive and that the node does not know. Once it has members, it heals through these.</summary>
     public async ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)

@@ -19,7 +19,7 @@ internal static partial class CronDialects
         return fields switch
         {
             [['@', ..]] => Read(fields),
-            { Length: 5 } => ReadCrontab(fields),
+            { Length: 5 } => Read(fields),
 
             // AWS begins with the minute, and needs a '?' as the day or the weekday. Quartz has these one field later.
             [_, _, "?", not "?", _, not "?"] or [_, _, _, not "?", "?", not "?"] => ReadWithYear(["0", .. fields[..5]], fields),
@@ -29,15 +29,14 @@ internal static partial class CronDialects
         };
     }
 
-    private static CronExpression ReadCrontab(string[] fields)
-    {
-        CronExpression expression = Read(fields);
-        return fields is [var minute, var hour, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday]
-            ? throw new FormatException(
-                "It names a day of the month and a weekday. For days that match either, as in crontab, write "
-                + $"'{minute} {hour} {day} {month} *; {minute} {hour} * {month} {weekday}'. For days that match both, write '0 {string.Join(' ', fields)}'.")
-            : expression;
-    }
+    /// <summary>
+    /// Five fields that name a day of the month and a weekday need both here, and either in crontab. Programs rely on that, so it cannot be refused.
+    /// </summary>
+    /// <returns>A warning with an expression for each meaning; <see langword="null"/> for any other expression.</returns>
+    public static string? FindDoubt(string text) => text.Split(' ') is [var minute, var hour, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday]
+        ? $"'{text}' is due only on days that match both the day of the month and the weekday. For days that match either, as in crontab, write "
+            + $"'{minute} {hour} {day} {month} *; {minute} {hour} * {month} {weekday}'. To keep it without this warning, write '0 {text}'."
+        : null;
 
     /// <summary>Quartz and Spring both have this form with a '?', and number the weekdays differently.</summary>
     private static CronExpression ReadWithSeconds(string[] fields)

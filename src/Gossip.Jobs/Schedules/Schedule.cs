@@ -12,6 +12,9 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
     /// <summary>The expression and the zone, as the application wrote them, without stray spaces.</summary>
     public string Text => text;
 
+    /// <inheritdoc cref="CronDialects.FindDoubt" path="/returns"/>
+    public string? Doubt { get; private init; }
+
     /// <exception cref="ArgumentException">The expression or the zone is not valid.</exception>
     public static Schedule Parse(string job, string? cron, string? timeZone)
     {
@@ -22,7 +25,10 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
             CronExpression[] expressions = Array.ConvertAll(tidy.Split(';', StringSplitOptions.TrimEntries), CronDialects.Parse);
             return expressions.Any(expression => expression.GetNextOccurrence(DateTime.UnixEpoch) is null)
                 ? throw new FormatException("It is never due.")
-                : new Schedule(expressions, FindZone(job, zone), $"{tidy} ({zone})");
+                : new Schedule(expressions, FindZone(job, zone), $"{tidy} ({zone})")
+                {
+                    Doubt = tidy.Split(';', StringSplitOptions.TrimEntries).Select(CronDialects.FindDoubt).FirstOrDefault(doubt => doubt is not null),
+                };
         }
         catch (Exception exception) when (exception is FormatException or MissingSeedException)
         {

@@ -102,7 +102,10 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
             OpenOnDemand();
         }
 
-        return Messenger.Create(node, options with { Registry = _services.GetKeyedService<RegistryView>(_name) is { IsUsed: true } registry ? registry : null });
+        RegistryView? registry = _services.GetKeyedService<RegistryView>(_name) is { IsUsed: true } used ? used : null;
+        var messenger = Messenger.Create(node, options with { Registry = registry });
+        registry?.FindLinked = () => messenger.GetLinkedMembers().Select(member => member.Name);
+        return messenger;
     }
 
     /// <summary>Tools such as <c>dotnet ef</c> use the services without starting the host. So there, the messenger starts when it is first needed.</summary>

@@ -8,14 +8,8 @@ namespace Gossip.Messaging.Links;
 /// Asks the node for a link with every other member, and runs a <see cref="PeerLink"/> on each. Knows which members may still become peers. Its
 /// loops change it, and any thread may ask it.
 /// </summary>
-internal sealed class Mesh(MessengerContext context, Peers peers)
+internal sealed partial class Mesh(MessengerContext context, Peers peers)
 {
-    /// <summary>The most members that are dialled although they have left.</summary>
-    private const int MostGuests = 256;
-
-    /// <summary>How long a member that has left gets links, to serve its last clients. A host drains for ten minutes at most.</summary>
-    private static readonly TimeSpan LongestDrain = TimeSpan.FromMinutes(15);
-
     private readonly Lock _gate = new();
 
     /// <summary>The members that failed during the start, and when. They may only be cut off.</summary>
@@ -45,8 +39,8 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         context.Host.Start("silent links", BeatAsync);
     }
 
-    /// <summary>Returns the live members that should be linked by now, and may have a messenger.</summary>
-    public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name)];
+    /// <summary>Returns the members that should be linked by now, and may have a messenger.</summary>
+    public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name).Union(FindNeededGuests())];
 
     /// <summary>
     /// Returns the members that may have what a new instance needs, and have not told it. A member that has failed since counts too, unless another of
@@ -68,19 +62,15 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
     /// <summary>Whether a member is known to have no messenger, although its node runs.</summary>
     public bool HasNoMessenger(string name) => Find(name) is { HasNoMessenger: true } or { Link.IsDeclined: true };
 
-    /// <summary>Links with a member that a peer knows, and the membership may not: one of the two has left.</summary>
-    public void Invite(Member guest) => context.Errands.Start("inviting a member", _ =>
-    {
-        if (IsOpen && guest.Name != context.Name && !_neighbours.ContainsKey(guest.Name) && _neighbours.Values.Count(other => other.HasLeft) < MostGuests)
-        {
-            Add(guest, new Neighbour { Since = context.Time.GetTimestamp(), Left = context.Time.GetTimestamp() });
-        }
-
-        return Task.CompletedTask;
-    });
-
     /// <summary>Returns the live members that may have a messenger, and have no link with this node.</summary>
     public Member[] FindUnlinked() => FindOthers(neighbour => neighbour is null or { HasNoMessenger: false, Link: null });
+
+    /// <summary>Waits until the node has tried its seeds. One that drains is no member, and is waited for like one.</summary>
+    public async Task WaitForFirstSearchAsync(CancellationToken cancellationToken)
+    {
+        await context.Node.WaitForFirstSearchAsync(cancellationToken);
+        InviteDraining();
+    }
 
     /// <summary>Waits until each live member is linked, or is known to have no messenger.</summary>
     public async Task WaitForAllMembersAsync(CancellationToken cancellationToken) =>
@@ -220,15 +210,8 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         {
             await context.Time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
             Array.ForEach(Links(), link => link.Beat());
-            foreach ((string name, Neighbour left) in _neighbours.Where(other => other.Value.HasLeft).ToArray())
-            {
-                if (context.Time.GetElapsedTime(left.Left!.Value) + PeerLink.BetweenBeats > LongestDrain
-                    || (left.Link is null && context.Time.GetElapsedTime(left.Since) > Peers.Patience))
-                {
-                    Remove(name, left);
-                }
-            }
-
+            InviteDraining();
+            DismissGuests();
             GiveUpUnmet();
         }
     }
@@ -332,55 +315,5 @@ internal sealed class Mesh(MessengerContext context, Peers peers)
         // A messenger that has ended in order is not waited for, although its node may still run.
         neighbour.HasNoMessenger = connection.HasClosed;
         peers.Changes.Announce();
-    }
-
-    /// <summary>The node checks no member that has left, and none at all once it has left itself. A process that ends may still accept a connection.</summary>
-    private async Task CheckEndAsync(Neighbour neighbour, Peer peer, CancellationToken stopping)
-    {
-        try
-        {
-            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), stopping);
-            if (await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Contact.Lease), stopping) is not (Knock.Refused or Knock.Failed) || neighbour.Link is not null)
-            {
-                return;
-            }
-        }
-        catch (ObjectDisposedException)
-        {
-            return; // the cluster has ended
-        }
-
-        neighbour.HasNoMessenger = true;
-        if (neighbour.HasLeft)
-        {
-            Remove(peer.Member.Name, neighbour);
-        }
-
-        peers.Crashed(ended => ended == peer);
-    }
-
-    /// <summary>Another member that is live, or has left and may still run.</summary>
-    private sealed class Neighbour
-    {
-        /// <summary>When it joined or left, or got its latest link. For one that has left, also when it lost that.</summary>
-        public long Since { get; set; }
-
-        /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>
-        public CancellationTokenSource Gone { get; } = new();
-
-        /// <summary>Since when it is no live member. It gets links until it closes one.</summary>
-        public long? Left { get; set; }
-
-        public bool HasLeft => Left is not null;
-
-        public bool HasCrashed { get; set; }
-
-        /// <summary>Whether it is known to have no messenger, without a link that says so.</summary>
-        public bool HasNoMessenger { get; set; }
-
-        public PeerLink? Link { get; set; }
-
-        /// <summary>Whether there is nothing more to wait for.</summary>
-        public bool IsSettled => HasNoMessenger || Link is { IsSettled: true } or { IsDeclined: true };
     }
 }

@@ -143,6 +143,8 @@ internal sealed class Electorate(bool goesOnAlone)
                 named.IsExcused = false;
             }
 
+            // It cannot go on without the witness, which would have heard of that.
+            named.IsExcused |= regard.HasFlag(Regard.Excused) && !witness.HasEnded && witness.Said.Is(OwnState.Sure) && !named.Peer.Contact.IsInTouch(clock.Now);
             named.IsCounted |= regard.HasFlag(Regard.Counted) && !named.IsOut;
         }
 

@@ -92,4 +92,7 @@ internal enum Regard : byte
 
     /// <summary>The other may hold such a lease, so a write has to wait for it.</summary>
     Awaited = 8,
+
+    /// <inheritdoc cref="Voter.IsExcused"/>
+    Excused = 16,
 }

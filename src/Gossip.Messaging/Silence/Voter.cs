@@ -110,5 +110,6 @@ internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesDat
     }
 
     public Regard RegardAt(long now) =>
-        (IsCounted && !IsExcused ? Regard.Counted : 0) | (IsReached ? Regard.Reached : 0) | (IsBacked ? Regard.Backed : 0) | (AwaitedUntil > now ? Regard.Awaited : 0);
+        (!IsCounted ? 0 : IsExcused ? Regard.Excused : Regard.Counted) | (IsReached ? Regard.Reached : 0)
+        | (IsBacked ? Regard.Backed : 0) | (AwaitedUntil > now ? Regard.Awaited : 0);
 }

@@ -106,6 +106,18 @@ internal sealed class ExchangedMembers(
         }
     }
 
+    /// <summary>Notes the node that has answered, if it has left and still runs.</summary>
+    public void NoteIfDraining(List<RemoteMember> members, NodeAddress destination)
+    {
+        if (NamesAt(members, destination.EndPoint).Count == 0)
+        {
+            foreach (RemoteMember left in members.Where(member => member.State == MemberState.Left && IsAt(member.News, destination.EndPoint)))
+            {
+                node.Draining.Writer.TryWrite(new Member(left.News.Name, destination.EndPoint, state: MemberState.Left));
+            }
+        }
+    }
+
     /// <summary>Returns the names of the members that the other side believes to be alive at an address.</summary>
     private static List<string> NamesAt(List<RemoteMember> members, IPEndPoint endPoint) =>
         members.FindAll(member => member.State == MemberState.Alive && IsAt(member.News, endPoint)).ConvertAll(member => member.News.Name);

@@ -156,6 +156,7 @@ internal sealed class PushPullExchange(
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
         int news = await members.MergeAnswerAsync(state, received, asked, cancellationToken);
+        members.NoteIfDraining(received, destination);
         introductions.Remove(destination);
         LastPartner = destination;
         await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);

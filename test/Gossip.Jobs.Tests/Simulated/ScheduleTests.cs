@@ -155,7 +155,7 @@ public sealed class ScheduleTests
     }
 
     [Test]
-    public void A_due_time_runs_on_each_side_of_a_partition_and_once_afterwards()
+    public void Without_a_registry_a_due_time_runs_on_each_side_of_a_long_partition()
     {
         using Application application = EveryMinute().With(instances: 3);
 
@@ -166,6 +166,16 @@ public sealed class ScheduleTests
 
         application.AdvanceTo(3, 30);
         Assert.That(application.Minutes, Is.EqualTo(new[] { 1, 1, 2, 3 }));
+    }
+
+    [Test]
+    public void A_day_with_a_weekday_gets_a_warning_with_both_meanings()
+    {
+        using var application = new Application(services => services.AddScheduledJob<Report>("0 0 13 * FRI"));
+
+        application.With(instances: 1);
+
+        Assert.That(application.Logged(314).Single(), Does.Contain("'0 0 13 * *; 0 0 * * FRI'").And.Contain("'0 0 0 13 * FRI'"));
     }
 
     [Test]

@@ -140,6 +140,19 @@ public sealed class MajorityTests
     }
 
     [Test]
+    public void Of_two_that_were_paused_one_serves_again_while_the_oldest_still_is()
+    {
+        using var maps = new MapCluster(3, Confirmed);
+        maps.Cluster.Nodes[0].Pause();
+        maps.Cluster.Nodes[1].Pause();
+        maps.Set(2, "key", "value");
+
+        maps.Cluster.Nodes[1].Resume();
+
+        Assert.That(maps.Read(1, "key"), Is.EqualTo("value"));
+    }
+
+    [Test]
     public void A_pause_that_follows_a_cut_does_not_let_the_other_go_on()
     {
         using var maps = new MapCluster(2, Confirmed);

@@ -47,6 +47,21 @@ public sealed class NewcomerTests
     }
 
     [Test]
+    public void It_gets_the_entries_although_all_others_drain([Values(1, 2)] int others, [Values(0, 100)] int seconds)
+    {
+        using var maps = new MapCluster(others, Confirmed);
+        maps.Set(0, "key", "first");
+        maps.Cluster.Run(() => Task.WhenAll(maps.Cluster.Nodes.Select(node => node.Cluster.LeaveAsync())));
+        maps.Advance(seconds);
+
+        Assert.That(maps.Add().Read("key").Value, Is.EqualTo("first"));
+        maps.Set(others - 1, "key", "second");
+        Assert.That(maps[others].Read("key").Value, Is.EqualTo("second"));
+        maps.Set(others, "key", "third");
+        Assert.That(maps[0].Read("key").Value, Is.EqualTo("third"));
+    }
+
+    [Test]
     public void Its_wait_ends_when_it_is_disposed()
     {
         using var maps = new MapCluster(2, Confirmed);

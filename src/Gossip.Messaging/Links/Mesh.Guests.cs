@@ -1,0 +1,106 @@
+using Gossip.Messaging.Silence;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Links;
+
+/// <content>The links with members that have left and still drain. The membership neither spreads those, nor notices their end.</content>
+internal sealed partial class Mesh
+{
+    /// <summary>The most members that are dialled although they have left.</summary>
+    private const int MostGuests = 256;
+
+    /// <summary>How long a member that has left gets links, to serve its last clients. A host drains for ten minutes at most.</summary>
+    private static readonly TimeSpan LongestDrain = TimeSpan.FromMinutes(15);
+
+    /// <summary>Links with a member that a peer knows, and the membership may not: one of the two has left.</summary>
+    public void Invite(Member guest) => context.Errands.Start("inviting a member", _ => Task.FromResult(TryAddGuest(guest)));
+
+    private Neighbour? TryAddGuest(Member guest)
+    {
+        if (IsOpen && guest.Name != context.Name && !_neighbours.ContainsKey(guest.Name) && _neighbours.Values.Count(other => other.HasLeft) < MostGuests)
+        {
+            Add(guest, new Neighbour { Since = context.Time.GetTimestamp(), Left = context.Time.GetTimestamp() });
+        }
+
+        return _neighbours.GetValueOrDefault(guest.Name);
+    }
+
+    private void InviteDraining()
+    {
+        while (context.Node.TakeDraining() is { } guest)
+        {
+            if (TryAddGuest(guest) is { HasLeft: true, IsNeeded: false, IsSettled: false } neighbour && IsStarting())
+            {
+                neighbour.IsNeeded = true;
+                context.Errands.Start("waiting for a member that drains", stopping => AwaitGuestAsync(neighbour, guest, stopping));
+            }
+        }
+    }
+
+    private string[] FindNeededGuests()
+    {
+        lock (_gate)
+        {
+            return [.. _neighbours.Where(other => other.Value is { IsNeeded: true, IsSettled: false }).Select(other => other.Key)];
+        }
+    }
+
+    private async Task AwaitGuestAsync(Neighbour neighbour, Member guest, CancellationToken stopping)
+    {
+        while (!neighbour.IsSettled && !neighbour.Gone.IsCancellationRequested)
+        {
+            await HasEndedAsync(neighbour, guest, stopping);
+        }
+
+        neighbour.IsNeeded = false;
+        peers.Changes.Announce();
+    }
+
+    private void DismissGuests()
+    {
+        foreach ((string name, Neighbour guest) in _neighbours.Where(other => other.Value.HasLeft).ToArray())
+        {
+            if (context.Time.GetElapsedTime(guest.Left!.Value) + PeerLink.BetweenBeats > LongestDrain
+                || (guest.Link is null && context.Time.GetElapsedTime(guest.Since) > Peers.Patience))
+            {
+                Remove(name, guest);
+            }
+        }
+    }
+
+    /// <summary>A link has broken. The node checks no member that has left, and none at all once it has left itself.</summary>
+    private async Task CheckEndAsync(Neighbour neighbour, Peer peer, CancellationToken stopping)
+    {
+        if (await HasEndedAsync(neighbour, peer.Member, stopping))
+        {
+            peers.Crashed(ended => ended == peer);
+        }
+    }
+
+    /// <summary>Knocks after a moment, because a process that ends may still accept a connection. Stops dialling a guest that has ended.</summary>
+    private async Task<bool> HasEndedAsync(Neighbour neighbour, Member member, CancellationToken stopping)
+    {
+        try
+        {
+            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), stopping);
+            if (neighbour.Link is not null
+                || await context.Node.KnockAsync(member, TimeSpan.FromTicks(Contact.Lease), stopping) is not (Knock.Refused or Knock.Failed) || neighbour.Link is not null)
+            {
+                return false;
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            neighbour.Gone.Cancel(); // the cluster has ended
+            return false;
+        }
+
+        neighbour.HasNoMessenger = true;
+        if (neighbour.HasLeft)
+        {
+            Remove(member.Name, neighbour);
+        }
+
+        return true;
+    }
+}

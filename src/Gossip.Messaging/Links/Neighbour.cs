@@ -1,0 +1,29 @@
+namespace Gossip.Messaging.Links;
+
+/// <summary>Another member that is live, or has left and may still run.</summary>
+internal sealed class Neighbour
+{
+    /// <summary>When it joined or left, or got its latest link. For one that has left, also when it lost that.</summary>
+    public long Since { get; set; }
+
+    /// <summary>Cancelled when it has failed, or has left and closed its link.</summary>
+    public CancellationTokenSource Gone { get; } = new();
+
+    /// <summary>Since when it is no live member. It gets links until it closes one.</summary>
+    public long? Left { get; set; }
+
+    public bool HasLeft => Left is not null;
+
+    /// <summary>Whether the start waits for it, although it has left.</summary>
+    public bool IsNeeded { get; set; }
+
+    public bool HasCrashed { get; set; }
+
+    /// <summary>Whether it is known to have no messenger, without a link that says so.</summary>
+    public bool HasNoMessenger { get; set; }
+
+    public PeerLink? Link { get; set; }
+
+    /// <summary>Whether there is nothing more to wait for.</summary>
+    public bool IsSettled => HasNoMessenger || Link is { IsSettled: true } or { IsDeclined: true };
+}
