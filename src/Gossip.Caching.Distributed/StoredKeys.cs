@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Unicode;
 using Gossip.Messaging;
 
@@ -16,9 +17,15 @@ internal static class StoredKeys
     public static string Of(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
+        return ((key.Length <= ReplicatedMapOptions.MaximumKeyLength && Ascii.IsValid(key)) || Fits(key)) && !key.StartsWith(Reserved, StringComparison.Ordinal)
+            ? key
+            : $"{Reserved}key1:{Hash(key)}";
+    }
+
+    private static bool Fits(string key)
+    {
         Span<byte> utf8 = stackalloc byte[ReplicatedMapOptions.MaximumKeyLength];
-        bool fits = Utf8.FromUtf16(key, utf8, out _, out _, replaceInvalidSequences: false) == OperationStatus.Done;
-        return fits && !key.StartsWith(Reserved, StringComparison.Ordinal) ? key : $"{Reserved}key1:{Hash(key)}";
+        return Utf8.FromUtf16(key, utf8, out _, out _, replaceInvalidSequences: false) == OperationStatus.Done;
     }
 
     /// <summary>Hashes the code units, because an encoder would make all halves of surrogate pairs the same.</summary>

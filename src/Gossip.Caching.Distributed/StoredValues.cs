@@ -24,16 +24,16 @@ internal sealed class StoredValues(ReplicatedMap<ReadOnlyMemory<byte>> map)
         }
     }
 
-    public async ValueTask<FoundValue> ReadAsync(string key, CancellationToken token)
+    public ValueTask<FoundValue> ReadAsync(string key, CancellationToken token)
     {
-        LargeValue? broken = null;
-        while (true)
+        ValueTask<MapRead<ReadOnlyMemory<byte>>> reading = map.ReadAsync(key, token);
+        if (!reading.IsCompletedSuccessfully)
         {
-            if (Resolve(await map.ReadAsync(key, token).ConfigureAwait(false), ref broken) is { } found)
-            {
-                return found;
-            }
+            return ReadAgainAsync(key, reading, broken: null, token);
         }
+
+        LargeValue? broken = null;
+        return Resolve(reading.Result, ref broken) is { } found ? new(found) : ReadAgainAsync(key, map.ReadAsync(key, token), broken, token);
     }
 
     public void Touch(string key)
@@ -100,6 +100,17 @@ internal sealed class StoredValues(ReplicatedMap<ReadOnlyMemory<byte>> map)
         Task.WhenAll(partKeys.Where(map.ContainsKey).Select(key => map.RemoveAsync(key, token).AsTask()));
 
     private static ReadOnlyMemory<byte> Flatten(ReadOnlySequence<byte> bytes) => bytes.IsSingleSegment ? bytes.First : bytes.ToArray();
+
+    private async ValueTask<FoundValue> ReadAgainAsync(string key, ValueTask<MapRead<ReadOnlyMemory<byte>>> reading, LargeValue? broken, CancellationToken token)
+    {
+        for (; ; reading = map.ReadAsync(key, token))
+        {
+            if (Resolve(await reading.ConfigureAwait(false), ref broken) is { } found)
+            {
+                return found;
+            }
+        }
+    }
 
     /// <summary>Follows a reference. If a part is missing, the value was just replaced or was evicted, and only a second read of the key tells which.</summary>
     /// <param name="read">What the key has.</param>
