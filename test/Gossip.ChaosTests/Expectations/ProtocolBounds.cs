@@ -35,6 +35,9 @@ internal sealed class ProtocolBounds(GossipOptions options, int members)
     /// <summary>By when news of a member that runs is known to all: what gossip missed comes with the next push/pull.</summary>
     public TimeSpan Spread => PushPull + BusyMachine;
 
+    /// <summary>The same for a Serf agent that has just started: memberlist waits a random part of an interval before its first interval begins.</summary>
+    public TimeSpan SpreadToNewSerf => options.PushPullInterval + Spread;
+
     /// <summary>By when a cut-off part has been given up and forgotten by all others: noticed, then GossipToTheDeadTime.</summary>
     public TimeSpan EveryoneForgets => EveryoneNotices + options.GossipToTheDeadTime;
 

@@ -133,5 +133,5 @@ internal abstract class MixedClusterTest : ChaosTest
         e => e.Kind is "joined" or "updated" && e.Name == teller.Name && news(e), Bounds.Spread, $"{hearer.Name} hears the news of {teller.Name}");
 
     private Task ShowsAsync(SerfNode hearer, INode teller, string tag, string news) => Eventually.Async(
-        async () => (await hearer.TagsOfAsync(teller.Name))?.GetValueOrDefault(tag) == news, Bounds.Spread, $"{hearer.Name} shows the news of {teller.Name}");
+        async () => (await hearer.TagsOfAsync(teller.Name))?.GetValueOrDefault(tag) == news, Bounds.SpreadToNewSerf, $"{hearer.Name} shows the news of {teller.Name}");
 }

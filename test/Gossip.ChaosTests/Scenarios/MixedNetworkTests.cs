@@ -96,6 +96,6 @@ internal sealed class MixedNetworkTests : MixedClusterTest
             i => TellAsync(Running[i], new string((char)('a' + i), longest), Serfs[i], new string((char)('a' + i), longestTag))));
 
         AssertNoNodeFailed();
-        Measured($"{family}: {longest} bytes of metadata of all heard by all after {heard.Max().TotalSeconds:0.0} s (at most {Bounds.Spread.TotalSeconds:0})");
+        Measured($"{family}: {longest} bytes of metadata of all heard by all after {heard.Max().TotalSeconds:0.0} s (at most {Bounds.SpreadToNewSerf.TotalSeconds:0})");
     }
 }

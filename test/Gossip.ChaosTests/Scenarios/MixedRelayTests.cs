@@ -62,7 +62,7 @@ internal sealed class MixedRelayTests : MixedClusterTest
         AssertNoNodeFailed(but: dead);
         AssertNothingInvented(agents, serfs);
         Assert.That(relay.HarmedPackets, Is.Positive, "the relay stands in the path");
-        Measured($"{relay.HarmedPackets} packets and {relay.HarmedStreams} streams harmed; news heard by all after {heard.TotalSeconds:0.0} s (at most {Bounds.Spread.TotalSeconds:0}), the dead noticed by all after {noticed.TotalSeconds:0.0} s (at most {Bounds.EveryoneNotices.TotalSeconds:0})");
+        Measured($"{relay.HarmedPackets} packets and {relay.HarmedStreams} streams harmed; news heard by all after {heard.TotalSeconds:0.0} s (at most {Bounds.SpreadToNewSerf.TotalSeconds:0}), the dead noticed by all after {noticed.TotalSeconds:0.0} s (at most {Bounds.EveryoneNotices.TotalSeconds:0})");
     }
 
     // Every reported member exists, and its data is what it sent.
