@@ -25,6 +25,7 @@ internal sealed class SessionRun : IDisposable
     private readonly VirtualRegistry? _registry;
     private int _cuts;
     private string? _fault;
+    private string? _refusal;
     private bool _isHalted;
     private TimeSpan _lastEvent;
 
@@ -90,7 +91,7 @@ internal sealed class SessionRun : IDisposable
         int served = Served;
         int refused = Refused;
         Advance(3);
-        Require(Served > served && Refused == refused, "requests are refused although all is well");
+        Require(Served > served && Refused == refused, $"requests are refused although all is well, the last at {_refusal}");
         Halt();
         Array.ForEach(Serving, instance => Require(instance.Map!.Count == Serving[0].Map!.Count, "the copies differ"));
         Advance(Expiry.Sliding!.Value.TotalSeconds + 2);
@@ -332,7 +333,11 @@ internal sealed class SessionRun : IDisposable
             }
             catch (Exception exception) when (exception is MapBehindException or ObjectDisposedException)
             {
-                Refused += exception is MapBehindException && !wasPaused && instance is { HasLeft: false, HasEnded: false } ? 1 : 0;
+                if (exception is MapBehindException && !wasPaused && instance is { HasLeft: false, HasEnded: false })
+                {
+                    (Refused, _refusal) = (Refused + 1, $"{_cluster.Elapsed.TotalSeconds:F3} {instance}: {exception.Message}");
+                }
+
                 await Task.Delay(TimeSpan.FromSeconds(0.001 + (2 * _latency)), _cluster.Simulator.Time);
             }
 
@@ -385,7 +390,8 @@ internal sealed class SessionRun : IDisposable
     /// <summary>Lets all faults end.</summary>
     private void Settle()
     {
-        Until(() => _planned.Count == 0, "a fault does not end");
+        // An instance that stops still votes until it has ended.
+        Until(() => _planned.Count == 0 && !_instances.Exists(instance => instance.HasEnded && instance.Node.IsRunning), "a fault does not end");
         Until(
             () => Serving.All(one => !one.Map!.IsBehind && Serving.All(other => one == other || one.Messenger.GetLinkedMembers().Any(member => member.Name == other.Node.Name))),
             "the instances do not get in step");
