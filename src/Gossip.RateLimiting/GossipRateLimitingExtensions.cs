@@ -19,7 +19,7 @@ public static class GossipRateLimitingExtensions
     /// is there. Can be called several times; the cluster of the first call is used.
     /// </summary>
     /// <param name="builder">The cluster.</param>
-    /// <param name="configure">Changes the options. The host does not start if one is not valid.</param>
+    /// <param name="configure">Changes the options, after they were read from the section <c>Gossip:RateLimiting</c>. The host does not start if one is not valid.</param>
     /// <returns>The cluster.</returns>
     public static GossipBuilder AddRateLimiting(this GossipBuilder builder, Action<SharedRateLimitOptions>? configure = null)
     {
@@ -35,6 +35,8 @@ public static class GossipRateLimitingExtensions
             return builder;
         }
 
+        // First, so that options set in code replace those of the configuration.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SharedRateLimitOptions>, RateLimitConfiguration>());
         builder.AddMessaging();
         services.AddSingleton(provider => new Participant(
             provider.GetRequiredKeyedService<Messenger>(cluster),
