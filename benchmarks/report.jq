@@ -36,7 +36,7 @@ def line: "| \(join(" | ")) |";
 def heading($titles): "", ($titles | line), (["---"] + ($titles[1:] | map("---:")) | line);
 
 def names: {gossip: "Gossip", redis: "Redis", garnet: "Garnet", nats: "NATS", sockets: "bare sockets", memberlist: "memberlist",
-  akka: "Akka.NET", tls: "Gossip over TLS", forwarded: "Gossip, passed on"};
+  akka: "Akka.NET", tls: "Gossip over TLS", forwarded: "Gossip, passed on", native: "Gossip, Native AOT"};
 
 # A table has a column for Gossip, and one for each peer.
 def table($peers): heading(["", "Gossip"] + ($peers | map(names[.])));
@@ -162,7 +162,7 @@ def joins: (["memberlist"] + with_akka) as $peers |
   waves,
   source(cluster_versions);
 
-def rest: (["memberlist"] + with_akka) as $peers | $results[0].n as $n |
+def rest: (["native", "memberlist"] + with_akka) as $peers | $results[0].n as $n |
   "## Rest and crashes", "",
   "\($n) nodes in one process, measured for \($run.steady) s once they are quiet; .NET first has \($run.settle) s to compile, and its thread pool does not spin. Then a twentieth of",
   "the nodes close their sockets without a goodbye. [reliability.md](reliability.md) has crashes of whole processes and machines.",
@@ -171,6 +171,7 @@ def rest: (["memberlist"] + with_akka) as $peers | $results[0].n as $n |
   row($peers; "allocated, kB for each node and second"; .converge_after_join_s != -1; .steady_allocated_kb_per_node_s; "less"),
   row($peers; "memory of the process, MB"; .converge_after_join_s != -1; .rss_mb; "less"),
   row($peers; "all know of the crashes after, s"; .converge_after_join_s != -1; if .detect_all_s == -1 then never else .detect_all_s end; "less"; 120),
+  "", "Without Native AOT, the process takes \(figure(true; "alone"; .rss_mb) | short) MB with a single node, mostly for .NET's libraries and its compiler.",
   source(cluster_versions);
 
 def pings: ["memberlist", "tls"] as $peers |

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Gossip.ClusterBench.Acks;
 
 /// <summary>What one node's acks cost.</summary>
@@ -16,3 +18,7 @@ internal sealed record AckFigures(
     double LatencyMaxUs,
     double CpuUsPerAck,
     int Lost);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = Figures.Names)]
+[JsonSerializable(typeof(AckFigures))]
+internal sealed partial class AckJson : JsonSerializerContext;

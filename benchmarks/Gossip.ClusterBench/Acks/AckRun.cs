@@ -25,7 +25,7 @@ internal static class AckRun
 
         node.StandardInput.Close();
         await node.WaitForExitAsync();
-        await output.WriteLineAsync(Figures.ToJson(new AckFigures(
+        await output.WriteLineAsync(Figures.ToJson(AckJson.Default, new AckFigures(
             window,
             Math.Round(results.Count / results.Elapsed.TotalSeconds),
             results.Percentile(0.5),
@@ -39,7 +39,7 @@ internal static class AckRun
     private static Process Start(string? program, AckCertificates? certificates)
     {
         string[] words = program?.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            ?? [Environment.ProcessPath!, .. IsHostedByDotnet ? [typeof(AckRun).Assembly.Location] : Array.Empty<string>(), "node", .. certificates is null ? Array.Empty<string>() : ["--certificates", certificates.Folder]];
+            ?? [Environment.ProcessPath!, .. IsHostedByDotnet ? [Environment.GetCommandLineArgs()[0]] : Array.Empty<string>(), "node", .. certificates is null ? Array.Empty<string>() : ["--certificates", certificates.Folder]];
         var start = new ProcessStartInfo(words[0], words[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         return Process.Start(start)!;
     }

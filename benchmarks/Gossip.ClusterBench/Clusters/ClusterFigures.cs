@@ -55,3 +55,7 @@ internal sealed record ClusterFigures
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, long>? CountersSteady { get; set; }
 }
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = Figures.Names)]
+[JsonSerializable(typeof(ClusterFigures))]
+internal sealed partial class ClusterJson : JsonSerializerContext;

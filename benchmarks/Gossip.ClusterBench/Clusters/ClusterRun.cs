@@ -28,7 +28,7 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         }
 
         figures.PeakMb = Figures.Round(ProcessUsage.PeakMegabytes(), 1);
-        await output.WriteLineAsync(Figures.ToJson(figures));
+        await output.WriteLineAsync(Figures.ToJson(ClusterJson.Default, figures));
         return 0;
     }
 
