@@ -15,6 +15,7 @@ internal sealed class PushPullExchange(
     NodeContext node, ITransport transport, StreamCodec codec, AddressWatch addressWatch, Introductions introductions, ExchangedMembers members)
 {
     private readonly ApplicationState _application = new(node.Options, node.Diagnostics);
+    private readonly JoinAnswers _joinAnswers = new(node.Options.EnableCompression);
 
     public required ViewHints Hints { get; init; }
 
@@ -143,7 +144,16 @@ internal sealed class PushPullExchange(
         string? fault = await members.TryMergeAsync(received, cancellationToken);
         before = before with { TellsOthers = join && Hints.IsSource };
         // Sent even if the merge was refused: the other side finds the same fault in this state.
-        await SendStateAsync(StreamRole.Listener, before, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));
+        if (join && before is { Goodbyes.Count: 0, UserState.IsEmpty: true })
+        {
+            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(before.Members, before.TellsOthers);
+            await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
+        }
+        else
+        {
+            await SendStateAsync(StreamRole.Listener, before, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));
+        }
+
         members.ThrowIfRefused(fault);
         await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);
     }

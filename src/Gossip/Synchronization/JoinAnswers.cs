@@ -1,0 +1,42 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Gossip.Scheduling;
+using Gossip.Wire;
+
+namespace Gossip.Synchronization;
+
+/// <summary>
+/// Encodes and compresses the answer once for all joins that are answered with the same members. A seed that did so for each of a wave would fall
+/// behind, until it answered only nodes that had given up, and were about to try again. An answer is kept as long as its snapshot.
+/// </summary>
+internal sealed class JoinAnswers(bool compresses)
+{
+    private ConditionalWeakTable<MemberSnapshot, Answer>? _answers;
+
+    /// <summary>Returns the push/pull message with these members and nothing else, not yet encrypted.</summary>
+    public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members, bool tellsOthers)
+    {
+        _answers ??= [];
+        if (!_answers.TryGetValue(members, out Answer? answer) || answer.TellsOthers != tellsOthers)
+        {
+            answer = new Answer(tellsOthers, EncodeAsync(members, tellsOthers));
+            _answers.AddOrUpdate(members, answer);
+        }
+
+        return answer.Message;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members, bool tellsOthers)
+    {
+        return members.EncodedLength > Aside.LongMessage ? await Aside.CallAsync(Encode) : Encode();
+
+        ReadOnlyMemory<byte> Encode()
+        {
+            ArrayBufferWriter<byte> message = new(), compressed = new();
+            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, tellsOthers);
+            return (compresses && CompressedMessage.TryCompress(message.WrittenSpan, compressed) ? compressed : message).WrittenMemory;
+        }
+    }
+
+    private sealed record Answer(bool TellsOthers, Task<ReadOnlyMemory<byte>> Message);
+}
