@@ -21,8 +21,8 @@ internal static class EvaluationPage
         gossip simulate --scenario evaluation --out docs/measurements
         ```
 
-        with fixed seeds, so the same code writes the same page on any number of processors. A release build takes about 35 minutes of
-        processor time, or 20 minutes on two idle cores. With the name of one experiment instead of `evaluation`, only its section is
+        with fixed seeds, so the same code writes the same page on any number of processors. A release build takes about 100 minutes of
+        processor time. With the name of one experiment instead of `evaluation`, only its section is
         written; without `--out` it is printed.
 
         Published values are included if they are in the papers, or could be measured in their figures. Bytes do not include the headers of

@@ -137,7 +137,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     private void ChangeSides(MemberRecord record)
     {
         Swap(record.Position, record.Current.IsLive ? LiveCount++ : --LiveCount);
-        _liveDigest ^= MemberHash.Of(record.Current.Name, seed: 0);
+        _liveDigest ^= MemberHash.Of(record.Current.Name);
     }
 
     private void Swap(int first, int second)

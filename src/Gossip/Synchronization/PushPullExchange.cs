@@ -57,7 +57,7 @@ internal sealed class PushPullExchange(
 
     /// <summary>
     /// Answers an exchange that another node started. The other node's state is merged first; then this node's state from before the merge is
-    /// sent. So as soon as the other node knows this one, this one knows it too, and can tell it when it leaves.
+    /// sent, or in a wave the one after it. So as soon as the other node knows this one, this one knows it too, and can tell it when it leaves.
     /// </summary>
     /// <exception cref="MergeRefusedException">The members of the two nodes are not compatible.</exception>
     public async Task AnswerAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
@@ -142,16 +142,17 @@ internal sealed class PushPullExchange(
         List<RemoteMember> received = members.Read(state);
         before = before with { Goodbyes = members.FindGoodbyes(received) };
         string? fault = await members.TryMergeAsync(received, cancellationToken);
-        before = before with { TellsOthers = join && Hints.IsSource };
+        // A wave is not gossiped. Nodes that are merged together must hear of each other, or they would stay alone if this node ended now.
+        OutgoingState own = join && Hints.IsSource ? before with { Members = members.ToTell(), TellsOthers = true } : before;
         // Sent even if the merge was refused: the other side finds the same fault in this state.
-        if (join && before is { Goodbyes.Count: 0, UserState.IsEmpty: true })
+        if (join && own is { Goodbyes.Count: 0, UserState.IsEmpty: true })
         {
-            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(before.Members, before.TellsOthers);
+            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members, own.TellsOthers);
             await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
         }
         else
         {
-            await SendStateAsync(StreamRole.Listener, before, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));
+            await SendStateAsync(StreamRole.Listener, own, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));
         }
 
         members.ThrowIfRefused(fault);

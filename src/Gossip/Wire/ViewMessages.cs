@@ -7,7 +7,7 @@ namespace Gossip.Wire;
 
 /// <summary>What a node says of its view while many nodes join. It travels in an ack that no ping waits for, so memberlist ignores it.</summary>
 /// <param name="Count">The number of its live members.</param>
-/// <param name="Digest">The exclusive or of their <see cref="MemberHash"/>es with the seed 0.</param>
+/// <param name="Digest">The exclusive or of their <see cref="MemberHash"/>es.</param>
 internal readonly record struct ViewSummary(uint Count, uint Digest)
 {
     private const int Length = 2 * sizeof(uint);
@@ -89,16 +89,23 @@ internal readonly record struct KnownHashes(uint Salt, ReadOnlyMemory<byte> Hash
         return false;
     }
 
-    private static uint HashOf(Member member, uint salt) => MemberHash.Of(member.Name, ((long)salt << 32) | member.Incarnation);
+    /// <summary>Not the seed of XXH3: with a name of three bytes, another seed gives the hash of another name.</summary>
+    private static uint HashOf(Member member, uint salt)
+    {
+        Span<byte> prefix = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(prefix, ((ulong)salt << 32) | member.Incarnation);
+        return MemberHash.Of(member.Name, prefix);
+    }
 }
 
 /// <summary>The hash by which nodes compare their views: the lower half of XXH3 over a name in UTF-8.</summary>
 internal static class MemberHash
 {
-    public static uint Of(string name, long seed)
+    public static uint Of(string name, ReadOnlySpan<byte> prefix = default)
     {
-        Span<byte> bytes = stackalloc byte[Encoding.UTF8.GetByteCount(name)];
-        Encoding.UTF8.GetBytes(name, bytes);
-        return (uint)XxHash3.HashToUInt64(bytes, seed);
+        Span<byte> bytes = stackalloc byte[prefix.Length + Encoding.UTF8.GetByteCount(name)];
+        prefix.CopyTo(bytes);
+        Encoding.UTF8.GetBytes(name, bytes[prefix.Length..]);
+        return (uint)XxHash3.HashToUInt64(bytes);
     }
 }

@@ -90,6 +90,20 @@ public sealed class WaveTests
     }
 
     [Test]
+    public void No_node_of_a_wave_stays_alone_when_its_busy_seed_leaves([Values(34, 50, Nodes)] int nodes)
+    {
+        using VirtualCluster cluster = Strangers(nodes);
+        cluster.Nodes[0].Pause();
+        using ITimer resume = cluster.Simulator.Time.CreateTimer(_ => cluster.Nodes[0].Resume(), null, TimeSpan.FromMilliseconds(50), Timeout.InfiniteTimeSpan);
+        Join(cluster);
+        VirtualNode[] joined = [.. cluster.Nodes.Skip(1)];
+
+        cluster.Run(() => cluster.Nodes[0].Cluster.LeaveAsync());
+
+        Assert.That(cluster.RunUntil(() => joined.All(node => joined.All(node.Sees)), TimeSpan.FromSeconds(30) + Soon));
+    }
+
+    [Test]
     public void A_wave_through_a_seed_with_the_rules_of_memberlist_is_known_to_all()
     {
         using var cluster = new VirtualCluster(seed: 1) { KeepsEvents = false };

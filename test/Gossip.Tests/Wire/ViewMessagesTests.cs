@@ -26,7 +26,7 @@ public sealed class ViewMessagesTests
 
     /// <summary>XXH3 of no bytes with the seed 0 is 2D06800538D394C2.</summary>
     [Test]
-    public void The_hash_of_a_member_is_the_lower_half_of_XXH3() => Assert.That(MemberHash.Of("", seed: 0), Is.EqualTo(0x38D394C2));
+    public void The_hash_of_a_member_is_the_lower_half_of_XXH3() => Assert.That(MemberHash.Of(""), Is.EqualTo(0x38D394C2));
 
     [Test]
     public async Task A_request_contains_exactly_the_members_that_were_written([Values(0, 1, 2, 1000)] int count)
@@ -40,6 +40,17 @@ public sealed class ViewMessagesTests
         Assert.That(output.WrittenCount, Is.EqualTo(9 + (4 * count)));
         Assert.That(known.Where(member => !read.Contains(member)), Is.Empty);
         Assert.That(known.Select(member => MemberOf(member.Name, incarnation: 2)).Append(MemberOf("other")).Where(read.Contains), Is.Empty);
+    }
+
+    [Test]
+    public async Task A_short_name_is_not_taken_for_another_at_a_different_incarnation([Values("", "a", "a1")] string prefix)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        KnownHashes.Write(output, [.. "13579".Select(digit => MemberOf(prefix + digit, incarnation: 2))], salt: 7);
+
+        KnownHashes read = await ReadAsync(output.WrittenSpan.ToArray());
+
+        Assert.That("02468".Select(digit => MemberOf(prefix + digit)).Where(read.Contains), Is.Empty);
     }
 
     [TestCase("6E00000007FFFFFFFF", "more than")]
