@@ -137,7 +137,7 @@ def start:
   source(empty);
 
 def waves: [$results[] | select(.who == "waves")] as $runs |
-  "", "However \($runs[0].n | grouped) nodes of Gossip arrive. Times count from the last arrival, memory is the peak until all see each other, and a cluster is given up after 120 s.",
+  "", "However \($runs[0].n | grouped) nodes of Gossip arrive. Times count from the last arrival, memory is the peak until all see each other, and a cluster is given up after 120 s. The variable `WAVES` sets the number of runs.",
   heading(["arrival", "all see each other after, s", "longest, s", "processor time, s", "memory, MB", "highest, MB", "given up"]),
   ($runs | group_by(.last_s)[]
     | map(if .converge_after_join_s == -1 then never else .join_s + .converge_after_join_s end) as $times

@@ -22,8 +22,8 @@ internal static class EvaluationPage
         ```
 
         with fixed seeds, so the same code writes the same page on any number of processors. A release build takes about 100 minutes of
-        processor time. With the name of one experiment instead of `evaluation`, only its section is
-        written; without `--out` it is printed.
+        processor time. With the name of one experiment instead of `evaluation`, only its section is written;
+        without `--out` it is printed.
 
         Published values are included if they are in the papers, or could be measured in their figures. Bytes do not include the headers of
         UDP, TCP and IP. Times are virtual. Unless noted otherwise, the network has a latency of 0.5 ms and loses nothing.

@@ -89,7 +89,7 @@ internal readonly record struct KnownHashes(uint Salt, ReadOnlyMemory<byte> Hash
         return false;
     }
 
-    /// <summary>Not the seed of XXH3: with a name of three bytes, another seed gives the hash of another name.</summary>
+    /// <summary>Salt and incarnation are part of the input. As the seed of XXH3, they would make names of up to three bytes collide.</summary>
     private static uint HashOf(Member member, uint salt)
     {
         Span<byte> prefix = stackalloc byte[sizeof(ulong)];
