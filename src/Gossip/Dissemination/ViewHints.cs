@@ -34,6 +34,7 @@ internal sealed class ViewHints(NodeContext node)
     private bool _isPromised;
     private TimeSpan _lag;
     private long? _firstWithheld;
+    private long? _promiseKept;
     private (long First, long Last)? _brought;
 
     /// <summary>Set when there is a member to ask, or <see cref="Due"/> is earlier.</summary>
@@ -56,9 +57,10 @@ internal sealed class ViewHints(NodeContext node)
 
     /// <summary>
     /// When to tell the view. Each time, all members ask for what they lack. So a source waits until no member has come for a step, and others
-    /// leave it to the source.
+    /// leave it to the source. A node that got the whole view with its join has nothing to ask for, and passes the summary on at once.
     /// </summary>
     public long Due => _brought is var (first, last) ? Math.Min(node.Time.After(last, Step + _lag), node.Time.After(first, StepsOfSource * (Step + _lag)))
+        : _promiseKept is { } kept ? kept
         : _firstWithheld is { } withheld ? node.Time.After(withheld, StepsOfOthers * (_isPromised ? LongestStep : Step))
         : long.MaxValue;
 
@@ -107,7 +109,7 @@ internal sealed class ViewHints(NodeContext node)
     {
         (_told, ToldAt) = (node.Table.Summary, node.Time.GetTimestamp());
         _toldUntil = node.Time.After(ToldAt, StepsOfTelling * LongestStep);
-        (_firstWithheld, _brought, _isPromised) = (null, null, false);
+        (_firstWithheld, _brought, _promiseKept, _isPromised) = (null, null, null, false);
     }
 
     /// <summary>Adds the summary to a packet, if it fits and does not promise members that are gone.</summary>
@@ -132,6 +134,12 @@ internal sealed class ViewHints(NodeContext node)
 
         if (view == node.Table.Summary && !IsSource)
         {
+            if (_isPromised)
+            {
+                _promiseKept = node.Time.GetTimestamp();
+                Changed.Set();
+            }
+
             (_firstWithheld, _isPromised) = (null, false); // another member tells of the same view
         }
         else if (view.IsAheadOf(node.Table.Summary) && _ahead.Count < MostWaiting && node.Options.Rules.FollowUpJoins)

@@ -93,9 +93,7 @@ public sealed class WaveTests
     public void No_node_of_a_wave_stays_alone_when_its_busy_seed_leaves([Values(34, 50, Nodes)] int nodes)
     {
         using VirtualCluster cluster = Strangers(nodes);
-        cluster.Nodes[0].Pause();
-        using ITimer resume = cluster.Simulator.Time.CreateTimer(_ => cluster.Nodes[0].Resume(), null, TimeSpan.FromMilliseconds(50), Timeout.InfiniteTimeSpan);
-        Join(cluster);
+        JoinBusySeed(cluster);
         VirtualNode[] joined = [.. cluster.Nodes.Skip(1)];
 
         cluster.Run(() => cluster.Nodes[0].Cluster.LeaveAsync());
@@ -185,6 +183,19 @@ public sealed class WaveTests
     }
 
     [Test]
+    public void All_watches_are_open_soon_after_a_wave_through_a_busy_seed([Values(40, Nodes, 120)] int nodes)
+    {
+        using VirtualCluster cluster = Strangers(nodes, GossipOptions.Lan() with { PushPullInterval = TimeSpan.Zero });
+        JoinBusySeed(cluster);
+        cluster.Advance(2 * Soon);
+        long connections = cluster.Network.Statistics.Connections;
+
+        cluster.Advance(TimeSpan.FromSeconds(40));
+
+        Assert.That(cluster.Network.Statistics.Connections, Is.EqualTo(connections));
+    }
+
+    [Test]
     [Category("Long")]
     public void The_bytes_of_a_node_grow_no_faster_than_the_cluster()
     {
@@ -216,6 +227,14 @@ public sealed class WaveTests
         VirtualNode[] added = [.. cluster.AddAcquainted([.. Enumerable.Range(0, nodes).Select(i => $"{name}-{i}")])];
         cluster.Advance(TimeSpan.FromSeconds(5));
         return added;
+    }
+
+    /// <summary>Joins all through the first node while it is paused, so that it merges many of them together.</summary>
+    private static void JoinBusySeed(VirtualCluster cluster)
+    {
+        cluster.Nodes[0].Pause();
+        using ITimer resume = cluster.Simulator.Time.CreateTimer(_ => cluster.Nodes[0].Resume(), null, TimeSpan.FromMilliseconds(50), Timeout.InfiniteTimeSpan);
+        Join(cluster);
     }
 
     /// <summary>Joins all through the first node, each at the time that follows from its number.</summary>
