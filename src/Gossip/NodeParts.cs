@@ -195,7 +195,10 @@ internal sealed class ReceptionParts
         GossipLimits limits = node.Options.Limits;
         PushPullTurns = new Allowance(limits.MaximumPushPulls);
         Streams = new SourceAdmission(limits.MaximumStreams, limits.MaximumStreamsOfOneSource, network.Addresses.Contains);
-        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News);
+        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News)
+        {
+            Suspects = detection.Suspects,
+        };
         var conversation = new StreamConversation(node, joining.PushPull, PushPullTurns, messages.Receiver, network.Instances, network.Codec)
         {
             Links = network.Links,

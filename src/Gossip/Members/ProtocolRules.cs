@@ -78,6 +78,9 @@ internal sealed record ProtocolRules
     /// <summary>A node whose timers fire late raises its health score, accuses members later, and checks and gossips less.</summary>
     public bool YieldWhenLate { get; init; } = true;
 
-    /// <summary>Suspects are pinged, and one that answers but stays suspect is asked for its state, which has its refutation.</summary>
+    /// <summary>
+    /// Suspects are pinged, and one that answers but stays suspect is asked for its state, which has its refutation. So is a member that
+    /// pings although it has failed, or is suspect at another address.
+    /// </summary>
     public bool AskSuspects { get; init; } = true;
 }

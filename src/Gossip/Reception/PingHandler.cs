@@ -16,6 +16,9 @@ namespace Gossip.Reception;
 internal sealed class PingHandler(
     NodeContext node, PacketSender sender, IndirectPinger indirectPinger, PendingProbes pendingProbes, Instances instances, NewsReader news)
 {
+    /// <summary>Is told of pings from members that are not live at their source.</summary>
+    public SuspectCheck? Suspects { get; init; }
+
     /// <summary>
     /// Answers a ping. If the packet contained a goodbye before it, the ack means that the goodbye was received. A datagram is answered with a datagram,
     /// so that the asker learns whether they pass.
@@ -53,6 +56,11 @@ internal sealed class PingHandler(
         }
 
         sender.Send(asker, member?.Versions.ProtocolMaximum ?? 0, asDatagram: isDatagram);
+        if (member is not { IsLive: true } && node.Table.TryFind(ping.SourceNode, out MemberRecord? named))
+        {
+            Suspects?.PingedBy(named, asker.EndPoint);
+        }
+
         if (member is not null && IsSeenElsewhere(member, source) && node.Diagnostics.Throttle.Allows(LogCause.SeenElsewhere, out LeftOut leftOut))
         {
             node.Diagnostics.Log.SeenElsewhere(member.Name, member.EndPoint, source, leftOut);
