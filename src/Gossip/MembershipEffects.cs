@@ -110,9 +110,11 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
                 break;
             case MemberLeft when !node.Local.Is(change.Member.Name):
                 node.Diagnostics.Log.MemberLeft(change.Member.Name);
+                hints.Departed(change.Member.Name);
                 break;
             case MemberFailed failed:
                 node.Diagnostics.Log.MemberFailed(failed.Member.Name, failed.DeclaredBy, failed.Reason);
+                hints.Departed(failed.Member.Name);
                 break;
             case NameConflict conflict when node.Diagnostics.Throttle.Allows(LogCause.NameConflict, out LeftOut leftOut):
                 node.Diagnostics.Log.NameConflict(conflict.Member.Name, conflict.Member.EndPoint, conflict.Claimant, leftOut);

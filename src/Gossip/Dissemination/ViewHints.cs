@@ -31,10 +31,10 @@ internal sealed class ViewHints(NodeContext node)
     private readonly NewcomerRate _rate = new(node.Options);
     private ViewSummary _told;
     private long _toldUntil = long.MinValue;
-    private bool _isPromised;
+    private string? _promisedBy;
     private TimeSpan _lag;
     private long? _firstWithheld;
-    private long? _promiseKept;
+    private long? _promiseEnded;
     private (long First, long Last)? _brought;
 
     /// <summary>Set when there is a member to ask, or <see cref="Due"/> is earlier.</summary>
@@ -60,8 +60,8 @@ internal sealed class ViewHints(NodeContext node)
     /// leave it to the source. A node that got the whole view with its join has nothing to ask for, and passes the summary on at once.
     /// </summary>
     public long Due => _brought is var (first, last) ? Math.Min(node.Time.After(last, Step + _lag), node.Time.After(first, StepsOfSource * (Step + _lag)))
-        : _promiseKept is { } kept ? kept
-        : _firstWithheld is { } withheld ? node.Time.After(withheld, StepsOfOthers * (_isPromised ? LongestStep : Step))
+        : _promiseEnded is { } ended ? ended
+        : _firstWithheld is { } withheld ? node.Time.After(withheld, StepsOfOthers * (_promisedBy is null ? Step : LongestStep))
         : long.MaxValue;
 
     private TimeSpan LongestStep => node.Options.StreamTimeout / 10;
@@ -102,14 +102,23 @@ internal sealed class ViewHints(NodeContext node)
     }
 
     /// <summary>Notes that the seed of this node will tell the cluster of it, and of others that join.</summary>
-    public void Promised() => _isPromised = true;
+    public void Promised(string seed) => _promisedBy = seed;
+
+    /// <summary>Notes that a member has left or failed. If it had promised a summary, this node tells its own instead.</summary>
+    public void Departed(string name)
+    {
+        if (name == _promisedBy)
+        {
+            EndPromise();
+        }
+    }
 
     /// <summary>Lets the next packets carry a summary of the present view.</summary>
     public void Tell()
     {
         (_told, ToldAt) = (node.Table.Summary, node.Time.GetTimestamp());
         _toldUntil = node.Time.After(ToldAt, StepsOfTelling * LongestStep);
-        (_firstWithheld, _brought, _promiseKept, _isPromised) = (null, null, null, false);
+        (_firstWithheld, _brought, _promiseEnded, _promisedBy) = (null, null, null, null);
     }
 
     /// <summary>Adds the summary to a packet, if it fits and does not promise members that are gone.</summary>
@@ -134,13 +143,12 @@ internal sealed class ViewHints(NodeContext node)
 
         if (view == node.Table.Summary && !IsSource)
         {
-            if (_isPromised)
+            if (_promisedBy is not null)
             {
-                _promiseKept = node.Time.GetTimestamp();
-                Changed.Set();
+                EndPromise();
             }
 
-            (_firstWithheld, _isPromised) = (null, false); // another member tells of the same view
+            _firstWithheld = null; // another member tells of the same view
         }
         else if (view.IsAheadOf(node.Table.Summary) && _ahead.Count < MostWaiting && node.Options.Rules.FollowUpJoins)
         {
@@ -161,5 +169,11 @@ internal sealed class ViewHints(NodeContext node)
             .FirstOrDefault(member => member is { IsLive: true } && !node.Local.IsHere(member));
         _ahead.Clear();
         return best;
+    }
+
+    private void EndPromise()
+    {
+        (_promisedBy, _promiseEnded) = (null, node.Time.GetTimestamp());
+        Changed.Set();
     }
 }

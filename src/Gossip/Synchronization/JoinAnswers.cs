@@ -14,29 +14,29 @@ internal sealed class JoinAnswers(bool compresses)
     private ConditionalWeakTable<MemberSnapshot, Answer>? _answers;
 
     /// <summary>Returns the push/pull message with these members and nothing else, not yet encrypted.</summary>
-    public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members, bool tellsOthers)
+    public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members, string? teller)
     {
         _answers ??= [];
-        if (!_answers.TryGetValue(members, out Answer? answer) || answer.TellsOthers != tellsOthers)
+        if (!_answers.TryGetValue(members, out Answer? answer) || answer.Teller != teller)
         {
-            answer = new Answer(tellsOthers, EncodeAsync(members, tellsOthers));
+            answer = new Answer(teller, EncodeAsync(members, teller));
             _answers.AddOrUpdate(members, answer);
         }
 
         return answer.Message;
     }
 
-    private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members, bool tellsOthers)
+    private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members, string? teller)
     {
         return members.EncodedLength > Aside.LongMessage ? await Aside.CallAsync(Encode) : Encode();
 
         ReadOnlyMemory<byte> Encode()
         {
             ArrayBufferWriter<byte> message = new(), compressed = new();
-            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, tellsOthers);
+            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, teller);
             return (compresses && CompressedMessage.TryCompress(message.WrittenSpan, compressed) ? compressed : message).WrittenMemory;
         }
     }
 
-    private sealed record Answer(bool TellsOthers, Task<ReadOnlyMemory<byte>> Message);
+    private sealed record Answer(string? Teller, Task<ReadOnlyMemory<byte>> Message);
 }

@@ -119,10 +119,10 @@ internal sealed class PushPullExchange(
         List<RemoteMember> received = members.Read(state);
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
-        if (state.Header.TellsOthers && own.Members is [var alone] && alone.Incarnation == node.Local.Incarnation)
+        if (state.Header.Teller is { } seed && own.Members is [var alone] && alone.Incarnation == node.Local.Incarnation)
         {
             News.Remove(node.Local.Name);
-            Hints.Promised();
+            Hints.Promised(seed);
         }
 
         int news = await members.MergeAnswerAsync(state, received, asked, cancellationToken);
@@ -143,11 +143,11 @@ internal sealed class PushPullExchange(
         before = before with { Goodbyes = members.FindGoodbyes(received) };
         string? fault = await members.TryMergeAsync(received, cancellationToken);
         // A wave is not gossiped. Nodes that are merged together must hear of each other, or they would stay alone if this node ended now.
-        OutgoingState own = join && Hints.IsSource ? before with { Members = members.ToTell(), TellsOthers = true } : before;
+        OutgoingState own = join && Hints.IsSource ? before with { Members = members.ToTell(), Teller = node.Local.Name } : before;
         // Sent even if the merge was refused: the other side finds the same fault in this state.
         if (join && own is { Goodbyes.Count: 0, UserState.IsEmpty: true })
         {
-            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members, own.TellsOthers);
+            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members, own.Teller);
             await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
         }
         else
@@ -199,7 +199,7 @@ internal sealed class PushPullExchange(
     private async ValueTask SendStateAsync(StreamRole role, OutgoingState state, Func<MessageStreamWriter, ValueTask> send)
     {
         MessageStreamWriter writer = codec.Writer(role);
-        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, state.TellsOthers);
+        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, state.Teller);
         try
         {
             await send(writer);
@@ -207,11 +207,11 @@ internal sealed class PushPullExchange(
         catch (WireException exception) when (exception.Fault == WireFault.TooLong && !state.UserState.IsEmpty)
         {
             _application.Withheld(state.UserState.Length, exception.Message);
-            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, state.TellsOthers);
+            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, state.Teller);
             await send(writer);
         }
     }
 
     private readonly record struct OutgoingState(
-        MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join, bool TellsOthers = false);
+        MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join, string? Teller = null);
 }

@@ -98,7 +98,7 @@ public sealed class WaveTests
 
         cluster.Run(() => cluster.Nodes[0].Cluster.LeaveAsync());
 
-        Assert.That(cluster.RunUntil(() => joined.All(node => joined.All(node.Sees)), TimeSpan.FromSeconds(30) + Soon));
+        Assert.That(cluster.RunUntil(() => joined.All(node => joined.All(node.Sees)), Soon));
     }
 
     [Test]
