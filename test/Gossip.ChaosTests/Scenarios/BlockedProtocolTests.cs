@@ -36,9 +36,9 @@ internal sealed class BlockedProtocolTests : ChaosTest
     [Test]
     public async Task Detection_and_gossip_continue_when_only_TCP_is_blocked()
     {
-        VirtualNetwork network = await CreateNetworkAsync(Nodes);
+        VirtualNetwork network = await CreateNetworkAsync(ProtocolBounds.ReachedByGossipAlone);
         AgentNode[] agents = await StartClusterAsync(network);
-        ProtocolBounds bounds = Preset.For(Nodes);
+        ProtocolBounds bounds = Preset.For(agents.Length);
         AgentNode victim = agents[^1];
 
         await network.ApplyAsync(_ => [Fault.Tcp()]);
