@@ -9,8 +9,8 @@ namespace Gossip.ChaosTests.Expectations;
 internal sealed class ProtocolBounds(GossipOptions options, int members)
 {
     /// <summary>
-    /// The largest cluster in which one round of gossip goes to all others: GossipNodes + 1. Among six members, gossip misses one in 2.5 % of
-    /// the cases, also with memberlist's rules, and only a push/pull repairs that.
+    /// The largest cluster in which one round of gossip goes to all others: GossipNodes + 1. In a larger one, gossip can miss a member, and only
+    /// a push/pull repairs that.
     /// </summary>
     public const int ReachedByGossipAlone = 4;
 
