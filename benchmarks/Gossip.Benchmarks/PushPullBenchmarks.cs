@@ -84,8 +84,7 @@ public class PushPullBenchmarks
         var network = new NetworkParts(node, transport: null!, mailbox, errands);
         var effects = new MembershipEffects(
             node,
-            new Announcements(node, network.Queues.News, network.Sender, new Random(1)),
-            network.Hints,
+            new Announcements(node, network.Queues.News, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1))),
             new DetectionParts(node, network, mailbox, errands),
             new EventHub(table, TimeProvider.System));
         return new MembershipRules(table, local, effects, options).Merge;

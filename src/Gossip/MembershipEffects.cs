@@ -10,16 +10,27 @@ namespace Gossip;
 /// <summary>
 /// Carries out the decisions of the membership rules with the broadcast queue, the timers, the health score, the prober and the watchers.
 /// </summary>
-internal sealed class MembershipEffects(NodeContext node, Announcements announcements, ViewHints hints, DetectionParts detection, EventHub events)
+internal sealed class MembershipEffects(NodeContext node, Announcements announcements, DetectionParts detection, EventHub events)
     : IMembershipEffects
 {
     private bool _isSyncWanted;
+    private bool _hasWithheld;
 
     public void BroadcastAlive(Member member, TaskCompletionSource? sent = null) => announcements.Alive(member, sent);
 
-    public bool GossipsNewcomer(int together) => hints.GossipsNewcomer(together);
+    public bool IsFlooded => node.Flood.IsOn;
 
-    public void MetAnotherCluster() => hints.MetAnotherCluster();
+    public bool Withholds(string name, int together)
+    {
+        bool withholds = node.Flood.Add(together);
+        if (withholds)
+        {
+            announcements.Forget(name);
+            _hasWithheld = true;
+        }
+
+        return withholds;
+    }
 
     public void BroadcastAccused(in Accusation accusation, bool dead) => announcements.Accused(accusation, dead);
 
@@ -41,8 +52,6 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
     public void Doubted(Member member) => detection.Crashes.Confirm(member);
 
     public void Witnessed(Member member) => detection.Crashes.Believe(member);
-
-    public void Spread(in Accusation accusation) => announcements.Spread(accusation);
 
     public void SuspicionBegan(in Accusation accusation, Suspicion suspicion, Member suspect)
     {
@@ -94,7 +103,10 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
     public void BecameLive(Member member)
     {
         detection.Order.Add(member);
-        _isSyncWanted = true;
+        if (node.Table.LiveCount is > 2 and <= NewsFlood.Few)
+        {
+            node.Differences.Unsettle(); // in a small cluster, gossip sends each message only a few times
+        }
     }
 
     public void Raise(NodeEvent change)
@@ -110,11 +122,9 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
                 break;
             case MemberLeft when !node.Local.Is(change.Member.Name):
                 node.Diagnostics.Log.MemberLeft(change.Member.Name);
-                hints.Departed(change.Member.Name);
                 break;
             case MemberFailed failed:
                 node.Diagnostics.Log.MemberFailed(failed.Member.Name, failed.DeclaredBy, failed.Reason);
-                hints.Departed(failed.Member.Name);
                 break;
             case NameConflict conflict when node.Diagnostics.Throttle.Allows(LogCause.NameConflict, out LeftOut leftOut):
                 node.Diagnostics.Log.NameConflict(conflict.Member.Name, conflict.Member.EndPoint, conflict.Claimant, leftOut);
@@ -131,14 +141,17 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
             node.SyncWanted.Set();
         }
 
+        if (_hasWithheld)
+        {
+            _hasWithheld = false;
+            node.Differences.Unsettle();
+            node.Differences.Found.Set();
+        }
+
         announcements.SendDirect();
     }
 
-    public void Forgotten(string name)
-    {
-        announcements.Forget(name);
-        _isSyncWanted = true;
-    }
+    public void Forgotten(string name) => announcements.Forget(name);
 
     public void Refused(string name, RefusalReason reason) => node.Diagnostics.NewsRefused(name, reason);
 }

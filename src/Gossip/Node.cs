@@ -42,11 +42,11 @@ internal sealed class Node
         Network = new NetworkParts(Context, transport, _mailbox, _errands);
         Detection = new DetectionParts(Context, Network, _mailbox, _errands);
         Membership = new MembershipParts(Context, Network, Detection, _mailbox);
-        Joining = new JoiningParts(Context, Network, Membership, _mailbox);
+        Joining = new JoiningParts(Context, Network, Membership, _mailbox, _errands);
         Messages = new MessageParts(Context, Network);
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
-        Detection.Crashes.Restarted += Joining.Syncer.ExchangeSoon;
-        Network.Detours.Blocked += Joining.Syncer.ExchangeSoon;
+        Detection.Crashes.Restarted += member => Joining.Syncer.ExchangeSoon(member);
+        Network.Detours.Blocked += member => Joining.Syncer.ExchangeSoon(member);
         Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
 
         StartDiagnostics(Context.Diagnostics);
@@ -95,7 +95,7 @@ internal sealed class Node
         host.Start("prober", Detection.Prober.RunAsync);
         host.Start("gossiper", Membership.Gossiper.RunAsync);
         host.Start("push/pull syncer", Joining.Syncer.RunAsync);
-        host.Start("catch-up", Joining.CatchUp.RunAsync);
+        host.Start("view repair", Joining.Repair.RunAsync);
         host.Start("member finder", Joining.Finder.RunAsync);
         host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
         Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", Network.Transport.LocalEndPoints), Local.EndPoint);

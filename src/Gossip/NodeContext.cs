@@ -32,6 +32,13 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
 
     public RecentLateness Lateness { get; } = new(Options);
 
+    public NewsFlood Flood => Differences.Flood;
+
+    /// <summary>Whether this node is short of processor time while many members change. It then leaves checks and others' accusations to other nodes.</summary>
+    public bool IsOverloaded => Lateness.IsRecent && Flood.IsOn;
+
+    public ViewDifferences Differences { get; } = new(Table, Options);
+
     /// <summary>The networks that members and their packets may come from.</summary>
     public NetworkPolicy Networks { get; } = new(Options.AllowedNetworks);
 
@@ -46,11 +53,14 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
         EncryptionVersion = EncryptionLayer.VersionFor(Options.ProtocolVersion),
     };
 
-    /// <summary>Wakes the push/pull syncer when this node knows more members, or when the others must learn that it is back.</summary>
+    /// <summary>Wakes the push/pull syncer when an exchange is wanted, or when the others must learn that this node is back.</summary>
     public Signal SyncWanted { get; } = new();
 
     /// <summary>The nodes that have answered a push/pull after they had left, until a messenger takes them. The table does not list them.</summary>
     public Channel<Member> Draining { get; } = Channel.CreateBounded<Member>(new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropOldest });
+
+    /// <summary>Notes the end of a wait on the thread pool. The prober's timers do not show that it is busy, which a large cluster's work can cause.</summary>
+    public void NoteWait(long due) => Lateness.Add(Table.Count > NewsFlood.Few ? Time.GetElapsedTime(due) : TimeSpan.Zero);
 
     /// <summary>
     /// Creates a random generator for one part of the node, so that its numbers do not depend on how often another part draws.

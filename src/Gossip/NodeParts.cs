@@ -21,7 +21,6 @@ internal sealed class NetworkParts
     public readonly LongPause Pause;
     public readonly LiveAddresses Addresses;
     public readonly AddressWatch AddressWatch;
-    public readonly ViewHints Hints;
     public readonly PacketSender Sender;
     public readonly StreamCodec Codec;
     public readonly Pinger Pinger;
@@ -41,8 +40,7 @@ internal sealed class NetworkParts
         Pause = new LongPause(node.Table, node.Local, node.SyncWanted, options);
         Addresses = new LiveAddresses(node.Table, node.Time);
         AddressWatch = new AddressWatch(node, transport, mailbox, errands);
-        Hints = new ViewHints(node);
-        Sender = new PacketSender(node, transport, Queues) { Pause = Pause, Hints = Hints };
+        Sender = new PacketSender(node, transport, Queues) { Pause = Pause };
         Codec = new StreamCodec(options.StreamTimeout, node.Time, node.Layers, memory, Addresses.Contains);
         Pinger = new Pinger(node, pending, Sender, new ProbeRelays(node, Sender, node.NewRandom()), new StreamPinger(node, transport, Codec));
         Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time);
@@ -83,7 +81,7 @@ internal sealed class DetectionParts
         Claims = new ClaimVerifier(node, mailbox, network.Pinger, errands);
         Crashes = new CrashCheck(node, mailbox, network.Pinger, network.Links, errands);
         network.Links.Broken += Crashes.CheckBroken;
-        Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, network.Hints, errands);
+        Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);
         IndirectPinger = new IndirectPinger(node, network.Pinger, network.Sender, roundTrips, errands) { HasLostLink = Crashes.HasLostLink };
         var results = new ProbeResults(node, roundTrips, Observations, Answers) { Pause = network.Pause };
         Prober = new Prober(node, Order, network.Pinger, results, network.AddressWatch, mailbox)
@@ -106,14 +104,16 @@ internal sealed class MembershipParts
     public readonly AbsentMembers Absent;
     public readonly MembershipActor Actor;
     public readonly Gossiper Gossiper;
+    public readonly Neighbours Neighbours;
 
     public MembershipParts(NodeContext node, NetworkParts network, DetectionParts detection, MembershipMailbox mailbox)
     {
         Events = new EventHub(node.Table, node.Time) { ReportsSuspicions = node.Options.ReportSuspicions };
         Events.Changed += network.Links.Update;
         Events.Changed += detection.Watches.LookSoon;
-        var announcements = new Announcements(node, network.Queues.News, network.Sender, node.NewRandom());
-        var effects = new MembershipEffects(node, announcements, network.Hints, detection, Events);
+        Neighbours = new Neighbours(node, network.Links.IsForeign, node.NewRandom());
+        var announcements = new Announcements(node, network.Queues.News, network.Sender, Neighbours);
+        var effects = new MembershipEffects(node, announcements, detection, Events);
         var rules = new MembershipRules(node.Table, node.Local, effects, node.Options);
         News = new NewsReader(node.Table, node.Local);
         Admission = new MemberAdmission(node, mailbox, News);
@@ -130,13 +130,13 @@ internal sealed class JoiningParts
     public readonly PushPullExchange PushPull;
     public readonly MemberPull Pull;
     public readonly PushPullSyncer Syncer;
-    public readonly CatchUp CatchUp;
+    public readonly ViewRepair Repair;
     public readonly Joiner Joiner;
     public readonly LeaveAnnouncer LeaveAnnouncer;
     public readonly PeerRecorder PeerRecorder;
     public readonly MemberFinder Finder;
 
-    public JoiningParts(NodeContext node, NetworkParts network, MembershipParts membership, MembershipMailbox mailbox)
+    public JoiningParts(NodeContext node, NetworkParts network, MembershipParts membership, MembershipMailbox mailbox, Errands errands)
     {
         var seeds = new KnownSeeds(node);
         var introductions = new Introductions(node.Options.GossipToTheDeadTime, node.Time);
@@ -144,16 +144,16 @@ internal sealed class JoiningParts
         Status = new JoinStatus(node, seeds.IsSearchWanted, membership.Events);
         PushPull = new PushPullExchange(node, network.Transport, network.Codec, network.AddressWatch, introductions, members)
         {
-            Hints = network.Hints,
-            News = network.Queues.News,
+            SeedWait = new SeedWait(node, network.Queues.News, network.Pinger, mailbox, errands),
         };
-        Pull = new MemberPull(node, network.Transport, network.Codec, members, network.Hints);
-        Syncer = new PushPullSyncer(node, PushPull, new MissingMembers(node, network.Pause, network.Pinger, mailbox), node.NewRandom());
+        var doubted = new DoubtedMembers(node, network.Pause, membership.Absent, network.Pinger, mailbox);
+        Pull = new MemberPull(node, network.Transport, network.Codec, members, doubted);
+        Syncer = new PushPullSyncer(node, PushPull, node.NewRandom());
         Joiner = new Joiner(node, PushPull, seeds, new OwnAddresses(node.Local, () => network.Transport.LocalEndPoints), network.Pinger);
         LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, network.Links, node.NewRandom());
         PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
         Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
-        CatchUp = new CatchUp(node, network.Hints, Pull, mailbox, node.NewRandom());
+        Repair = new ViewRepair(node, network.Pinger, membership.Neighbours, Pull, doubted, Syncer);
     }
 }
 
@@ -195,10 +195,7 @@ internal sealed class ReceptionParts
         GossipLimits limits = node.Options.Limits;
         PushPullTurns = new Allowance(limits.MaximumPushPulls);
         Streams = new SourceAdmission(limits.MaximumStreams, limits.MaximumStreamsOfOneSource, network.Addresses.Contains);
-        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News)
-        {
-            Suspects = detection.Suspects,
-        };
+        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News);
         var conversation = new StreamConversation(node, joining.PushPull, PushPullTurns, messages.Receiver, network.Instances, network.Codec)
         {
             Links = network.Links,

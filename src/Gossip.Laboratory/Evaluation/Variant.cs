@@ -44,7 +44,7 @@ internal sealed record Variant(string Name, GossipOptions Options)
         Lan("2 answer stale news", ProtocolRules.Memberlist with { AnswerStaleNews = true }),
         Lan("3 buddy on relays", ProtocolRules.Memberlist with { BuddyOnRelays = true }),
         Lan("4 scale probing", ProtocolRules.Memberlist with { ScaleProbing = true }),
-        Lan("5 follow up joins", ProtocolRules.Memberlist with { FollowUpJoins = true }),
+        Lan("5 push and repair", ProtocolRules.Memberlist with { PushNews = true, RepairViews = true }),
         Lan("6 repeat refutations", ProtocolRules.Memberlist with { RepeatRefutations = true }),
         Lan("7 buddy on acks", ProtocolRules.Memberlist with { BuddyOnAcks = true }),
         Lan("8 time to answer", ProtocolRules.Memberlist with { TimeToAnswer = true }),

@@ -23,7 +23,7 @@ internal sealed class ClaimVerifier(NodeContext node, MembershipMailbox mailbox,
     public bool TryVerify(Member holder, Member claimant)
     {
         // After a mass restart there is a claim to every name. Beyond its checks, a late node spends one ping on new ones, and none on stale ones.
-        bool thoroughly = node.Local.Is(holder.Name) || node.Lateness.TryCheck();
+        bool thoroughly = node.Local.Is(holder.Name) || (!node.IsOverloaded && node.Lateness.TryCheck());
         if (_open == Maximum || (!thoroughly && claimant.Incarnation <= holder.Incarnation))
         {
             return false;

@@ -40,6 +40,9 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// <summary>Raised for a member that has refused a connection, and then answered on another one.</summary>
     public event Action<Member>? Restarted;
 
+    /// <summary>If several of this node's few links break together in a large cluster, hundreds have. A late node then leaves the members to the probes.</summary>
+    private bool Yields => node.IsOverloaded || (node.Lateness.IsRecent && _broken.Count > 2 && node.Table.Count > NewsFlood.Few);
+
     /// <summary>Checks a member whose process seems to have ended, and declares it failed if other members do not reach it either.</summary>
     /// <param name="member">The member.</param>
     /// <param name="isPatient">
@@ -95,7 +98,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
 
     private void Start(Member member, TimeSpan? patience)
     {
-        if (node.DetectsCrashes && _underWay.Count < Maximum && _underWay.Add((member.Name, patience)))
+        if (node.DetectsCrashes && !Yields && _underWay.Count < Maximum && _underWay.Add((member.Name, patience)))
         {
             errands.Start("checking whether a process has ended", stopping => RunAsync(member, patience, stopping));
         }
@@ -130,7 +133,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
         }
 
         mailbox.Post(new MembershipCommand.SuspectUnresponsive(member.Name, member.Incarnation, SuspicionReason.ProcessEnded));
-        for (int round = 0; round < Rounds && !cancellationToken.IsCancellationRequested; round++)
+        for (int round = 0; round < Rounds && !Yields && !cancellationToken.IsCancellationRequested; round++)
         {
             if (await IsReachedByOthersAsync(member, round == 0 ? patience : TimeSpan.Zero, cancellationToken) is { } isReached)
             {
@@ -179,9 +182,11 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
         {
             // Usually the member is linked again by then, or known to refuse.
             TimeSpan restart = node.Options.Limits.RestartTime, timeout = node.Health.Stretch(node.Options.ProbeTimeout);
+            long due = node.Time.After(node.Time.GetTimestamp(), restart > timeout ? restart : timeout);
             await node.Time.DelayAsync(restart > timeout ? restart : timeout, cancellationToken);
+            node.NoteWait(due);
             member = WithLastMetadata(member);
-            if (IsMissing(link) && await pinger.Streams.MayPingAsync(member)
+            if (IsMissing(link) && !Yields && await pinger.Streams.MayPingAsync(member)
                 && await pinger.ExpectAsync(member.Address, probe => IsGoneAsync(member, link, probe, cancellationToken), cancellationToken))
             {
                 mailbox.Post(new MembershipCommand.DeclareEnded(member.Name, member.Incarnation, IsWitnessed: true));
@@ -204,12 +209,13 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     {
         TimeSpan time = node.Options.ProbeTimeout / 2;
         HashSet<string> neighbours = WatchRings.NeighboursOf(member.Name, node.Table.Snapshot.Where(other => !links.IsForeign(other)));
-        for (int round = 0, silent = 0; round < 2 * SilentRounds; round++)
+        for (int round = 0, silent = 0; round < 2 * SilentRounds && !Yields; round++)
         {
             long started = node.Time.GetTimestamp();
             pinger.SendProbe(member, probe);
             pinger.Relays.Ask(member, probe, neighbours);
             StreamAnswer answer = await pinger.Streams.PingAsync(member.Address, probe.SequenceNumber, time, cancellationToken);
+            node.NoteWait(node.Time.After(started, time));
             if (!answer.IsUnreachable || await probe.WaitAsync(time - node.Time.GetElapsedTime(started)) || !IsMissing(link))
             {
                 return false;

@@ -1,5 +1,5 @@
-using Gossip.Dissemination;
 using Gossip.Links;
+using Gossip.Members;
 using Gossip.Scheduling;
 
 namespace Gossip.Detection;
@@ -9,7 +9,7 @@ namespace Gossip.Detection;
 /// immediately. To share the work evenly, the members stand in four rings, in an order that follows from their names, and each watches the next
 /// one in every ring.
 /// </summary>
-internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamPinger pinger, CrashCheck crashes, ViewHints hints, Errands errands)
+internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamPinger pinger, CrashCheck crashes, Errands errands)
 {
     /// <summary>The first pause between two attempts to open a link. The member may not know this node yet.</summary>
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.5);
@@ -19,7 +19,6 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     /// How much each member delays the next choice after many have joined. More may be on their way, and the links would be opened in vain.
     /// </summary>
     private static readonly TimeSpan DelayInWave = TimeSpan.FromMilliseconds(15);
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(15);
 
     /// <summary>While many join, the delay begins again with each of them, but not later than this after the first change.</summary>
     private static readonly TimeSpan LongestWave = TimeSpan.FromSeconds(45);
@@ -31,10 +30,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     private readonly HashSet<string> _excluded = new(StringComparer.Ordinal);
     private long _excludedSince;
     private MemberSnapshot? _seen;
-    private int _sizeSeen = node.Options.KnownMembers.Count;
     private bool _isLookPlanned;
-    private long _firstChange;
-    private (int Size, long Timestamp) _delayedFrom;
 
     /// <summary>The number of members that are watched.</summary>
     public int Count { get; private set; }
@@ -51,15 +47,10 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     /// </summary>
     public void LookSoon()
     {
-        (int size, long now) = (node.Table.Snapshot.Count, node.Time.GetTimestamp());
         if (!_isLookPlanned && node.DetectsCrashes)
         {
-            (_isLookPlanned, _firstChange, _delayedFrom) = (true, now, (size, now));
+            (_isLookPlanned, _seen) = (true, null);
             errands.Start("choosing members to watch", LookSoonAsync);
-        }
-        else if (size > Math.Max(_delayedFrom.Size, _sizeSeen + NewcomerRate.Few) && node.Time.GetElapsedTime(_firstChange, now) < LongestWave)
-        {
-            _delayedFrom = (size, now);
         }
     }
 
@@ -75,41 +66,32 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         if (node.DetectsCrashes && !_isLookPlanned && !ReferenceEquals(node.Table.Snapshot, _seen))
         {
             _seen = node.Table.Snapshot;
-            _sizeSeen = _seen.Count;
             Watch(Choose(_seen));
         }
     }
 
     private async Task LookSoonAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        long changed = node.Time.GetTimestamp();
+        while (Due(changed) is var due && node.Time.GetTimestamp() < due)
         {
-            long now = node.Time.GetTimestamp(), due = node.Time.After(_delayedFrom.Timestamp, Delay());
-            if (now >= due && !(hints.IsUnsettled && node.Time.GetElapsedTime(_firstChange, now) < LongestWave))
-            {
-                break;
-            }
-
-            await node.Time.DelayUntilAsync(now < due ? due : node.Time.After(now, hints.Step), cancellationToken);
+            await node.Time.DelayUntilAsync(due, cancellationToken);
         }
 
         _isLookPlanned = false;
         Update();
     }
 
-    /// <summary>Returns the time from a change to the next choice.</summary>
-    private TimeSpan Delay()
+    /// <summary>Returns when to choose after a change.</summary>
+    private long Due(long changed)
     {
-        int size = node.Table.Snapshot.Count;
-        TimeSpan delay = TimeSpan.FromMilliseconds(50 + Math.Min(size, 1000)) + (size - _sizeSeen > NewcomerRate.Few ? size * DelayInWave : TimeSpan.Zero);
-        return delay < LongestDelay ? delay : LongestDelay;
+        int size = Math.Min(node.Table.Snapshot.Count, 1000);
+        long settled = node.Flood.LastChange is { } last ? node.Time.After(node.Flood.Seed is null ? last : node.Time.GetTimestamp(), size * DelayInWave) : changed;
+        return Math.Clamp(settled, node.Time.After(changed, TimeSpan.FromMilliseconds(50 + size)), node.Time.After(changed, LongestWave));
     }
 
-    private Member[] Choose(MemberSnapshot snapshot)
-    {
-        Member[] others = [.. snapshot.Where(member => !node.Local.IsHere(member) && !links.IsForeign(member) && !_excluded.Contains(member.Name))];
-        return others.Length <= WatchRings.Count ? others : WatchRings.NextAfter(node.Local.Name, others);
-    }
+    private Member[] Choose(MemberSnapshot snapshot) => WatchRings.NextAfter(
+        node.Local.Name, [.. snapshot.Where(member => !node.Local.IsHere(member) && !links.IsForeign(member) && !_excluded.Contains(member.Name))]);
 
     private void Watch(Member[] chosen)
     {

@@ -49,6 +49,9 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
     /// <summary>The instance in the ack, or 0 if it contains none. Valid only once acknowledged.</summary>
     public ulong Instance { get; private set; }
 
+    /// <summary>The digest in the ack, if it contains one. Valid only once acknowledged.</summary>
+    public uint? Digest { get; private set; }
+
     /// <summary>Whether to keep the payload that the other node's application put into the ack.</summary>
     public bool KeepsPayload { get; init; }
 
@@ -155,8 +158,9 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
     /// <param name="source">The address that it came from.</param>
     /// <param name="payload">The payload that the other node's application put into it.</param>
     /// <param name="instance">The instance of the answering node, or 0 if the ack contains none.</param>
+    /// <param name="digest">The digest in the ack.</param>
     public void Acknowledge(
-        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0)
+        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null)
     {
         lock (_gate)
         {
@@ -168,7 +172,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
             _acknowledged = true;
             AcknowledgedTimestamp = timestamp;
             _acknowledgedBy = source;
-            Instance = instance;
+            (Instance, Digest) = (instance, digest);
             Payload = KeepsPayload ? payload.ToArray() : [];
             if (!TryEndWait())
             {

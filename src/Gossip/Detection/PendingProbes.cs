@@ -68,10 +68,10 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
 
     /// <returns>Whether a ping was waiting for it.</returns>
     public bool TryAcknowledge(
-        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0)
+        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null)
     {
         PendingProbe? probe = Find(sequenceNumber);
-        probe?.Acknowledge(sequenceNumber, timestamp, source, payload, instance);
+        probe?.Acknowledge(sequenceNumber, timestamp, source, payload, instance, digest);
         return probe is not null;
     }
 

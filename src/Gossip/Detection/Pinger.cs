@@ -102,6 +102,40 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         },
         cancellationToken);
 
+    /// <summary>Tells a node the digest of this node's view, and gets its own, if it has one.</summary>
+    public Task<(bool IsAnswered, uint? Digest)> CompareAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
+        address,
+        async probe =>
+        {
+            const int Pings = 3;
+            for (int i = 0; i < Pings && !probe.IsAcknowledged; i++)
+            {
+                Send(address, probe, digest: node.Differences.Own);
+                await probe.WaitAsync(node.Health.Stretch(node.Options.ProbeTimeout) / 2);
+            }
+
+            return (probe.IsAcknowledged, probe.Digest);
+        },
+        cancellationToken);
+
+    /// <summary>Tells a member that it can fetch a batch of news from this node.</summary>
+    public void SendOffer(Member receiver, uint batch)
+    {
+        sender.Begin();
+        AckMessage.WriteOffer(sender.Message, node.Local.Name, batch);
+        sender.AddMessage();
+        sender.Send(receiver.Address, receiver.Versions.ProtocolMaximum);
+    }
+
+    /// <summary>Tells one node that a member has not answered.</summary>
+    public void SendSuspicion(Member silent, NodeAddress receiver)
+    {
+        sender.Begin();
+        AccusationMessage.Write(sender.Message, MessageType.Suspect, silent.Incarnation, silent.Name, node.Local.Name);
+        sender.AddMessage();
+        sender.Send(receiver, node.Table.Find(receiver)?.Versions.ProtocolMaximum ?? 0);
+    }
+
     /// <summary>Says goodbye to a node.</summary>
     /// <returns>Whether the node has received it: an ack means that the packet arrived, and with it the goodbye.</returns>
     public Task<bool> SayGoodbyeAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
@@ -125,7 +159,7 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
     private void BeginProbe(Member target, PendingProbe probe)
     {
         sender.Begin();
-        LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local);
+        LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local, digest: node.Differences.Own);
         sender.AddMessage();
         if (target.State == MemberState.Suspect && node.Options.Rules.Buddy)
         {
@@ -166,7 +200,7 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         return (await streamAnswer).IsAnswered || acknowledged;
     }
 
-    private bool Send(in NodeAddress address, PendingProbe probe, bool asksInstance = false, bool withGoodbye = false, bool asDatagram = false)
+    private bool Send(in NodeAddress address, PendingProbe probe, bool asksInstance = false, bool withGoodbye = false, bool asDatagram = false, uint? digest = null)
     {
         sender.Begin();
         if (withGoodbye)
@@ -175,7 +209,7 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
             sender.AddMessage();
         }
 
-        LocalPing.Write(sender.Message, probe.SequenceNumber, address.Name, node.Local, asksInstance);
+        LocalPing.Write(sender.Message, probe.SequenceNumber, address.Name, node.Local, asksInstance, digest: digest);
         sender.AddMessage();
         return sender.Send(address, protocolMaximum: 0, asDatagram);
     }

@@ -17,8 +17,8 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
     /// </summary>
     private const int FewestNewcomers = 16;
 
-    private readonly Queue<Member> _newcomers = [];
-    private readonly List<Member> _order = [];
+    private readonly Queue<string> _newcomers = [];
+    private readonly List<string> _order = [];
     private int _next;
     private int _roomForNewcomers;
 
@@ -30,7 +30,7 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
     {
         if (_newcomers.Count < MaximumNewcomers)
         {
-            _newcomers.Enqueue(member);
+            _newcomers.Enqueue(member.Name);
         }
     }
 
@@ -51,8 +51,7 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
         {
             while (_next < _order.Count)
             {
-                Member candidate = _order[_next++];
-                if (table.TryFind(candidate.Name, out MemberRecord? record) && record.Current.IsLive)
+                if (table.TryFind(_order[_next++], out MemberRecord? record) && record.Current.IsLive)
                 {
                     return record.Current;
                 }
@@ -66,9 +65,9 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
 
     private void TakeInNewcomers()
     {
-        while (_roomForNewcomers > 0 && _newcomers.TryDequeue(out Member? newcomer))
+        while (_roomForNewcomers > 0 && _newcomers.TryDequeue(out string? newcomer))
         {
-            if (!string.Equals(newcomer.Name, localName, StringComparison.Ordinal))
+            if (!string.Equals(newcomer, localName, StringComparison.Ordinal))
             {
                 _roomForNewcomers--;
                 _order.Insert(random.Next(_next, _order.Count + 1), newcomer);
@@ -88,7 +87,7 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
         {
             if (!string.Equals(snapshot.Known(i).Name, localName, StringComparison.Ordinal))
             {
-                _order.Add(snapshot.Known(i));
+                _order.Add(snapshot.Known(i).Name);
             }
         }
 

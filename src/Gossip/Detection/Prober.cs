@@ -110,6 +110,10 @@ internal sealed class Prober(
         results.Succeed(attempt.Target, ProbeOutcome.Acknowledged, attempt.Started);
         results.Measure(attempt.Target, attempt.Record, roundTrip);
         results.Answered(attempt.Target, roundTrip, probe.Payload);
+        if (node.Differences.Differs(probe.Digest) || results.Pause?.HasDoubts == true)
+        {
+            node.Differences.Ask(attempt.Target.Address);
+        }
     }
 
     /// <summary>Tries other ways to reach the member, after the ping timed out or could not be sent.</summary>

@@ -1,4 +1,3 @@
-using System.Net;
 using Gossip.Members;
 using Gossip.Scheduling;
 
@@ -6,8 +5,7 @@ namespace Gossip.Detection;
 
 /// <summary>
 /// Asks suspects for their refutation. Gossip can miss this node, and memberlist never repeats a refutation: it ignores an accusation that it has
-/// answered before. But its state still has the refutation, so a suspect that answers a ping is asked for its state. So is a member that
-/// pings this node although it has failed, or is suspect at another address (protocol section 10).
+/// answered before. But its state still has the refutation, so a suspect that answers a ping is asked for its state (protocol section 10).
 /// </summary>
 internal sealed class SuspectCheck(NodeContext node, Pinger pinger, Errands errands)
 {
@@ -19,7 +17,6 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, Errands erra
 
     private readonly Allowance _turns = new(MostConcurrent);
     private readonly HashSet<string> _underWay = new(StringComparer.Ordinal);
-    private bool _isAskingSender;
 
     /// <summary>Gets the state of a member and applies what the member says of itself. Returns whether it answered.</summary>
     public Func<NodeAddress, CancellationToken, Task<bool>>? AskStateAsync { get; set; }
@@ -35,38 +32,6 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, Errands erra
             // The earliest verdict comes after TimeToAnswer, so one round is over by then.
             var round = TimeSpan.FromTicks(Math.Clamp(suspicion.TimeToAnswer.Ticks / 2, s_shortestRound.Ticks, Timestamps.LongestWait.Ticks));
             errands.Start("asking a suspect", stopping => RunAsync(name, round, stopping));
-        }
-    }
-
-    /// <summary>
-    /// Notes a ping in the name of a member that is not live at the ping's source. One sender is asked at a time: the others ping again in their
-    /// next round.
-    /// </summary>
-    public void PingedBy(MemberRecord record, IPEndPoint source)
-    {
-        if (node.Options.Rules.AskSuspects && IsAccused(record) && !_isAskingSender && !node.Lateness.IsRecent)
-        {
-            _isAskingSender = true;
-            errands.Start("asking an accused member", stopping => AskSenderAsync(record, new Member(record.Current.Name, source), stopping));
-        }
-    }
-
-    private static bool IsAccused(MemberRecord record) => record.Current.State is MemberState.Suspect or MemberState.Failed;
-
-    private async Task AskSenderAsync(MemberRecord record, Member sender, CancellationToken cancellationToken)
-    {
-        try
-        {
-            // Gossip usually brings the news in this time. The ping keeps a forged source from causing a stream to a third party.
-            await node.Time.DelayAsync(ClusterScale.SuspicionTimeout(1, node.Table.LiveCount, node.Options.ProbeInterval), cancellationToken);
-            if (IsAccused(record) && await pinger.AnswersAsync(sender, thoroughly: false, cancellationToken) && AskStateAsync is { } ask)
-            {
-                await ask(sender.Address, cancellationToken);
-            }
-        }
-        finally
-        {
-            _isAskingSender = false;
         }
     }
 

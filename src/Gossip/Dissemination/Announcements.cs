@@ -6,25 +6,46 @@ using Gossip.Wire;
 
 namespace Gossip.Dissemination;
 
-/// <summary>Announces what the membership rules have decided: to all members through gossip, to an accused node or its accuser directly.</summary>
-internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue, PacketSender sender, Random random)
+/// <summary>
+/// Announces what the membership rules have decided: to all members through gossip, to an accused node or its accuser directly. That a member is
+/// alive or dead, or that this node has seen its process end, is also pushed to the neighbours immediately.
+/// </summary>
+internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue, PacketSender sender, Neighbours neighbours)
 {
-    /// <summary>
-    /// The number of members that are told immediately when a process has ended. With six, the news reaches 99 % of a cluster before the next gossip.
-    /// </summary>
-    public const int ReceiversOfEnds = 6;
-
-    /// <summary>The maximum number of messages for single nodes between two changes. When many members fail together, gossip does the rest.</summary>
-    private const int MostToTell = 256;
+    private const int CostOfAccusation = 4;
 
     private readonly ArrayBufferWriter<byte> _message = new();
 
     /// <summary>The messages for single nodes, which are sent when the change behind them has been published.</summary>
     private readonly List<(NodeAddress Receiver, byte ProtocolMaximum, byte[] Message)> _direct = [];
 
-    public void Alive(Member member, TaskCompletionSource? sent) => queue.Enqueue(member.Name, Write(member), sent);
+    private readonly List<(string Subject, byte[] Message)> _pushed = [];
 
-    public void Accused(in Accusation accusation, bool dead) => queue.Enqueue(accusation.Name, Write(accusation, dead));
+    public void Alive(Member member, TaskCompletionSource? sent)
+    {
+        if (node.Flood.Seed is { } seed && node.Local.Is(member.Name))
+        {
+            sender.SendAll([Write(member).ToArray()], seed);
+            sent?.TrySetResult();
+            return;
+        }
+
+        Announce(member.Name, Write(member), pushes: node.Options.GossipInterval > TimeSpan.Zero, sent);
+    }
+
+    public void Accused(in Accusation accusation, bool dead)
+    {
+        if (node.Lateness.IsRecent && node.Table.Count > NewsFlood.Few)
+        {
+            // For a late node, an accusation costs as much as several other changes.
+            node.Flood.Add(CostOfAccusation * queue.Count);
+        }
+
+        if (!node.IsOverloaded || node.Local.Is(accusation.Accuser))
+        {
+            Announce(accusation.Name, Write(accusation, dead), pushes: dead || accusation.Reason == SuspicionReason.ProcessEnded);
+        }
+    }
 
     public void Forget(string name) => queue.Remove(name);
 
@@ -33,16 +54,6 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
 
     public void TellAlive(Member own, Member receiver) => _direct.Add((receiver.Address, receiver.Versions.ProtocolMaximum, Write(own).ToArray()));
 
-    public void Spread(in Accusation accusation)
-    {
-        string ended = accusation.Name;
-        byte[] message = Write(accusation, dead: true).ToArray();
-        _direct.AddRange(node.Table.Snapshot.InRandomOrder(random)
-            .Where(member => !node.Local.IsHere(member) && member.Name != ended)
-            .Take(_direct.Count < MostToTell ? ReceiversOfEnds : 0)
-            .Select(member => (member.Address, (byte)0, message)));
-    }
-
     public void SendDirect()
     {
         foreach ((NodeAddress receiver, byte protocolMaximum, byte[] message) in _direct)
@@ -50,11 +61,39 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
             sender.Begin();
             sender.Message.Write(message);
             sender.AddMessage();
-            sender.AddHint();
             sender.Send(receiver, protocolMaximum);
         }
 
         _direct.Clear();
+        if (_pushed.Count > 0)
+        {
+            Push();
+        }
+    }
+
+    private void Announce(string subject, ReadOnlySpan<byte> message, bool pushes, TaskCompletionSource? sent = null)
+    {
+        queue.Enqueue(subject, message, sent);
+        // With a longer queue, gossip sends full packets anyway.
+        if (pushes && node.Options.Rules.PushNews && queue.Count <= NewsFlood.Few && (node.Local.Is(subject) || sender.Pause?.HasJustEnded() != true))
+        {
+            _pushed.RemoveAll(older => older.Subject == subject);
+            _pushed.Add((subject, message.ToArray()));
+        }
+    }
+
+    private void Push()
+    {
+        Member[] usual = neighbours.For(node.Local.Name);
+        foreach (IGrouping<Member, byte[]> packet in
+            from news in _pushed
+            from receiver in usual.Any(member => member.Name == news.Subject) ? neighbours.For(news.Subject) : usual
+            group news.Message by receiver)
+        {
+            sender.SendAll(packet, packet.Key);
+        }
+
+        _pushed.Clear();
     }
 
     private ReadOnlySpan<byte> Write(in Accusation accusation, bool dead)

@@ -1,4 +1,5 @@
 using Gossip.Members;
+using Gossip.Scheduling;
 
 namespace Gossip.Dissemination;
 
@@ -8,9 +9,6 @@ namespace Gossip.Dissemination;
 /// </summary>
 internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSender sender, Random random)
 {
-    /// <summary>More news than this does not fit into one packet.</summary>
-    private const int Backlog = 32;
-
     /// <summary>
     /// How often a node that does not gossip checks whether there are other members, to which its probes can carry the queued messages.
     /// </summary>
@@ -20,10 +18,10 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
     private readonly TimeSpan _interval = node.Options.GossipInterval > TimeSpan.Zero ? node.Options.GossipInterval : IdleInterval;
 
     /// <summary>
-    /// A node that is short of processor time sends a backlog more slowly. Otherwise it would starve its streams, and spend its time on news that
+    /// A node that is short of processor time leaves a backlog of news to its probes. Otherwise it would starve its streams, and spend its time on news that
     /// is about to be replaced.
     /// </summary>
-    private int Receivers => node.Lateness.IsRecent && queues.News.Count > Backlog ? Math.Min(1, node.Options.GossipNodes) : node.Options.GossipNodes;
+    private bool Yields => node.Lateness.IsRecent && queues.News.Count > NewsFlood.Few;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -45,7 +43,9 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             while (queues.News.Count > 0 || queues.Messages.Count > 0)
             {
                 PassOn();
+                long due = node.Time.After(node.Time.GetTimestamp(), _interval);
                 await timer.WaitForNextTickAsync(cancellationToken);
+                node.NoteWait(due);
             }
         }
     }
@@ -57,7 +57,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             .. node.Table.Snapshot.All.InRandomOrder(random)
                 .Where(member => !node.Local.IsHere(member)
                     && (member.IsLive || node.Time.GetElapsedTime(member.StateChangedTimestamp) <= node.Options.GossipToTheDeadTime))
-                .Take(Receivers),
+                .Take(Yields ? 1 : node.Options.GossipNodes),
         ];
         if (receivers.Length == 0)
         {
@@ -65,7 +65,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             queues.Messages.Prune(0, BroadcastOutcome.NoMembers);
         }
 
-        if (!_gossips)
+        if (!_gossips || (Yields && queues.Messages.Count == 0))
         {
             return;
         }

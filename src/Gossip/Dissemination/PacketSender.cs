@@ -28,9 +28,6 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     /// <summary>For a moment after a long pause, only news about this node itself is sent.</summary>
     public LongPause? Pause { get; init; }
 
-    /// <summary>Has the summary of this node's view, while many nodes join.</summary>
-    public ViewHints? Hints { get; init; }
-
     /// <summary>Finds the way to a member that datagrams do not reach.</summary>
     public Func<NodeAddress, IPacketDetour?>? FindDetour { get; set; }
 
@@ -71,11 +68,26 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
 
         queues.News.Fill(_writer, limit);
         queues.Messages.Fill(_writer, limit);
-        AddHint();
     }
 
-    /// <inheritdoc cref="ViewHints.AddTo"/>
-    public void AddHint() => Hints?.AddTo(_writer, Message);
+    /// <summary>Sends messages to a member, in as many packets as they need.</summary>
+    public void SendAll(IEnumerable<byte[]> messages, Member receiver)
+    {
+        Begin();
+        foreach (byte[] message in messages)
+        {
+            while (!_writer.TryAdd(message) && !IsEmpty)
+            {
+                Send(receiver.Address, receiver.Versions.ProtocolMaximum);
+                Begin();
+            }
+        }
+
+        if (!IsEmpty)
+        {
+            Send(receiver.Address, receiver.Versions.ProtocolMaximum);
+        }
+    }
 
     /// <summary>
     /// Like <see cref="Piggyback"/>, for an answer or for a ping that another node has requested: only a few times in each

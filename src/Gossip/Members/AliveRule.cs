@@ -16,8 +16,9 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
 
     /// <summary>Applies an alive message from a packet or a push/pull.</summary>
     /// <param name="news">The message.</param>
-    /// <param name="together">The number of new members in the push/pull.</param>
-    public void Apply(in AliveNews news, int together = 1)
+    /// <param name="together">The number of changes in the push/pull.</param>
+    /// <param name="isVerified">Whether another node's check of a new address counts in place of this node's.</param>
+    public void Apply(in AliveNews news, int together = 1, bool isVerified = false)
     {
         bool isLocal = node.Local.Is(news.Name);
         if (isLocal && node.Local.IsLeaving)
@@ -69,7 +70,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             return;
         }
 
-        if (!record.Current.EndPoint.Equals(news.EndPoint) && !claims.Passes(record, news))
+        if (!record.Current.EndPoint.Equals(news.EndPoint) && !claims.Passes(record, news, isVerified))
         {
             return;
         }
@@ -103,8 +104,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             return;
         }
 
-        bool isNewcomer = record.Current.Incarnation == 0;
-        TakeOver(record, news, sent: null, passOn: !isNewcomer || node.Effects.GossipsNewcomer(together));
+        TakeOver(record, news, sent: null, together);
     }
 
     /// <summary>Applies the result of verifying a name that was claimed at a second address.</summary>
@@ -149,7 +149,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
     private MemberRecord Add(in AliveNews news) =>
         node.Table.Add(new Member(news.Name, news.EndPoint, [], default, incarnation: 0, MemberState.Failed));
 
-    private void TakeOver(MemberRecord record, in AliveNews news, TaskCompletionSource? sent, bool passOn = true)
+    private void TakeOver(MemberRecord record, in AliveNews news, TaskCompletionSource? sent, int together = 1)
     {
         Member before = record.Current;
         if (record.Suspicion is not null)
@@ -176,7 +176,9 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             record.RoundTrip.Forget();
         }
 
-        if (passOn)
+        // A refutation is never withheld: suspicions would expire meanwhile.
+        bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
+        if (node.Local.Is(after.Name) || (before.IsLive && !isUpdated) || !node.Effects.Withholds(after.Name, together))
         {
             node.Effects.BroadcastAlive(after, sent);
         }
@@ -202,7 +204,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             node.Effects.BecameLive(after);
             node.Effects.Raise(new MemberJoined(after, now));
         }
-        else if (!before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray))
+        else if (isUpdated)
         {
             node.Effects.Raise(new MemberUpdated(after, now));
         }

@@ -15,7 +15,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
     private readonly TimeSpan _settledFor = node.Options.ProbeInterval > TimeSpan.Zero ? node.Options.ProbeInterval : node.Options.ProbeTimeout * 2;
 
     /// <summary>Whether the name passes to the claimant now, if its news is newer.</summary>
-    public bool Passes(MemberRecord record, in AliveNews claim)
+    public bool Passes(MemberRecord record, in AliveNews claim, bool isVerified = false)
     {
         Member holder = record.Current;
         switch (holder.State)
@@ -28,6 +28,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
                 RaiseConflict(holder, claim.EndPoint);
                 return false;
             case MemberState.Suspect when _passesImmediately && record.Claim?.IsSilent(holder) == true && claim.Incarnation > holder.Incarnation:
+            case MemberState.Alive or MemberState.Suspect when _passesImmediately && isVerified && claim.Incarnation > holder.Incarnation:
                 return true;
             default:
                 Verify(record, claim);

@@ -25,13 +25,12 @@ internal sealed class DeadRule(RuleContext node, RefuteRule refute, SuspectRule 
             suspicion.DeclaredBy is null ? FailureReason.SuspicionExpired : FailureReason.ReportedByMember);
     }
 
-    /// <summary>Declares a member dead because its process has ended. Each member that believes it passes it on immediately.</summary>
+    /// <summary>Declares a member dead because its process has ended.</summary>
     public void DeclareEnded(MemberRecord record, bool isWitnessed)
     {
         string accuser = record.Suspicion?.DeclaredBy ?? node.Local.Name;
         var verdict = new Accusation(record.Current.Name, accuser, record.Current.Incarnation) { IsWitnessed = isWitnessed };
         Bury(record, verdict, FailureReason.ProcessEnded);
-        node.Effects.Spread(verdict);
     }
 
     /// <summary>Applies the news that a member is dead, or has left.</summary>

@@ -11,12 +11,13 @@ internal interface IMembershipEffects
     /// </summary>
     void BroadcastAlive(Member member, TaskCompletionSource? sent = null);
 
-    /// <summary>Counts a new member, and returns whether to gossip it. If too many come, others catch up on them instead.</summary>
-    /// <param name="together">The number of new members in the state that has brought it.</param>
-    bool GossipsNewcomer(int together);
+    /// <summary>Whether members change too fast to be announced one by one.</summary>
+    bool IsFlooded { get; }
 
-    /// <summary>Notes that a state lacked most of this node's members, as that of a joining node does. They do not know its members either.</summary>
-    void MetAnotherCluster();
+    /// <summary>Counts a change of a member, and returns whether others have to fetch it because too many come.</summary>
+    /// <param name="name">The member.</param>
+    /// <param name="together">The number of changes in the state that has brought it.</param>
+    bool Withholds(string name, int together);
 
     /// <summary>Gossips that a member is suspect, or that it is dead or has left. This replaces older news about it.</summary>
     void BroadcastAccused(in Accusation accusation, bool dead);
@@ -41,9 +42,6 @@ internal interface IMembershipEffects
 
     /// <summary>The same, for a verdict that is <see cref="Accusation.IsWitnessed"/>.</summary>
     void Witnessed(Member member);
-
-    /// <summary>Tells some members immediately that a process has ended, in addition to the gossip.</summary>
-    void Spread(in Accusation accusation);
 
     /// <summary>Called when a member is suspected, and its time to refute begins.</summary>
     void SuspicionBegan(in Accusation accusation, Suspicion suspicion, Member suspect);

@@ -5,8 +5,8 @@ namespace Gossip.Members;
 
 /// <summary>
 /// Notices that this node did not run for a long time, because its process was stopped or its machine suspended. It may then still count members
-/// as alive that have died and that the others have forgotten. The others would take them for new members. So this node gets the state of another
-/// one before it sends its own, and reports only members that it has heard of since (protocol section 10).
+/// as alive that have died and that the others have forgotten. The others would take them for new members. So this node
+/// reports only members that it has heard of since (protocol section 10).
 /// </summary>
 internal sealed class LongPause(MemberTable table, LocalNode local, Signal synchronization, GossipOptions options)
 {
@@ -23,21 +23,18 @@ internal sealed class LongPause(MemberTable table, LocalNode local, Signal synch
     /// <summary>The members from before the pause that this node has heard of since.</summary>
     private readonly HashSet<string> _heard = new(StringComparer.Ordinal);
 
-    /// <summary>
-    /// The members from before the pause that were missing in the latest state of another node; <see langword="null"/> before the first one.
-    /// </summary>
-    private HashSet<string>? _unnamed;
-    private Member[] _missing = [];
-
     private long _lastTimestamp = options.TimeProvider.GetTimestamp();
     private DateTimeOffset _lastTime = options.TimeProvider.GetUtcNow();
 
     /// <summary>The timestamp at which the latest pause ended; 0 when no member is in doubt.</summary>
     private long _ended;
 
+    /// <summary>Whether any member <see cref="IsInDoubt"/>.</summary>
+    public bool HasDoubts => _ended != 0 && ToTell().Count < table.Snapshot.Count;
+
     /// <summary>
     /// Checks the clock. Must be called before this node tells others about members. Timestamps stop while a machine is suspended, the time of
-    /// day does not. A clock that was set looks like a pause too, which costs one exchange.
+    /// day does not. A clock that was set looks like a pause too, which costs a ping to each member.
     /// </summary>
     public void Notice()
     {
@@ -52,8 +49,6 @@ internal sealed class LongPause(MemberTable table, LocalNode local, Signal synch
 
         _ended = now;
         _heard.Clear();
-        _unnamed = null;
-
         local.Returns++;
         synchronization.Set();
     }
@@ -81,55 +76,26 @@ internal sealed class LongPause(MemberTable table, LocalNode local, Signal synch
     }
 
     /// <summary>Records the state that another node has answered with.</summary>
-    /// <returns>The number of members that this node had not heard of since the pause.</returns>
-    public int Heard(PushPullNodeReader members, long asked)
+    public void Heard(PushPullNodeReader members, long asked)
     {
         Notice();
         if (_ended == 0)
         {
-            return 0;
+            return;
         }
 
-        int news = 0;
-        var named = new HashSet<string>(StringComparer.Ordinal);
         foreach (PushPullNode member in members)
         {
-            if (table.TryFind(member.Name, out MemberRecord? record))
+            if (member.State == MemberState.Alive && table.TryFind(member.Name, out MemberRecord? record))
             {
-                named.Add(record.Current.Name);
-                news += member.State == MemberState.Alive && Add(record.Current, asked) ? 1 : 0;
+                Add(record.Current, asked);
             }
         }
-
-        if (asked >= _ended)
-        {
-            Compare(named);
-        }
-
-        return news;
-    }
-
-    /// <summary>
-    /// Takes the members from before the pause that were missing in two states in a row. They are most likely gone and forgotten. If a whole
-    /// deployment was replaced during the pause, it would take many minutes to find that out by probing them one by one.
-    /// </summary>
-    public Member[] TakeMissing()
-    {
-        Member[] missing = _missing;
-        _missing = [];
-        return missing;
     }
 
     /// <summary>Whether a member is from before the pause, and this node has not heard of it since.</summary>
     public bool IsInDoubt(Member member) =>
         member.State == MemberState.Alive && !local.Is(member.Name) && IsOld(member.StateChangedTimestamp) && !_heard.Contains(member.Name);
-
-    private void Compare(HashSet<string> named)
-    {
-        Member[] unnamed = [.. table.Snapshot.Where(member => IsInDoubt(member) && !named.Contains(member.Name))];
-        _missing = _unnamed is { } before ? [.. unnamed.Where(member => before.Contains(member.Name))] : [];
-        _unnamed = [.. unnamed.Select(member => member.Name)];
-    }
 
     private bool Add(Member member, long asked) => asked >= _ended && IsOld(member.StateChangedTimestamp) && _heard.Add(member.Name);
 

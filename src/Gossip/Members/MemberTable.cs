@@ -18,16 +18,12 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     private readonly List<Member> _order = [];
     private volatile MemberSnapshot _snapshot = MemberSnapshot.Empty;
     private long _encodedLength;
-    private uint _liveDigest;
     private bool _hasChanged;
 
     public MemberSnapshot Snapshot => _snapshot;
 
-    /// <summary>The number of times that a live member has turned up at a new address.</summary>
-    public int Moves { get; private set; }
-
-    /// <summary>The live members in a few bytes. Only for the node's loops.</summary>
-    public ViewSummary Summary => new((uint)LiveCount, _liveDigest);
+    /// <summary>The sum of the live members' <see cref="MemberHash"/>es. Only for the node's loops.</summary>
+    public uint Digest { get; private set; }
 
     /// <summary>The number of live members, including this node. Only for the writer.</summary>
     public int LiveCount { get; private set; }
@@ -64,6 +60,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
         _byName[member.Name] = record;
         record.Position = _order.Count;
         _order.Add(member);
+        Digest = unchecked(Digest + HashIfLive(member));
         if (member.IsLive)
         {
             ChangeSides(record);
@@ -81,11 +78,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
         record.Current = member;
         _encodedLength += member.MetadataArray.Length - before.MetadataArray.Length;
         _order[record.Position] = member;
-        if (!before.EndPoint.Equals(member.EndPoint) && member.IsLive)
-        {
-            Moves++;
-        }
-
+        Digest = unchecked(Digest - HashIfLive(before) + HashIfLive(member));
         if (member.IsLive != before.IsLive)
         {
             ChangeSides(record);
@@ -134,11 +127,9 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     public static int LengthOf(Member member) => PushPullNode.MaximumLength(Encoding.UTF8.GetByteCount(member.Name), member.MetadataArray.Length);
 
     /// <summary>Moves a member that has become live, or is no longer live.</summary>
-    private void ChangeSides(MemberRecord record)
-    {
-        Swap(record.Position, record.Current.IsLive ? LiveCount++ : --LiveCount);
-        _liveDigest ^= MemberHash.Of(record.Current.Name);
-    }
+    private void ChangeSides(MemberRecord record) => Swap(record.Position, record.Current.IsLive ? LiveCount++ : --LiveCount);
+
+    private static uint HashIfLive(Member member) => member.IsLive ? MemberHash.Of(member, salt: 0) : 0;
 
     private void Swap(int first, int second)
     {

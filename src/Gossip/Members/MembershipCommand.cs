@@ -24,7 +24,8 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     public sealed record Adopt(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
 
     /// <summary>Merges another node's state. Completes with the reason why it was refused, or <see langword="null"/>.</summary>
-    public sealed record Merge(List<RemoteMember> Remote, TaskCompletionSource<string?> Done) : MembershipCommand(() => Done.TrySetCanceled());
+    public sealed record Merge(List<RemoteMember> Remote, TaskCompletionSource<string?> Done, string? Partner = null)
+        : MembershipCommand(() => Done.TrySetCanceled());
 
     /// <summary>Suspects a member because of this node's own evidence.</summary>
     public sealed record SuspectUnresponsive(string Name, uint Incarnation, SuspicionReason Reason) : MembershipCommand;

@@ -83,7 +83,7 @@ internal sealed class MembershipRules
                 adopt.Done.TrySetResult();
                 break;
             case MembershipCommand.Merge merge:
-                string? fault = Merge.Apply(CollectionsMarshal.AsSpan(merge.Remote));
+                string? fault = Merge.Apply(CollectionsMarshal.AsSpan(merge.Remote), merge.Partner);
                 _node.Table.Publish();
                 merge.Done.TrySetResult(fault);
                 break;

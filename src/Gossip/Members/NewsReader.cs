@@ -34,7 +34,7 @@ internal sealed class NewsReader(MemberTable table, LocalNode? local = null)
         Member? known = table.TryFind(message.Node, out MemberRecord? record) ? record.Current : null;
         IPEndPoint? endPoint = known is not null && NetworkAddresses.Matches(known.EndPoint, message.Address, message.Port)
             ? known.EndPoint
-            : NetworkAddresses.FromWire(message.Address, message.Port);
+            : NetworkAddresses.FromWire(message.Address, message.Port, similar: known?.EndPoint ?? local?.EndPoint);
         if (endPoint is null)
         {
             return false;

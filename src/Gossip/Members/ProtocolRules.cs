@@ -17,7 +17,8 @@ internal sealed record ProtocolRules
         AnswerStaleNews = false,
         BuddyOnRelays = false,
         ScaleProbing = false,
-        FollowUpJoins = false,
+        PushNews = false,
+        RepairViews = false,
         VerifyClaims = false,
         RepeatRefutations = false,
         BuddyOnAcks = false,
@@ -45,11 +46,11 @@ internal sealed record ProtocolRules
     /// <summary>The health score stretches the probe interval and the probe timeout (Lifeguard §IV-A), not only the current probe.</summary>
     public bool ScaleProbing { get; init; } = true;
 
-    /// <summary>
-    /// While many nodes join, they are not gossiped one by one, but fetched from members that know more. A small view that grows fast, and a node
-    /// that is back, exchange their state soon and repeatedly.
-    /// </summary>
-    public bool FollowUpJoins { get; init; } = true;
+    /// <summary>The news that a member is alive or dead goes to the neighbours immediately, in addition to the gossip.</summary>
+    public bool PushNews { get; init; } = true;
+
+    /// <summary>Probes carry a digest of the view, and nodes whose digests differ fetch what they lack. A flood of news travels only this way.</summary>
+    public bool RepairViews { get; init; } = true;
 
     /// <summary>A live member whose name is claimed at another address is asked whether it is there. Without this rule that is assumed.</summary>
     public bool VerifyClaims { get; init; } = true;
@@ -78,9 +79,6 @@ internal sealed record ProtocolRules
     /// <summary>A node whose timers fire late raises its health score, accuses members later, and checks and gossips less.</summary>
     public bool YieldWhenLate { get; init; } = true;
 
-    /// <summary>
-    /// Suspects are pinged, and one that answers but stays suspect is asked for its state, which has its refutation. So is a member that
-    /// pings although it has failed, or is suspect at another address.
-    /// </summary>
+    /// <summary>Suspects are pinged, and one that answers but stays suspect is asked for its state, which has its refutation.</summary>
     public bool AskSuspects { get; init; } = true;
 }

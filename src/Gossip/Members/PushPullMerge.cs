@@ -5,52 +5,66 @@ namespace Gossip.Members;
 /// </summary>
 internal sealed class PushPullMerge(RuleContext node, AliveRule alive, SuspectRule suspect, DeadRule dead)
 {
+    /// <param name="remote">The members of the state.</param>
+    /// <param name="partner">The node that this one has fetched them from to repair its view; <see langword="null"/> for a push/pull.</param>
     /// <returns>The reason why the state was refused, or <see langword="null"/> when it was merged.</returns>
-    public string? Apply(ReadOnlySpan<RemoteMember> remote)
+    public string? Apply(ReadOnlySpan<RemoteMember> remote, string? partner = null)
     {
         if (VersionVerification.FindFault(node.Table, remote) is { } fault)
         {
             return fault;
         }
 
-        int others = node.Table.LiveCount - 1, shared = 0, newcomers = 0;
+        int changes = 0;
         foreach (ref readonly RemoteMember member in remote)
         {
-            if (member.State != MemberState.Alive)
-            {
-                continue;
-            }
+            changes += member.State == MemberState.Alive && IsNewer(member.News) ? 1 : 0;
+        }
 
-            if (node.Table.TryFind(member.News.Name, out _))
+        foreach (ref readonly RemoteMember member in remote)
+        {
+            if (partner is null || node.Local.Is(member.News.Name))
             {
-                shared++;
+                Apply(member, changes);
             }
             else
             {
-                newcomers++;
+                Repair(member, changes, partner);
             }
-        }
-
-        foreach (ref readonly RemoteMember member in remote)
-        {
-            Apply(member, newcomers);
-        }
-
-        if (newcomers > 0 && 2 * shared < others)
-        {
-            node.Effects.MetAnotherCluster();
         }
 
         return null;
     }
 
-    private void Apply(in RemoteMember member, int newcomers)
+    private bool IsNewer(in AliveNews news) => !node.Table.TryFind(news.Name, out MemberRecord? record) || news.Incarnation > record.Current.Incarnation;
+
+    /// <summary>Applies the news that this node has missed. Suspicions are left to gossip, and what the partner has missed to its own repair.</summary>
+    private void Repair(in RemoteMember member, int changes, string partner)
+    {
+        AliveNews news = member.News;
+        switch (member.State)
+        {
+            case MemberState.Alive when news.Name == partner:
+            case MemberState.Left:
+                Apply(member, changes);
+                break;
+            case MemberState.Alive when IsNewer(news):
+                // When hundreds of members move, every node would ask every former address. The partner has accepted the move already.
+                alive.Apply(news, changes, isVerified: changes > NewsFlood.Few || node.Effects.IsFlooded);
+                break;
+            case MemberState.Failed when news.Name != partner:
+                dead.Apply(new Accusation(news.Name, partner, news.Incarnation));
+                break;
+        }
+    }
+
+    private void Apply(in RemoteMember member, int changes)
     {
         AliveNews news = member.News;
         switch (member.State)
         {
             case MemberState.Alive:
-                alive.Apply(news, together: newcomers);
+                alive.Apply(news, together: changes);
                 break;
             case MemberState.Left when !node.Table.TryFind(news.Name, out _):
                 // It left long ago, and only others remember it. If its goodbye were kept, it would remove the node when it comes back.

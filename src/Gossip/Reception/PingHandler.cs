@@ -16,9 +16,6 @@ namespace Gossip.Reception;
 internal sealed class PingHandler(
     NodeContext node, PacketSender sender, IndirectPinger indirectPinger, PendingProbes pendingProbes, Instances instances, NewsReader news)
 {
-    /// <summary>Is told of pings from members that are not live at their source.</summary>
-    public SuspectCheck? Suspects { get; init; }
-
     /// <summary>
     /// Answers a ping. If the packet contained a goodbye before it, the ack means that the goodbye was received. A datagram is answered with a datagram,
     /// so that the asker learns whether they pass.
@@ -46,7 +43,8 @@ internal sealed class PingHandler(
         NodeAddress asker = ReplyAddress(ping, source);
         Member? member = node.Table.Find(asker);
         sender.Begin();
-        AckMessage.Write(sender.Message, ping.SequenceNumber, member is null ? default : node.Local.AckPayload, ping.AsksInstance ? instances.Own : Instances.None);
+        ulong instance = ping.AsksInstance ? instances.Own : Instances.None;
+        AckMessage.Write(sender.Message, ping.SequenceNumber, member is null ? default : node.Local.AckPayload, instance, node.Differences.AnswerTo(ping.Digest));
         sender.AddMessage();
         if (member is not null)
         {
@@ -56,9 +54,9 @@ internal sealed class PingHandler(
         }
 
         sender.Send(asker, member?.Versions.ProtocolMaximum ?? 0, asDatagram: isDatagram);
-        if (member is not { IsLive: true } && node.Table.TryFind(ping.SourceNode, out MemberRecord? named))
+        if (!ping.SourceNode.IsEmpty && !node.Local.Is(ping.SourceNode) && ShowsDifference(ping, member))
         {
-            Suspects?.PingedBy(named, asker.EndPoint);
+            node.Differences.Ask(new NodeAddress(news.Name(ping.SourceNode), asker.EndPoint));
         }
 
         if (member is not null && IsSeenElsewhere(member, source) && node.Diagnostics.Throttle.Allows(LogCause.SeenElsewhere, out LeftOut leftOut))
@@ -90,9 +88,10 @@ internal sealed class PingHandler(
             return DropReason.Malformed;
         }
 
-        if (!ack.View.IsEmpty)
+        if (!ack.OfferedBy.IsEmpty && !node.Local.Is(ack.OfferedBy))
         {
-            return sender.Hints?.TryHear(ack.View) == true ? null : DropReason.Malformed;
+            node.Differences.Ask(new NodeAddress(news.Name(ack.OfferedBy), source), ack.Digest);
+            return null;
         }
 
         if (pendingProbes.IsFromAnother(ack.SequenceNumber, source))
@@ -100,7 +99,7 @@ internal sealed class PingHandler(
             return DropReason.WrongNode;
         }
 
-        if (!pendingProbes.TryAcknowledge(ack.SequenceNumber, receivedTimestamp, source, ack.Payload, ack.Instance))
+        if (!pendingProbes.TryAcknowledge(ack.SequenceNumber, receivedTimestamp, source, ack.Payload, ack.Instance, ack.Digest))
         {
             instances.Correct(ack.Instance);
         }
@@ -130,6 +129,11 @@ internal sealed class PingHandler(
         sender.AddMessage();
         sender.Send(new NodeAddress("", source), protocolMaximum: 0);
     }
+
+    /// <summary>Whether the sender's view differs. Without a digest, a ping says only that its sender is alive at its address.</summary>
+    private bool ShowsDifference(in PingMessage ping, Member? asker) => ping.Digest is not null || asker is { IsLive: true }
+        ? node.Differences.Differs(ping.Digest)
+        : node.Table.TryFind(ping.SourceNode, out MemberRecord? named) && named.Current.State is MemberState.Suspect or MemberState.Failed;
 
     /// <summary>
     /// Returns where to send an answer: to the address in the message if it belongs to the member named there, and otherwise to the source

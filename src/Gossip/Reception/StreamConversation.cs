@@ -105,8 +105,8 @@ internal sealed class StreamConversation(
             case MessageType.PushPull:
                 await InTurnAsync(reader, () => pushPull.AnswerAsync(connection, reader, cancellationToken), cancellationToken);
                 break;
-            case MessageType.CatchUp:
-                await InTurnAsync(reader, () => Pull.AnswerWithUnknownAsync(connection.Stream, reader, cancellationToken), cancellationToken);
+            case MessageType.Fetch:
+                await InTurnAsync(reader, () => Pull.AnswerWithDifferenceAsync(connection.Stream, reader, cancellationToken), cancellationToken);
                 break;
             case MessageType.Ping:
                 return await AnswerPingAsync(connection, reader, cancellationToken);

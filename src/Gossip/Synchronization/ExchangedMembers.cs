@@ -85,6 +85,7 @@ internal sealed class ExchangedMembers(
             if (state == MemberState.Alive && node.Local.Is(other.Name))
             {
                 node.Local.HasNamesake = !IsAt(other, node.Local.EndPoint);
+                node.SyncWanted.Set();
                 if (node.Local.HasNamesake && node.Diagnostics.Throttle.Allows(LogCause.NameTaken, out LeftOut leftOut))
                 {
                     node.Diagnostics.Log.NameTaken(node.Local.Name, other.EndPoint, leftOut);
@@ -136,25 +137,20 @@ internal sealed class ExchangedMembers(
     }
 
     /// <summary>Merges the state that a node has answered with.</summary>
-    /// <returns>
-    /// The number of live members that are news: this node did not know them, or did not know whether they had outlived a long pause of its own.
-    /// </returns>
     /// <exception cref="MergeRefusedException">The members are not compatible with this node's.</exception>
-    public async Task<int> MergeAnswerAsync(PushPullState state, List<RemoteMember> members, long asked, CancellationToken cancellationToken)
+    public async Task MergeAnswerAsync(PushPullState state, List<RemoteMember> members, long asked, CancellationToken cancellationToken)
     {
-        int known = node.Table.Snapshot.Count;
-        ThrowIfRefused(await TryMergeAsync(members, cancellationToken));
-        int unknown = Math.Max(0, node.Table.Snapshot.Count - known);
-        return unknown + pause.Heard(state.Nodes, asked);
+        ThrowIfRefused(await TryMergeAsync(members, partner: null, cancellationToken));
+        pause.Heard(state.Nodes, asked);
     }
 
     /// <summary>Merges members of a state. Those that are not admitted are counted, and removed from the list.</summary>
     /// <returns>The reason why the state was refused, or <see langword="null"/>.</returns>
-    public async Task<string?> TryMergeAsync(List<RemoteMember> members, CancellationToken cancellationToken)
+    public async Task<string?> TryMergeAsync(List<RemoteMember> members, string? partner, CancellationToken cancellationToken)
     {
         _ = node.Options.MemberFilter is null ? RemoveRefused(members) : await Aside.CallAsync(() => RemoveRefused(members));
         TaskCompletionSource<string?> done = Completions.New<string?>();
-        mailbox.Post(new MembershipCommand.Merge(members, done));
+        mailbox.Post(new MembershipCommand.Merge(members, done, partner));
         return await done.AwaitAsync(cancellationToken);
     }
 

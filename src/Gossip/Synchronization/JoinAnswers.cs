@@ -11,32 +11,20 @@ namespace Gossip.Synchronization;
 /// </summary>
 internal sealed class JoinAnswers(bool compresses)
 {
-    private ConditionalWeakTable<MemberSnapshot, Answer>? _answers;
+    private ConditionalWeakTable<MemberSnapshot, Task<ReadOnlyMemory<byte>>>? _answers;
 
     /// <summary>Returns the push/pull message with these members and nothing else, not yet encrypted.</summary>
-    public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members, string? teller)
-    {
-        _answers ??= [];
-        if (!_answers.TryGetValue(members, out Answer? answer) || answer.Teller != teller)
-        {
-            answer = new Answer(teller, EncodeAsync(members, teller));
-            _answers.AddOrUpdate(members, answer);
-        }
+    public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members) => (_answers ??= []).GetValue(members, EncodeAsync);
 
-        return answer.Message;
-    }
-
-    private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members, string? teller)
+    private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members)
     {
         return members.EncodedLength > Aside.LongMessage ? await Aside.CallAsync(Encode) : Encode();
 
         ReadOnlyMemory<byte> Encode()
         {
             ArrayBufferWriter<byte> message = new(), compressed = new();
-            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, teller);
+            LocalState.Write(message, members, goodbyes: [], userState: default, join: false);
             return (compresses && CompressedMessage.TryCompress(message.WrittenSpan, compressed) ? compressed : message).WrittenMemory;
         }
     }
-
-    private sealed record Answer(string? Teller, Task<ReadOnlyMemory<byte>> Message);
 }

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Gossip.Diagnostics;
-using Gossip.Dissemination;
 using Gossip.Members;
 using Gossip.Transports;
 using Gossip.Wire;
@@ -8,7 +7,7 @@ using Gossip.Wire;
 namespace Gossip.Synchronization;
 
 /// <summary>Gets members from another node over a stream, without sending it any. The application's state is not exchanged.</summary>
-internal sealed class MemberPull(NodeContext node, ITransport transport, StreamCodec codec, ExchangedMembers members, ViewHints hints)
+internal sealed class MemberPull(NodeContext node, ITransport transport, StreamCodec codec, ExchangedMembers members, DoubtedMembers doubted)
 {
     /// <summary>Gets the state of a node that is sent no members, and so does not learn of this one.</summary>
     public static ValueTask<PushPullState> AskAsync(Stream stream, MessageStreamReader reader, StreamCodec codec, CancellationToken cancellationToken) =>
@@ -20,29 +19,36 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
     /// </summary>
     /// <returns>Whether the suspect answered.</returns>
     public Task<bool> AskAboutItselfAsync(NodeAddress suspect, CancellationToken cancellationToken) =>
-        TryPullAsync(suspect, WriteNoMembers, member => member.News.Name == suspect.Name, cancellationToken);
+        TryPullAsync(
+            suspect,
+            WriteNoMembers,
+            received => members.TryMergeAsync(received.FindAll(member => member.News.Name == suspect.Name), partner: null, cancellationToken),
+            cancellationToken);
 
-    /// <summary>Gets the alive members that this node does not know at their incarnation. The other node must have sent a <see cref="ViewSummary"/>.</summary>
-    public async Task AskForUnknownAsync(NodeAddress destination, uint salt, CancellationToken cancellationToken)
+    /// <summary>Gets the members that another node knows differently. That node must have sent a digest.</summary>
+    /// <returns>Whether it answered.</returns>
+    public async Task<bool> AskForDifferenceAsync(NodeAddress partner, uint salt, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
-        bool isAnswered = await TryPullAsync(
-            destination, request => KnownHashes.Write(request, node.Table.Snapshot.All, salt), member => member.State == MemberState.Alive, cancellationToken);
+        bool isAnswered = await TryPullAsync(partner, request => KnownHashes.Write(request, node.Table.Snapshot.All, salt), MergeAsync, cancellationToken);
         node.Diagnostics.Metrics.PushPullEnded(
             ExchangeRole.Initiator, join: false, isAnswered ? ExchangeOutcome.Completed : ExchangeOutcome.Failed, node.Time.GetElapsedTime(started));
+        return isAnswered;
+
+        async Task<string?> MergeAsync(List<RemoteMember> received)
+        {
+            await doubted.RemoveDeadAsync(received, partner, cancellationToken);
+            return await members.TryMergeAsync(received, partner.Name, cancellationToken);
+        }
     }
 
-    /// <summary>
-    /// Answers <see cref="AskForUnknownAsync"/>. Members that have come since the summary are left out: the other node would tell of a still larger
-    /// view, and all would ask again.
-    /// </summary>
-    public async Task AnswerWithUnknownAsync(Stream stream, MessageStreamReader reader, CancellationToken cancellationToken)
+    /// <summary>Answers <see cref="AskForDifferenceAsync"/>.</summary>
+    public async Task AnswerWithDifferenceAsync(Stream stream, MessageStreamReader reader, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
         KnownHashes known = await reader.ReadKnownHashesAsync(cancellationToken);
-        Member[] unknown =
-            [.. members.ToTell().Where(member => member.State == MemberState.Alive && member.StateChangedTimestamp <= hints.ToldAt && !known.Contains(member))];
-        var answer = new MemberSnapshot(unknown, unknown.Length, unknown.Sum(MemberTable.LengthOf));
+        Member[] unknown = [.. members.ToTell().All.Where(member => !known.Contains(member))];
+        var answer = new MemberSnapshot(unknown, unknown.Count(member => member.IsLive), unknown.Sum(MemberTable.LengthOf));
         await reader.ReserveAnswerAsync(2 * answer.EncodedLength, cancellationToken);
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
         LocalState.Write(writer.Message, answer, goodbyes: [], userState: default, join: false);
@@ -62,15 +68,14 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
     }
 
     private async Task<bool> TryPullAsync(
-        NodeAddress destination, Action<IBufferWriter<byte>> writeRequest, Predicate<RemoteMember> isWanted, CancellationToken cancellationToken)
+        NodeAddress destination, Action<IBufferWriter<byte>> writeRequest, Func<List<RemoteMember>, Task<string?>> mergeAsync, CancellationToken cancellationToken)
     {
         try
         {
             await using Stream stream = await transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
             using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
             List<RemoteMember> received = members.Read(await AskAsync(stream, reader, codec, writeRequest, cancellationToken));
-            received.RemoveAll(member => !isWanted(member));
-            members.ThrowIfRefused(await members.TryMergeAsync(received, cancellationToken));
+            members.ThrowIfRefused(await mergeAsync(received));
             return true;
         }
         catch (Exception exception)

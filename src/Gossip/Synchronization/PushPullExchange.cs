@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Gossip.Diagnostics;
-using Gossip.Dissemination;
 using Gossip.Members;
 using Gossip.Transports;
 using Gossip.Wire;
@@ -17,31 +16,24 @@ internal sealed class PushPullExchange(
     private readonly ApplicationState _application = new(node.Options, node.Diagnostics);
     private readonly JoinAnswers _joinAnswers = new(node.Options.EnableCompression);
 
-    public required ViewHints Hints { get; init; }
-
-    /// <summary>The news that this node gossips.</summary>
-    public required TransmitLimitedQueue News { get; init; }
+    public required SeedWait SeedWait { get; init; }
 
     /// <summary>The node that last answered an exchange started by this node.</summary>
     public NodeAddress? LastPartner { get; private set; }
 
     /// <summary>Starts an exchange with another node. The two are new to each other if one joins through the other.</summary>
-    /// <returns>
-    /// The number of live members that are news: this node did not know them, or did not know whether they had outlived a long pause of its own.
-    /// </returns>
     /// <exception cref="TransportException">The node cannot be reached.</exception>
     /// <exception cref="TimeoutException">A step took longer than <see cref="GossipOptions.StreamTimeout"/>.</exception>
     /// <exception cref="WireException">The answer is invalid, or an error message.</exception>
     /// <exception cref="MergeRefusedException">The members of the two nodes are not compatible.</exception>
-    public async Task<int> DialAsync(NodeAddress destination, bool join, CancellationToken cancellationToken)
+    public async Task DialAsync(NodeAddress destination, bool join, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
         using GuardedActivity activity = node.Diagnostics.Activities.StartPushPull(destination, join);
         try
         {
-            int news = await DialCoreAsync(destination, join, activity, cancellationToken);
+            await DialCoreAsync(destination, join, activity, cancellationToken);
             node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Initiator, join, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
-            return news;
         }
         catch (Exception exception)
         {
@@ -73,17 +65,23 @@ internal sealed class PushPullExchange(
             await members.ThrowIfVetoedAsync(state, join);
             await (state.Header.NodeCount > 0 ? addressWatch.MeetAsync(connection.Stream) : Task.CompletedTask);
             await AnswerCoreAsync(connection, reader, state, cancellationToken);
-            if (join)
-            {
-                Hints.AnsweredJoin(node.Time.GetElapsedTime(started));
-            }
-
+            NoteJoin(join, started);
             node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Responder, join, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
         }
         catch (Exception exception)
         {
             Fail(activity, ExchangeRole.Responder, join, started, exception, cancellationToken);
             throw;
+        }
+    }
+
+    /// <summary>The members that a join brings are new to this node's whole cluster.</summary>
+    private void NoteJoin(bool join, long started)
+    {
+        if (join)
+        {
+            node.Flood.AddJoin(node.Time.GetElapsedTime(started));
+            node.Differences.Found.Set();
         }
     }
 
@@ -95,7 +93,7 @@ internal sealed class PushPullExchange(
         }
     }
 
-    private async Task<int> DialCoreAsync(NodeAddress destination, bool join, GuardedActivity activity, CancellationToken cancellationToken)
+    private async Task DialCoreAsync(NodeAddress destination, bool join, GuardedActivity activity, CancellationToken cancellationToken)
     {
         addressWatch.Look(destination.EndPoint);
         if (join && (destination.Name.Length > 0 || node.Options.MergePolicy is not null))
@@ -119,18 +117,13 @@ internal sealed class PushPullExchange(
         List<RemoteMember> received = members.Read(state);
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
-        if (state.Header.Teller is { } seed && own.Members is [var alone] && alone.Incarnation == node.Local.Incarnation)
-        {
-            News.Remove(node.Local.Name);
-            Hints.Promised(seed);
-        }
-
-        int news = await members.MergeAnswerAsync(state, received, asked, cancellationToken);
+        SeedWait.Begin(destination, received);
+        await members.MergeAnswerAsync(state, received, asked, cancellationToken);
+        NoteJoin(join && own.Members.Count > 1, asked);
         members.NoteIfDraining(received, destination);
         introductions.Remove(destination);
         LastPartner = destination;
         await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);
-        return news;
     }
 
     private async Task AnswerCoreAsync(StreamConnection connection, MessageStreamReader reader, PushPullState state, CancellationToken cancellationToken)
@@ -141,13 +134,13 @@ internal sealed class PushPullExchange(
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
         List<RemoteMember> received = members.Read(state);
         before = before with { Goodbyes = members.FindGoodbyes(received) };
-        string? fault = await members.TryMergeAsync(received, cancellationToken);
+        string? fault = await members.TryMergeAsync(received, partner: null, cancellationToken);
         // A wave is not gossiped. Nodes that are merged together must hear of each other, or they would stay alone if this node ended now.
-        OutgoingState own = join && Hints.IsSource ? before with { Members = members.ToTell(), Teller = node.Local.Name } : before;
+        OutgoingState own = join && node.Flood.IsOn ? before with { Members = members.ToTell() } : before;
         // Sent even if the merge was refused: the other side finds the same fault in this state.
         if (join && own is { Goodbyes.Count: 0, UserState.IsEmpty: true })
         {
-            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members, own.Teller);
+            ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members);
             await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
         }
         else
@@ -199,7 +192,7 @@ internal sealed class PushPullExchange(
     private async ValueTask SendStateAsync(StreamRole role, OutgoingState state, Func<MessageStreamWriter, ValueTask> send)
     {
         MessageStreamWriter writer = codec.Writer(role);
-        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, state.Teller);
+        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join);
         try
         {
             await send(writer);
@@ -207,11 +200,10 @@ internal sealed class PushPullExchange(
         catch (WireException exception) when (exception.Fault == WireFault.TooLong && !state.UserState.IsEmpty)
         {
             _application.Withheld(state.UserState.Length, exception.Message);
-            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, state.Teller);
+            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join);
             await send(writer);
         }
     }
 
-    private readonly record struct OutgoingState(
-        MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join, string? Teller = null);
+    private readonly record struct OutgoingState(MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join);
 }

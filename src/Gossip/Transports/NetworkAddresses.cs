@@ -36,13 +36,14 @@ internal static class NetworkAddresses
 
     /// <summary>
     /// Returns the endpoint that these bytes of a message contain, or <see langword="null"/> if they are not an address or the port is out
-    /// of range.
+    /// of range. It shares the address object of a similar endpoint on the same machine.
     /// </summary>
-    public static IPEndPoint? FromWire(ReadOnlySpan<byte> addressBytes, int port)
+    public static IPEndPoint? FromWire(ReadOnlySpan<byte> addressBytes, int port, IPEndPoint? similar = null)
     {
         ReadOnlySpan<byte> address = Unmap(addressBytes);
         bool isValid = address.Length is Ipv4Length or Ipv6Length && port is >= IPEndPoint.MinPort and <= IPEndPoint.MaxPort;
-        return isValid ? new IPEndPoint(new IPAddress(address), port) : null;
+        bool shares = address.Length == Ipv4Length && similar is not null && Matches(similar, address, (ushort)similar.Port);
+        return isValid ? new IPEndPoint(shares ? Canonical(similar!.Address) : new IPAddress(address), port) : null;
     }
 
     /// <summary>Writes an address in canonical form. The destination has at least 16 bytes, of which 4 or 16 are used.</summary>

@@ -36,13 +36,13 @@ internal ref struct CompressedMessage : IFields
             return false;
         }
 
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(message.Length);
+        byte[] buffer = Scratch<byte>.For(message.Length).Rent(message.Length);
         if (Lzw.TryEncode(message, buffer.AsSpan(0, message.Length), out int length))
         {
             Write(output, buffer.AsSpan(0, length));
         }
 
-        ArrayPool<byte>.Shared.Return(buffer);
+        Scratch<byte>.For(message.Length).Return(buffer);
         return output.WrittenCount > 0 && output.WrittenCount < message.Length;
     }
 }
@@ -69,7 +69,7 @@ internal static class Lzw
     {
         // The hash table is at most half full. Tables are no larger than the input needs, because the pool keeps them for each thread.
         int size = 2 * (int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(input.Length, TableSize));
-        uint[] slots = ArrayPool<uint>.Shared.Rent(size);
+        uint[] slots = Scratch<uint>.For(input.Length).Rent(size);
         var codes = new CodeWriter(output);
         codes.Write(ClearCode);
         if (!input.IsEmpty)
@@ -77,7 +77,7 @@ internal static class Lzw
             Encode(input, slots.AsSpan(0, size), ref codes);
         }
 
-        ArrayPool<uint>.Shared.Return(slots);
+        Scratch<uint>.For(input.Length).Return(slots);
         codes.Write(EndCode);
         return codes.TryFinish(out written);
     }
@@ -134,9 +134,9 @@ internal static class Lzw
     private static bool TryDecode(ReadOnlySpan<byte> input, Span<byte> output, int maximumLength, out int written)
     {
         // A code takes more than one byte.
-        (int Start, int Length)[] sequences = ArrayPool<(int Start, int Length)>.Shared.Rent(EndCode + 1 + Math.Min(input.Length, TableSize - EndCode));
+        (int Start, int Length)[] sequences = Scratch<(int, int)>.For(input.Length).Rent(EndCode + 1 + Math.Min(input.Length, TableSize - EndCode));
         int length = Decode(input, output, maximumLength, sequences);
-        ArrayPool<(int Start, int Length)>.Shared.Return(sequences);
+        Scratch<(int, int)>.For(input.Length).Return(sequences);
         written = Math.Max(length, 0);
         return length >= 0;
     }

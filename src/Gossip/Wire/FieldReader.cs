@@ -104,6 +104,14 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
         return read;
     }
 
+    /// <summary>Reads a number whose absence means something else than 0.</summary>
+    public bool TryReadOptional(out uint? value)
+    {
+        bool read = TryReadInteger(out uint number);
+        value = number;
+        return read;
+    }
+
     /// <summary>Reads a count or length from 0 to a maximum.</summary>
     public bool TryReadCount(int maximum, out int value)
     {

@@ -76,7 +76,7 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
         return new PushPullState(header, incoming.Take(nodesLength), incoming.Take(header.UserStateLength));
     }
 
-    /// <summary>Reads the content of a message of type <see cref="MessageType.CatchUp"/>.</summary>
+    /// <summary>Reads the content of a message of type <see cref="MessageType.Fetch"/>.</summary>
     public async ValueTask<KnownHashes> ReadKnownHashesAsync(CancellationToken cancellationToken)
     {
         await incoming.WaitForAsync(KnownHashes.HeaderLength, "the header of a request for members", cancellationToken);

@@ -36,9 +36,9 @@ internal enum MessageType : byte
 
     /// <summary>
     /// Asks for the members that are not among some <see cref="KnownHashes"/>. Streams only, and only to a node that has sent a
-    /// <see cref="ViewSummary"/>. The answer is a push/pull.
+    /// digest. The answer is a push/pull.
     /// </summary>
-    CatchUp = 110,
+    Fetch = 110,
 
     /// <summary>The label of the cluster: the outermost layer, never encrypted.</summary>
     Label = 244,

@@ -25,6 +25,9 @@ internal ref struct PingMessage : IFields
     /// <summary>Whether the ack should contain the instance of the answering node. An extension of this library; others ignore it.</summary>
     public bool AsksInstance;
 
+    /// <summary>The digest of the sender's view, which asks for the receiver's. An extension of this library; others ignore it.</summary>
+    public uint? Digest;
+
     /// <summary>Streams only: asks to keep the stream as a link, if it is not empty. An extension of this library; others ignore it.</summary>
     public ReadOnlySpan<byte> LinkSecret;
 
@@ -46,6 +49,7 @@ internal ref struct PingMessage : IFields
         : key.SequenceEqual("SourceAddr"u8) ? reader.TryReadAddress(out SourceAddress)
         : key.SequenceEqual("SourceNode"u8) ? reader.TryReadName(out SourceNode)
         : key.SequenceEqual("SourcePort"u8) ? reader.TryReadInteger(out SourcePort)
+        : key.SequenceEqual("Sum"u8) ? reader.TryReadOptional(out Digest)
         : key.SequenceEqual("Who"u8) ? reader.TryReadBoolean(out AsksInstance)
         : key.SequenceEqual("Target"u8) ? reader.TryReadAddress(out Target)
         : key.SequenceEqual("Port"u8) ? reader.TryReadInteger(out Port)
@@ -64,13 +68,19 @@ internal ref struct PingMessage : IFields
         string? sourceNode = null,
         bool asksInstance = false,
         ReadOnlySpan<byte> linkSecret = default,
-        LinkKind linkKind = LinkKind.Link)
+        LinkKind linkKind = LinkKind.Link,
+        uint? digest = null)
     {
-        int fields = 2 + CountSource(sourceAddress, sourcePort, sourceNode) + (asksInstance ? 1 : 0) + (linkSecret.IsEmpty ? 0 : 1);
+        int fields = 2 + CountSource(sourceAddress, sourcePort, sourceNode) + (asksInstance ? 1 : 0) + (linkSecret.IsEmpty ? 0 : 1) + (digest is null ? 0 : 1);
         var writer = FieldWriter.Start(output, MessageType.Ping, fields);
         writer.Write("Node"u8, node);
         writer.Write("SeqNo"u8, sequenceNumber);
         WriteSource(ref writer, sourceAddress, sourcePort, sourceNode);
+        if (digest is { } sum)
+        {
+            writer.Write("Sum"u8, sum);
+        }
+
         if (asksInstance)
         {
             writer.Write("Who"u8, true);
@@ -159,8 +169,11 @@ internal ref struct AckMessage : IFields
     /// <summary>Nacks only: whether the relay's own link with the target has just broken. An extension of this library; others ignore it.</summary>
     public bool IsWitness;
 
-    /// <summary>A <see cref="ViewSummary"/>, in an ack that answers no ping. An extension of this library; others ignore it.</summary>
-    public ReadOnlySpan<byte> View;
+    /// <summary>The digest of the answering node's view, if the ping had one. An extension of this library; others ignore it.</summary>
+    public uint? Digest;
+
+    /// <summary>The node that offers the batch <see cref="Digest"/>, in an ack that answers no ping. An extension of this library; others ignore it.</summary>
+    public ReadOnlySpan<byte> OfferedBy;
 
     /// <summary>The instance of the answering node if the ping asked for it, otherwise 0. An extension of this library; others ignore it.</summary>
     public readonly ulong Instance => _instance.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(_instance) : 0;
@@ -170,17 +183,23 @@ internal ref struct AckMessage : IFields
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Payload"u8) ? reader.TryReadRaw(out Payload)
         : key.SequenceEqual("SeqNo"u8) ? reader.TryReadInteger(out SequenceNumber)
+        : key.SequenceEqual("Sum"u8) ? reader.TryReadOptional(out Digest)
         : key.SequenceEqual("Who"u8) ? reader.TryReadRaw(out _instance)
-        : key.SequenceEqual("View"u8) ? reader.TryReadRaw(out View)
+        : key.SequenceEqual("Offer"u8) ? reader.TryReadName(out OfferedBy)
         : key.SequenceEqual("Witness"u8) ? reader.TryReadBoolean(out IsWitness)
         : reader.TrySkip();
 
     /// <summary>Encodes an ack. A <see langword="default"/> payload is written as nil. An instance of 0 is omitted.</summary>
-    public static void Write(IBufferWriter<byte> output, uint sequenceNumber, ReadOnlySpan<byte> payload = default, ulong instance = 0)
+    public static void Write(IBufferWriter<byte> output, uint sequenceNumber, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null)
     {
-        var writer = FieldWriter.Start(output, MessageType.Ack, instance == 0 ? 2 : 3);
+        var writer = FieldWriter.Start(output, MessageType.Ack, (instance == 0 ? 2 : 3) + (digest is null ? 0 : 1));
         writer.Write("Payload"u8, payload);
         writer.Write("SeqNo"u8, sequenceNumber);
+        if (digest is { } sum)
+        {
+            writer.Write("Sum"u8, sum);
+        }
+
         if (instance != 0)
         {
             Span<byte> bytes = stackalloc byte[sizeof(ulong)];
@@ -188,6 +207,14 @@ internal ref struct AckMessage : IFields
             writer.Write("Who"u8, bytes);
         }
 
+        writer.Flush();
+    }
+
+    public static void WriteOffer(IBufferWriter<byte> output, string node, uint batch)
+    {
+        var writer = FieldWriter.Start(output, MessageType.Ack, 2);
+        writer.Write("Offer"u8, node);
+        writer.Write("Sum"u8, batch);
         writer.Flush();
     }
 

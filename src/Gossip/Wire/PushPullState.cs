@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using System.Text;
 
 namespace Gossip.Wire;
 
@@ -25,43 +24,24 @@ internal record struct PushPullHeader(int NodeCount, int UserStateLength, bool J
     public int UserStateLength = UserStateLength;
     public bool Join = Join;
 
-    /// <summary>
-    /// In the answer to a join: the sender's name, if many nodes join and it tells the cluster of them together. The joining node then need not
-    /// announce itself. An extension of this library; others ignore it.
-    /// </summary>
-    public string? Teller;
-
     public static bool TryRead(ReadOnlyMemory<byte> body, out PushPullHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Join"u8) ? reader.TryReadBoolean(out Join)
         : key.SequenceEqual("Nodes"u8) ? reader.TryReadCount(WireLimits.MaximumPushPullNodes, out NodeCount)
-        : key.SequenceEqual("Tells"u8) ? TryReadTeller(ref reader)
         : key.SequenceEqual("UserStateLen"u8) ? reader.TryReadCount(WireLimits.MaximumUserState, out UserStateLength)
         : reader.TrySkip();
 
     /// <summary>Encodes a header. The node records and the application state must follow.</summary>
-    public static void Write(IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join, string? teller = null)
+    public static void Write(IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodeCount, WireLimits.MaximumPushPullNodes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(userStateLength, WireLimits.MaximumUserState);
-        var writer = FieldWriter.Start(output, MessageType.PushPull, teller is null ? 3 : 4);
+        var writer = FieldWriter.Start(output, MessageType.PushPull, 3);
         writer.Write("Join"u8, join);
         writer.WriteCount("Nodes"u8, nodeCount);
-        if (teller is not null)
-        {
-            writer.Write("Tells"u8, teller);
-        }
-
         writer.WriteCount("UserStateLen"u8, userStateLength);
         writer.Flush();
-    }
-
-    private bool TryReadTeller(scoped ref FieldReader reader)
-    {
-        bool isRead = reader.TryReadName(out ReadOnlySpan<byte> name);
-        Teller = name.IsEmpty ? null : Encoding.UTF8.GetString(name);
-        return isRead;
     }
 }
 

@@ -5,38 +5,7 @@ using System.Text;
 
 namespace Gossip.Wire;
 
-/// <summary>What a node says of its view while many nodes join. It travels in an ack that no ping waits for, so memberlist ignores it.</summary>
-/// <param name="Count">The number of its live members.</param>
-/// <param name="Digest">The exclusive or of their <see cref="MemberHash"/>es.</param>
-internal readonly record struct ViewSummary(uint Count, uint Digest)
-{
-    private const int Length = 2 * sizeof(uint);
-
-    /// <summary>Reads the field "View" of an ack: count, digest, and the name of the node.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> field, out ViewSummary view, out ReadOnlySpan<byte> node)
-    {
-        bool isComplete = field.Length is > Length and <= Length + WireLimits.MaximumNameLength;
-        view = isComplete ? new(BinaryPrimitives.ReadUInt32BigEndian(field), BinaryPrimitives.ReadUInt32BigEndian(field[sizeof(uint)..])) : default;
-        node = isComplete ? field[Length..] : default;
-        return isComplete;
-    }
-
-    /// <summary>Whether this view has members that another one lacks, as far as their summaries show.</summary>
-    public bool IsAheadOf(ViewSummary other) => Count > other.Count || (Count == other.Count && Digest != other.Digest);
-
-    public void Write(IBufferWriter<byte> output, string node)
-    {
-        Span<byte> field = stackalloc byte[Length + Encoding.UTF8.GetByteCount(node)];
-        BinaryPrimitives.WriteUInt32BigEndian(field, Count);
-        BinaryPrimitives.WriteUInt32BigEndian(field[sizeof(uint)..], Digest);
-        Encoding.UTF8.GetBytes(node, field[Length..]);
-        var writer = FieldWriter.Start(output, MessageType.Ack, 1);
-        writer.Write("View"u8, field);
-        writer.Flush();
-    }
-}
-
-/// <summary>The members that a node knows, in four bytes each. It sends them to get only the others (<see cref="MessageType.CatchUp"/>).</summary>
+/// <summary>The members that a node knows, in four bytes each. It sends them to get only the others (<see cref="MessageType.Fetch"/>).</summary>
 /// <param name="Salt">Differs in each request, so that two members do not have the same hash twice.</param>
 /// <param name="Hashes">The hashes, in rising order.</param>
 internal readonly record struct KnownHashes(uint Salt, ReadOnlyMemory<byte> Hashes)
@@ -56,11 +25,11 @@ internal readonly record struct KnownHashes(uint Salt, ReadOnlyMemory<byte> Hash
     /// <summary>Encodes a whole request, with its type byte.</summary>
     public static void Write(IBufferWriter<byte> output, IReadOnlyList<Member> members, uint salt)
     {
-        uint[] numbers = [salt, (uint)members.Count, .. members.Select(member => HashOf(member, salt))];
+        uint[] numbers = [salt, (uint)members.Count, .. members.Select(member => MemberHash.Of(member, salt))];
         numbers.AsSpan(2).Sort();
         int length = 1 + (numbers.Length * sizeof(uint));
         Span<byte> bytes = output.GetSpan(length);
-        bytes[0] = (byte)MessageType.CatchUp;
+        bytes[0] = (byte)MessageType.Fetch;
         for (int i = 0; i < numbers.Length; i++)
         {
             BinaryPrimitives.WriteUInt32BigEndian(bytes[(1 + (i * sizeof(uint)))..], numbers[i]);
@@ -69,10 +38,10 @@ internal readonly record struct KnownHashes(uint Salt, ReadOnlyMemory<byte> Hash
         output.Advance(length);
     }
 
-    /// <summary>Whether the node knows a member at this incarnation. Hashes that are out of order only make it get more members.</summary>
+    /// <summary>Whether the node knows a member at this incarnation, and as live or not. Hashes that are out of order only make it get more members.</summary>
     public bool Contains(Member member)
     {
-        uint wanted = HashOf(member, Salt);
+        uint wanted = MemberHash.Of(member, Salt);
         ReadOnlySpan<byte> rest = Hashes.Span;
         while (!rest.IsEmpty)
         {
@@ -88,24 +57,17 @@ internal readonly record struct KnownHashes(uint Salt, ReadOnlyMemory<byte> Hash
 
         return false;
     }
-
-    /// <summary>Salt and incarnation are part of the input. As the seed of XXH3, they would make names of up to three bytes collide.</summary>
-    private static uint HashOf(Member member, uint salt)
-    {
-        Span<byte> prefix = stackalloc byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(prefix, ((ulong)salt << 32) | member.Incarnation);
-        return MemberHash.Of(member.Name, prefix);
-    }
 }
 
-/// <summary>The hash by which nodes compare their views: the lower half of XXH3 over a name in UTF-8.</summary>
+/// <summary>The hash by which nodes compare their views: the lower half of XXH3 over a salt, the incarnation and the name in UTF-8.</summary>
 internal static class MemberHash
 {
-    public static uint Of(string name, ReadOnlySpan<byte> prefix = default)
+    /// <summary>The salt is inverted for a departed member. It is part of the input: as the seed of XXH3, it would make short names collide.</summary>
+    public static uint Of(Member member, uint salt)
     {
-        Span<byte> bytes = stackalloc byte[prefix.Length + Encoding.UTF8.GetByteCount(name)];
-        prefix.CopyTo(bytes);
-        Encoding.UTF8.GetBytes(name, bytes[prefix.Length..]);
+        Span<byte> bytes = stackalloc byte[sizeof(ulong) + Encoding.UTF8.GetByteCount(member.Name)];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, ((ulong)(member.IsLive ? salt : ~salt) << 32) | member.Incarnation);
+        Encoding.UTF8.GetBytes(member.Name, bytes[sizeof(ulong)..]);
         return (uint)XxHash3.HashToUInt64(bytes);
     }
 }

@@ -8,12 +8,6 @@ namespace Gossip.ChaosTests.Expectations;
 /// <param name="members">How many members the cluster has.</param>
 internal sealed class ProtocolBounds(GossipOptions options, int members)
 {
-    /// <summary>
-    /// The largest cluster in which one round of gossip goes to all others: GossipNodes + 1. In a larger one, gossip can miss a member, and only
-    /// a push/pull repairs that.
-    /// </summary>
-    public const int ReachedByGossipAlone = 4;
-
     /// <summary>What two processors may add that run dozens of nodes beside everything else.</summary>
     public static TimeSpan BusyMachine { get; } = TimeSpan.FromSeconds(5);
 

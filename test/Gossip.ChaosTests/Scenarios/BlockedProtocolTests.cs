@@ -36,9 +36,9 @@ internal sealed class BlockedProtocolTests : ChaosTest
     [Test]
     public async Task Detection_and_gossip_continue_when_only_TCP_is_blocked()
     {
-        VirtualNetwork network = await CreateNetworkAsync(ProtocolBounds.ReachedByGossipAlone);
+        VirtualNetwork network = await CreateNetworkAsync(Nodes);
         AgentNode[] agents = await StartClusterAsync(network);
-        ProtocolBounds bounds = Preset.For(agents.Length);
+        ProtocolBounds bounds = Preset.For(Nodes);
         AgentNode victim = agents[^1];
 
         await network.ApplyAsync(_ => [Fault.Tcp()]);

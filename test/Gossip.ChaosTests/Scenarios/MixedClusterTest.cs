@@ -41,7 +41,7 @@ internal abstract class MixedClusterTest : ChaosTest
     private protected async Task<VirtualNetwork> StartMixedAsync(AddressFamily family = AddressFamily.InterNetwork)
     {
         VirtualNetwork network = await CreateNetworkAsync(2 * OfEach, family);
-        await StartMixedAsync(network, host => host.EndPoint, Bounds.SpreadToNewSerf);
+        await StartMixedAsync(network, host => host.EndPoint, Bounds.Spread);
         return network;
     }
 

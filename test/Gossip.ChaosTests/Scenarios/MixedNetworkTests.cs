@@ -64,34 +64,21 @@ internal sealed class MixedNetworkTests : MixedClusterTest
         Measured($"UDP blocked at {blocked.Length} of {2 * OfEach}: no node called failed, agreement {agreed.TotalSeconds:0.0} s after the network");
     }
 
-    /// <summary>News goes by packets.</summary>
+    /// <summary>Probes and news go by packets.</summary>
     [Test]
-    public async Task Gossip_continues_when_only_TCP_is_blocked()
-    {
-        VirtualNetwork network = await CreateNetworkAsync(ProtocolBounds.ReachedByGossipAlone);
-        await StartMixedAsync(network, host => host.EndPoint, Bounds.SpreadToNewSerf);
-
-        await network.ApplyAsync(_ => [Fault.Tcp()]);
-        TimeSpan heard = await TellAsync(Running[1], "news", Serfs[0], "news");
-
-        AssertNoNodeFailed();
-        Measured($"news heard by all after {heard.TotalSeconds:0.0} s");
-    }
-
-    /// <summary>Probes go by packets.</summary>
-    [Test]
-    public async Task Detection_continues_when_only_TCP_is_blocked()
+    public async Task Detection_and_gossip_continue_when_only_TCP_is_blocked()
     {
         VirtualNetwork network = await StartMixedAsync();
 
         await network.ApplyAsync(_ => [Fault.Tcp()]);
+        TimeSpan heard = await TellAsync(Running[1], "news", Serfs[1], "news");
         INode[] dead = await KillOneOfEachAsync();
         TimeSpan noticed = await GiveUpAsync(dead);
         await network.HealAsync();
         await AgreeAsync(AllNodes, Bounds.Agreement, "all agree");
 
         AssertNoNodeFailed(but: dead);
-        Measured($"the dead noticed by all after {noticed.TotalSeconds:0.0} s (at most {Bounds.EveryoneNotices.TotalSeconds:0})");
+        Measured($"news heard by all after {heard.TotalSeconds:0.0} s, the dead noticed by all after {noticed.TotalSeconds:0.0} s (at most {Bounds.EveryoneNotices.TotalSeconds:0})");
     }
 
     /// <summary>Packets of 1,400 bytes do not fit; news that fills them arrives nevertheless, by packets and by state exchanges.</summary>
@@ -103,7 +90,7 @@ internal sealed class MixedNetworkTests : MixedClusterTest
         int longestTag = longest - SerfTags.Encode(SerfTag, new string('x', 256)).Length + 256;
         VirtualNetwork network = await CreateNetworkAsync(2 * OfEach, family);
         await network.LimitPacketsAsync(1280);
-        await StartMixedAsync(network, host => host.EndPoint, Bounds.SpreadToNewSerf, ["--no-compression"], ["-disable-compression"]);
+        await StartMixedAsync(network, host => host.EndPoint, Bounds.Spread, ["--no-compression"], ["-disable-compression"]);
 
         TimeSpan[] heard = await Task.WhenAll(Enumerable.Range(0, OfEach).Select(
             i => TellAsync(Running[i], new string((char)('a' + i), longest), Serfs[i], new string((char)('a' + i), longestTag))));

@@ -31,7 +31,7 @@ internal sealed class MixedPartitionTests : ChaosTest
         T[] others = await Task.WhenAll(network.Hosts.Skip(2 * Part).Select(host => startOther(host, network.Hosts[0])));
         INode[] all = [.. agents, .. others];
         ProtocolBounds bounds = Preset.For(all.Length);
-        await AgreeAsync(all, bounds.SpreadToNewSerf, "all know each other after their start");
+        await AgreeAsync(all, bounds.Spread, "all know each other after their start");
 
         // That they forget is what is waited for, and not what is shown: a busy machine may take longer.
         TimeSpan forgets = bounds.EveryoneForgets + bounds.Spread;

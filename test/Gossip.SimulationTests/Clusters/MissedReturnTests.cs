@@ -12,7 +12,7 @@ namespace Gossip.SimulationTests.Clusters;
 /// </summary>
 public sealed class MissedReturnTests
 {
-    private static readonly ProtocolRules s_withoutAsking = ProtocolRules.All with { AskSuspects = false };
+    private static readonly ProtocolRules s_withoutAsking = ProtocolRules.All with { RepairViews = false };
 
     [Test]
     [FewSeeds]

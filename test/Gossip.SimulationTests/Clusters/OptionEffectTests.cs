@@ -54,7 +54,8 @@ public sealed class OptionEffectTests
         cluster.Advance(Enough);
 
         int[] perTick = [.. _sent.GroupBy(packet => packet.Time).Select(tick => tick.Select(packet => packet.To).Distinct().Count())];
-        Assert.That(perTick[..^1], Is.All.EqualTo(gossipNodes));
+        Assert.That(perTick[0], Is.InRange(1, Gossip.Members.WatchRings.Count), "the push to the neighbours");
+        Assert.That(perTick[1..^1], Is.All.EqualTo(gossipNodes));
         Assert.That(perTick[^1], Is.InRange(1, gossipNodes), "the last sending uses up what is left of the limit");
     }
 

@@ -20,7 +20,7 @@ public sealed class RepeatedRefutationTests
     {
         int failures = Enumerable.Range(1, 10).Sum(seed =>
         {
-            using VirtualCluster cluster = WithDeafNode(seed, ProtocolRules.All with { RepeatRefutations = false, BuddyOnAcks = false, AskSuspects = false });
+            using VirtualCluster cluster = WithDeafNode(seed, ProtocolRules.All with { RepeatRefutations = false, BuddyOnAcks = false, AskSuspects = false, RepairViews = false });
             return WronglyGivenUp(cluster).Length;
         });
 

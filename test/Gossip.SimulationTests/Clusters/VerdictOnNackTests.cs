@@ -15,15 +15,17 @@ public sealed class VerdictOnNackTests
     /// </summary>
     private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(4 + 1 + 3 + 7);
 
+    private static readonly ProtocolRules s_gossipAlone = ProtocolRules.All with { PushNews = false, RepairViews = false };
+
     [Test]
     [FewSeeds]
     public void All_members_detect_a_crash_soon([Range(1, 40)] int seed) =>
-        Assert.That(TimeToNotice(seed, ProtocolRules.All), Is.LessThanOrEqualTo(s_soon), $"seed {seed}");
+        Assert.That(TimeToNotice(seed, s_gossipAlone), Is.LessThanOrEqualTo(s_soon), $"seed {seed}");
 
     [Test]
     public void A_node_that_missed_the_verdict_waits_the_longest_suspicion_without_the_rule()
     {
-        TimeSpan longest = Enumerable.Range(1, 40).Max(seed => TimeToNotice(seed, ProtocolRules.All with { VerdictOnNacks = false }));
+        TimeSpan longest = Enumerable.Range(1, 40).Max(seed => TimeToNotice(seed, s_gossipAlone with { VerdictOnNacks = false }));
 
         Assert.That(longest, Is.GreaterThan(s_soon));
     }

@@ -86,7 +86,7 @@ public sealed class WaveTests
 
         cluster.Nodes[0].Crash(CrashKind.ProcessLost);
 
-        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => cluster.RunningNodes.All(node.Sees)), TimeSpan.FromSeconds(30) + Soon));
+        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => cluster.RunningNodes.All(node.Sees)), 3 * Soon));
     }
 
     [Test]
@@ -99,6 +99,30 @@ public sealed class WaveTests
         cluster.Run(() => cluster.Nodes[0].Cluster.LeaveAsync());
 
         Assert.That(cluster.RunUntil(() => joined.All(node => joined.All(node.Sees)), Soon));
+    }
+
+    [Test]
+    public void Metadata_that_changes_during_a_wave_is_known_to_all_with_it()
+    {
+        using VirtualCluster cluster = Strangers(Nodes);
+        Join(cluster);
+
+        cluster.Run(() => Task.WhenAll(cluster.Nodes.Select(node => node.Cluster.UpdateMetadataAsync(new byte[] { 1 }))));
+        cluster.Advance(Soon);
+
+        Assert.That(cluster.Nodes.Select(node => node.Cluster.Members.Count(member => !member.Metadata.IsEmpty)), Has.All.EqualTo(Nodes));
+    }
+
+    [Test]
+    public void A_member_with_the_rules_of_memberlist_learns_of_a_wave()
+    {
+        using VirtualCluster cluster = Strangers(Nodes);
+        VirtualNode peer = cluster.AddNode(configure: options => options with { Rules = ProtocolRules.Memberlist, PushPullInterval = TimeSpan.Zero });
+        cluster.Run(() => peer.JoinAsync(cluster.Nodes[0]));
+
+        cluster.Run(() => Task.WhenAll(cluster.Nodes.Take(1..Nodes).Select(node => node.JoinAsync(cluster.Nodes[0]))));
+
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Soon));
     }
 
     [Test]

@@ -73,11 +73,11 @@ public sealed class BugFindingTests
     [Test]
     public void Metadata_that_never_arrives_is_found_and_shrunk_to_its_change()
     {
-        // Alive messages beyond the first incarnation are kept back; push/pull is switched off.
+        // Alive messages beyond the first incarnation are kept back; push/pull and repair are switched off.
         ExplorationOutcome smallest = FindAndShrink(
             (number, options) => Tampered((packet, payload) =>
                 packet.Messages.Any(message => message.Type == MessageType.Alive && message.Incarnation > 1) ? [] : [payload])(number, options)
-                with { PushPullInterval = TimeSpan.Zero },
+                with { PushPullInterval = TimeSpan.Zero, Rules = options.Rules with { RepairViews = false } },
             seed => ExplorationPlan.Parse($"""
                 seed {seed}, nodes 3, starters 3, seconds 60
                 at 10 for 5 duplicate 0.5

@@ -136,9 +136,9 @@ public sealed class InvariantTests
         ExpectBreach("packets fit");
     }
 
-    [TestCase(1, 4 + Announcements.ReceiversOfEnds)]
-    [TestCase(9, 4 + Announcements.ReceiversOfEnds)]
-    [TestCase(10, 8 + Announcements.ReceiversOfEnds)]
+    [TestCase(1, 4 + Neighbours.Most)]
+    [TestCase(9, 4 + Neighbours.Most)]
+    [TestCase(10, 8 + Neighbours.Most)]
     public void A_broadcast_sent_more_often_than_its_limit_is_noticed(int members, int limit)
     {
         Populate(_one, members - 1);

@@ -37,7 +37,7 @@ public sealed class MemberMemoryTests
         var network = new NetworkParts(node, transport: null!, mailbox, errands);
         var detection = new DetectionParts(node, network, mailbox, errands);
         _probeOrder = detection.Order;
-        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, new Random(1)), network.Hints, detection, events);
+        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1))), detection, events);
         _rules = new MembershipRules(_table, local, _effects, _options);
     }
 

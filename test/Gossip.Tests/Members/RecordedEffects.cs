@@ -22,11 +22,9 @@ internal sealed class RecordedEffects : IMembershipEffects
         return lines;
     }
 
-    public bool GossipsNewcomer(int together) => true;
+    public bool IsFlooded { get; set; }
 
-    public void MetAnotherCluster()
-    {
-    }
+    public bool Withholds(string name, int together) => IsFlooded;
 
     public void BroadcastAlive(Member member, TaskCompletionSource? sent = null)
     {
@@ -56,8 +54,6 @@ internal sealed class RecordedEffects : IMembershipEffects
     public void Doubted(Member member) => _lines.Add($"ask whether the process of {member.Name} has ended");
 
     public void Witnessed(Member member) => _lines.Add($"believe the witnesses of the end of {member.Name}");
-
-    public void Spread(in Accusation accusation) => _lines.Add($"spread dead {accusation.Name} {accusation.Incarnation} from {accusation.Accuser}");
 
     public void SuspicionBegan(in Accusation accusation, Suspicion suspicion, Member suspect) => _lines.Add($"suspicion of {accusation.Name} began");
 

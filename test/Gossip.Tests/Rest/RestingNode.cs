@@ -59,7 +59,7 @@ internal sealed class RestingNode : IAsyncDisposable
             new AddressWatch(node, Transport, _mailbox, errands),
             _mailbox)
         {
-            Watches = new MemberWatches(node, links, pinger.Streams, new CrashCheck(node, _mailbox, pinger, links, errands), new ViewHints(node), errands),
+            Watches = new MemberWatches(node, links, pinger.Streams, new CrashCheck(node, _mailbox, pinger, links, errands), errands),
         };
         var relays = new IndirectPinger(node, pinger, NewSender(), roundTrips, errands);
         var messages = new MessageReceiver(

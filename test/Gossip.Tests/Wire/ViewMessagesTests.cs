@@ -8,25 +8,27 @@ namespace Gossip.Tests.Wire;
 public sealed class ViewMessagesTests
 {
     [Test]
-    public void A_summary_is_an_ack_whose_only_field_has_count_digest_and_name()
+    public void An_offer_is_an_ack_with_a_name_and_a_digest()
     {
         var output = new ArrayBufferWriter<byte>();
 
-        new ViewSummary(1000, 0x01020304).Write(output, "a");
+        AckMessage.WriteOffer(output, "a", 0x01020304);
 
-        Assert.That(Convert.ToHexString(output.WrittenSpan), Is.EqualTo("0281A456696577A9000003E80102030461"));
+        Assert.That(Convert.ToHexString(output.WrittenSpan), Is.EqualTo("0282A54F66666572A161A353756DCE01020304"));
         Assert.That(AckMessage.TryRead(output.WrittenMemory[1..], out AckMessage ack));
-        Assert.That(ViewSummary.TryRead(ack.View, out ViewSummary view, out ReadOnlySpan<byte> name));
-        Assert.That((view, name.ToArray()), Is.EqualTo((new ViewSummary(1000, 0x01020304), "a"u8.ToArray())));
+        Assert.That((ack.Digest, ack.OfferedBy.ToArray()), Is.EqualTo((0x01020304u, "a"u8.ToArray())));
     }
 
     [Test]
-    public void A_summary_without_a_name_or_with_too_long_a_one_is_refused([Values(0, 7, 8, 8 + 513)] int length) =>
-        Assert.That(ViewSummary.TryRead(new byte[length], out _, out _), Is.False);
+    public void A_summary_of_version_0_4_is_read_as_an_ack_without_a_digest()
+    {
+        Assert.That(AckMessage.TryRead(Convert.FromHexString("81A456696577A9000003E80102030461"), out AckMessage ack));
+        Assert.That(ack.Digest, Is.Null);
+    }
 
-    /// <summary>XXH3 of no bytes with the seed 0 is 2D06800538D394C2.</summary>
     [Test]
-    public void The_hash_of_a_member_is_the_lower_half_of_XXH3() => Assert.That(MemberHash.Of(""), Is.EqualTo(0x38D394C2));
+    public void The_hash_of_a_member_is_the_lower_half_of_XXH3() => Assert.That(
+        MemberHash.Of(MemberOf("a", incarnation: 2), salt: 7), Is.EqualTo((uint)System.IO.Hashing.XxHash3.HashToUInt64(Convert.FromHexString("000000070000000261"))));
 
     [Test]
     public async Task A_request_contains_exactly_the_members_that_were_written([Values(0, 1, 2, 1000)] int count)
@@ -65,7 +67,7 @@ public sealed class ViewMessagesTests
     {
         var incoming = new IncomingBytes(new MemoryStream(bytes), new StreamDeadline(TimeSpan.FromSeconds(10), new FakeTimeProvider()));
         using var reader = new MessageStreamReader(incoming, StreamRole.Listener, LayerSettings.Plain);
-        Assert.That(await reader.ReadTypeAsync(CancellationToken.None), Is.EqualTo(MessageType.CatchUp));
+        Assert.That(await reader.ReadTypeAsync(CancellationToken.None), Is.EqualTo(MessageType.Fetch));
         return await reader.ReadKnownHashesAsync(CancellationToken.None);
     }
 }

@@ -20,7 +20,7 @@ namespace Gossip.Simulation.Exploration.Invariants;
 /// The following are not broadcasts: a goodbye sent directly to members, before a ping; a suspicion sent to a suspect after a ping or an
 /// ack; a dead message sent after a nack. A node's own alive message is queued again without a change at most once in a probe interval,
 /// and sent to each accuser at most once in a probe timeout. What a stalled node sends is only seen when it resumes; from then on, n is
-/// the largest number ever. The news that a process has ended is also sent to some members directly, once.
+/// the largest number ever. The news that a member is alive or dead, and a suspicion of the node itself, may also be pushed to the neighbours, once.
 /// </para>
 /// </remarks>
 internal sealed class BroadcastsAreLimited : Invariant
@@ -136,7 +136,7 @@ internal sealed class BroadcastsAreLimited : Invariant
             limit += node.Options.Rules.AnswerAccusers ? sent.Accusers.Count * (1 + (int)(elapsed / node.Options.ProbeTimeout)) : 0;
         }
 
-        limit += message.Type == MessageType.Dead ? Announcements.ReceiversOfEnds : 0;
+        limit += (message.Type != MessageType.Suspect || message.From == node.Name) && node.Options.Rules.PushNews ? Neighbours.Most : 0;
 
         if (times > limit)
         {

@@ -1,7 +1,7 @@
 using System.IO.Hashing;
 using System.Text;
 
-namespace Gossip.Detection;
+namespace Gossip.Members;
 
 /// <summary>The rings in which each member watches the next one. Their order follows from the names, so it is the same at every node.</summary>
 internal static class WatchRings
@@ -18,9 +18,14 @@ internal static class WatchRings
 
     public static uint Distance(UInt128 from, UInt128 to, int ring) => unchecked((uint)(to >> (32 * ring)) - (uint)(from >> (32 * ring)));
 
-    /// <summary>Returns the next of some other members in each ring.</summary>
-    public static Member[] NextAfter(string name, Member[] others)
+    /// <summary>Returns the next of some other members in each ring, or all of them if they are no more than the rings.</summary>
+    public static Member[] NextAfter(string name, ReadOnlySpan<Member> others)
     {
+        if (others.Length <= Count)
+        {
+            return [.. others];
+        }
+
         UInt128 own = PlacesOf(name);
         var next = new Member[Count];
         Span<uint> nearest = stackalloc uint[Count];

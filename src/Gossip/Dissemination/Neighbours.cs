@@ -1,0 +1,30 @@
+using System.Runtime.InteropServices;
+using Gossip.Members;
+
+namespace Gossip.Dissemination;
+
+/// <summary>Chooses the members that news is pushed to: the next in each of the <see cref="WatchRings"/>. Every ring passes through all members.</summary>
+internal sealed class Neighbours(NodeContext node, Func<Member, bool> isForeign, Random random)
+{
+    /// <summary>The maximum number of receivers: one for each ring, and as many nodes of other implementations.</summary>
+    public const int Most = 2 * WatchRings.Count;
+
+    /// <summary>
+    /// Returns the receivers of news about a member. The rings skip nodes that would not push it on: that member, suspects, and nodes of other
+    /// implementations. A few of the latter get it in addition.
+    /// </summary>
+    public Member[] For(string subject)
+    {
+        MemberSnapshot members = node.Table.Snapshot;
+        List<Member> own = new(members.Count), foreign = [];
+        for (int i = 0; i < members.Count; i++)
+        {
+            if (members.Known(i) is { State: MemberState.Alive } member && member.Name != subject && !node.Local.Is(member.Name))
+            {
+                (isForeign(member) ? foreign : own).Add(member);
+            }
+        }
+
+        return [.. WatchRings.NextAfter(node.Local.Name, CollectionsMarshal.AsSpan(own)).Union(foreign.InRandomOrder(random).Take(WatchRings.Count))];
+    }
+}

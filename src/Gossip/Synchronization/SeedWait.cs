@@ -1,0 +1,66 @@
+using Gossip.Detection;
+using Gossip.Dissemination;
+using Gossip.Members;
+using Gossip.Scheduling;
+
+namespace Gossip.Synchronization;
+
+/// <summary>
+/// Lets a node that joins a large cluster leave its announcement to the seed, which may be collecting hundreds of them into one batch. The node
+/// waits for as long as the seed says that it collects (protocol section 10).
+/// </summary>
+internal sealed class SeedWait(NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, Errands errands)
+{
+    /// <summary>The wait ends after this many questions in any case: after about 30 s on a local network.</summary>
+    private const int MostQuestions = 20;
+
+    /// <summary>Begins to wait if this node is alone, and the answer to its join has many members. Must be called before they are merged.</summary>
+    public void Begin(NodeAddress destination, List<RemoteMember> answer)
+    {
+        if (node.Options.Rules.RepairViews && node.Table.LiveCount == 1 && node.Flood.Seed is null && answer.Count > NewsFlood.Few
+            && answer.FindIndex(member => member.State == MemberState.Alive && member.News.EndPoint.Equals(destination.EndPoint)) is >= 0 and var index)
+        {
+            Member seed = node.Flood.Seed = answer[index].News.ToMember(MemberState.Alive, node.Time);
+            news.Remove(node.Local.Name);
+            errands.Start("waiting for a seed", stopping => WaitAsync(seed, stopping));
+        }
+    }
+
+    private async Task WaitAsync(Member seed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            for (int question = 0; question < MostQuestions && await IsCollectingAsync(seed, cancellationToken); question++)
+            {
+                if (node.Local.Incarnation > 1)
+                {
+                    mailbox.Post(new MembershipCommand.Introduce(seed)); // what the join did not bring may have been lost
+                }
+            }
+        }
+        finally
+        {
+            node.Flood.Seed = null;
+        }
+    }
+
+    private async Task<bool> IsCollectingAsync(Member seed, CancellationToken cancellationToken)
+    {
+        await node.Time.DelayAsync(0.15 * node.Options.StreamTimeout, cancellationToken);
+        if (node.Flood.Seed is null || node.Table.Find(seed.Address) is not { State: MemberState.Alive })
+        {
+            return false;
+        }
+
+        // A seed that is busy may be silent once.
+        uint? digest = await pinger.CompareAsync(seed.Address, cancellationToken) is (true, var first)
+            ? first
+            : (await pinger.CompareAsync(seed.Address, cancellationToken)).Digest;
+        if (digest is not (null or ViewDifferences.Collecting) && digest != node.Table.Digest)
+        {
+            node.Differences.Ask(seed.Address, batch: digest); // its offer has not come through
+        }
+
+        return digest == ViewDifferences.Collecting;
+    }
+}
