@@ -145,6 +145,15 @@ def waves: [$results[] | select(.who == "waves")] as $runs |
       ($times | median, max | cell(null; null; 120)), (map(.cpu_until_converged_s) | median | short), (map(.peak_mb) | median, max | short),
       "\($times | map(select(is_never)) | length) of \(length)"] | line);
 
+def news:
+  "## News", "",
+  "The time until every member knows of a change. In turn, metadata changes, a member joins, and it leaves. All nodes run in one process, with real sockets",
+  "and the defaults for a LAN. The views are checked every 4 ms, for up to 120 s.",
+  heading(["", "changes", "median, ms", "longest, ms", "over a second"]),
+  (each(.n) as $n | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n) | .known_s * 1000]
+    | ["\($n) members, \(names[$who])", (length | grouped), (median | short), (max | short), (map(select(. > 1000)) | length | grouped)] | line),
+  source(cluster_versions);
+
 def joins: (["memberlist"] + with_akka) as $peers |
   "## Joins", "",
   "All nodes run in one process, with real sockets and the defaults for a LAN, and join through the first at the same time. A join that fails is tried again after 100 ms.",
@@ -210,6 +219,7 @@ elif $part == "rate-limits" then rate_limits
 elif $part == "maps" then maps
 elif $part == "dashboard" then dashboard
 elif $part == "start" then start
+elif $part == "news" then news
 elif $part == "joins" then joins
 elif $part == "rest" then rest
 elif $part == "pings" then pings

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Gossip.ClusterBench.Acks;
 using Gossip.ClusterBench.Clusters;
+using Gossip.ClusterBench.News;
 
 RootCommand root = ClusterCommand.Create("Gossip, with the LAN preset,", static () => new NodeGroup());
 root.Add(AckCommands.Load());
 root.Add(AckCommands.Node());
+root.Add(NewsCommand.Create());
 return await root.Parse(args).InvokeAsync();

@@ -24,13 +24,17 @@ type group struct {
 }
 
 func start(name string, port int) (*memberlist.Memberlist, error) {
+	return memberlist.Create(configure(name, port))
+}
+
+func configure(name string, port int) *memberlist.Config {
 	config := memberlist.DefaultLANConfig()
 	config.Name = name
 	config.BindAddr = "127.0.0.1"
 	config.BindPort = port
 	config.AdvertisePort = port
 	config.Logger = log.New(io.Discard, "", 0)
-	return memberlist.Create(config)
+	return config
 }
 
 func (g *group) start(count, basePort int) error {

@@ -16,6 +16,10 @@ func main() {
 		exitOn(beNode())
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "news" {
+		news(os.Args[2:])
+		return
+	}
 	if len(os.Args) > 1 && os.Args[1] == "micro" {
 		testing.Init()
 		exitOn(flag.CommandLine.Parse(os.Args[2:])) // such as -test.benchtime
