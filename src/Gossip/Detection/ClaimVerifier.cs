@@ -22,6 +22,8 @@ internal sealed class ClaimVerifier(NodeContext node, MembershipMailbox mailbox,
     /// <returns>Whether there was room for one more.</returns>
     public bool TryVerify(Member holder, Member claimant)
     {
+        node.Flood.Add(together: _open); // members that restart together are a flood before the first of them has moved
+
         // After a mass restart there is a claim to every name. Beyond its checks, a late node spends one ping on new ones, and none on stale ones.
         bool thoroughly = node.Local.Is(holder.Name) || (!node.IsOverloaded && node.Lateness.TryCheck());
         if (_open == Maximum || (!thoroughly && claimant.Incarnation <= holder.Incarnation))

@@ -20,6 +20,7 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
     private readonly List<(NodeAddress Receiver, byte ProtocolMaximum, byte[] Message)> _direct = [];
 
     private readonly List<(string Subject, byte[] Message)> _pushed = [];
+    private Member? _lastOwn;
 
     public void Alive(Member member, TaskCompletionSource? sent)
     {
@@ -30,7 +31,10 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
             return;
         }
 
-        Announce(member.Name, Write(member), pushes: node.Options.GossipInterval > TimeSpan.Zero, sent);
+        // A refutation that is repeated is no news.
+        bool isRepeated = ReferenceEquals(member, _lastOwn);
+        _lastOwn = node.Local.Is(member.Name) ? member : _lastOwn;
+        Announce(member.Name, Write(member), pushes: !isRepeated && node.Options.GossipInterval > TimeSpan.Zero, sent);
     }
 
     public void Accused(in Accusation accusation, bool dead)

@@ -19,7 +19,7 @@ public sealed class MuteMemberTests
     [Category("Long")]
     public void Running_members_fail_when_refutations_travel_only_by_gossip()
     {
-        ProtocolRules gossipOnly = ProtocolRules.All with { AnswerAccusers = false, AskSuspects = false };
+        ProtocolRules gossipOnly = ProtocolRules.All with { AnswerAccusers = false, AskSuspects = false, PushNews = false, RepairViews = false };
 
         Assert.That(Enumerable.Range(1, 2_000).Any(seed => WronglyGivenUp(seed, gossipOnly).Length > 0));
     }

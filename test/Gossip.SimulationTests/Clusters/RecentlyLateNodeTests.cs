@@ -1,3 +1,4 @@
+using Gossip.Members;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 
@@ -46,10 +47,13 @@ public sealed class RecentlyLateNodeTests
     [Category("Long")]
     public void Nodes_that_were_late_follow_a_mass_restart_at_a_much_lower_rate()
     {
-        (long late, long onTime) = (RestartHalfElsewhere(wasLate: true), RestartHalfElsewhere(wasLate: false));
+        ProtocolRules oneByOne = ProtocolRules.All with { PushNews = false, RepairViews = false };
+        (long late, long onTime) = (RestartHalfElsewhere(wasLate: true, oneByOne), RestartHalfElsewhere(wasLate: false, oneByOne));
+        long[] inBatches = [RestartHalfElsewhere(wasLate: true, ProtocolRules.All), RestartHalfElsewhere(wasLate: false, ProtocolRules.All)];
 
-        TestContext.Out.WriteLine($"seed {Seed}: {late} against {onTime}");
+        TestContext.Out.WriteLine($"seed {Seed}: {late} against {onTime}; in batches {inBatches[0]} and {inBatches[1]}");
         Assert.That(late, Is.LessThan(onTime * 2 / 3));
+        Assert.That(inBatches, Has.All.LessThan(late), "batches cost still less, late or not");
     }
 
     [Test]
@@ -67,9 +71,9 @@ public sealed class RecentlyLateNodeTests
     }
 
     /// <returns>The number of packets in the first four seconds. All must know the new addresses after 30 more.</returns>
-    private static long RestartHalfElsewhere(bool wasLate)
+    private static long RestartHalfElsewhere(bool wasLate, ProtocolRules rules)
     {
-        using VirtualCluster cluster = Start(80, wasLate);
+        using VirtualCluster cluster = Start(80, wasLate, rules);
         long before = cluster.Network.Statistics.PacketsSent;
         VirtualNode[] gone = [.. cluster.Nodes.TakeLast(40)];
         Array.ForEach(gone, node => node.Crash());
@@ -84,9 +88,9 @@ public sealed class RecentlyLateNodeTests
         return packets;
     }
 
-    private static VirtualCluster Start(int count, bool wasLate)
+    private static VirtualCluster Start(int count, bool wasLate, ProtocolRules? rules = null)
     {
-        var cluster = VirtualCluster.Start(count, Seed);
+        var cluster = VirtualCluster.Start(count, Seed, GossipOptions.Lan() with { Rules = rules ?? ProtocolRules.All });
         cluster.Advance(TimeSpan.FromSeconds(5));
         if (wasLate)
         {
