@@ -50,6 +50,16 @@ public sealed class CronDialectTests
     public void What_cannot_be_kept_is_refused_with_the_cure(string cron, string cure) =>
         Assert.That(() => FirstDueTimes(cron), Throws.ArgumentException.With.Message.Contains(cure));
 
+    [TestCase("0 0 9 ? * MON/2", "0 0 9 ? * MON,WED,FRI")]
+    [TestCase("0 0 9 ? * 1,mon-fri/3 *", "0 0 9 ? * SUN,MON,THU *")]
+    [TestCase("0 0 9 1 JAN/3 ?", "0 0 9 1 JAN,APR,JUL,OCT ?")]
+    public void A_step_after_a_name_keeps_its_meaning_and_a_warning_gives_the_cure(string cron, string cure)
+    {
+        Assert.That(Schedule.Parse("Report", cron, "UTC").Doubt, Does.Contain($"read as '{cure}'"));
+        Assert.That(Schedule.Parse("Report", cure, "UTC").Doubt, Is.Null);
+        Assert.That(FirstDueTimes(cron, count: 9), Is.EqualTo(FirstDueTimes(cure, count: 9)));
+    }
+
     private static string FirstDueTimes(string cron, int count = 3)
     {
         var schedule = Schedule.Parse("Report", cron, "UTC");

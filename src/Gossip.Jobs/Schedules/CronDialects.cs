@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Cronos;
 
@@ -29,14 +30,29 @@ internal static partial class CronDialects
         };
     }
 
-    /// <summary>
-    /// Five fields that name a day of the month and a weekday need both here, and either in crontab. Programs rely on that, so it cannot be refused.
-    /// </summary>
-    /// <returns>A warning with an expression for each meaning; <see langword="null"/> for any other expression.</returns>
-    public static string? FindDoubt(string text) => text.Split(' ') is [var minute, var hour, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday]
-        ? $"'{text}' is due only on days that match both the day of the month and the weekday. For days that match either, as in crontab, write "
-            + $"'{minute} {hour} {day} {month} *; {minute} {hour} * {month} {weekday}'. To keep it without this warning, write '0 {text}'."
-        : null;
+    /// <summary>Finds what schedulers read differently, and earlier versions have accepted. Programs rely on its meaning, so it cannot be refused.</summary>
+    /// <returns>A warning with the cure; <see langword="null"/> for any other expression.</returns>
+    public static string? FindDoubt(string text) => text.Split(' ') switch
+    {
+        [var minute, var hour, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday] =>
+            $"'{text}' is due only on days that match both the day of the month and the weekday. For days that match either, as in crontab, write "
+            + $"'{minute} {hour} {day} {month} *; {minute} {hour} * {month} {weekday}'. To keep it without this warning, write '0 {text}'.",
+        ([_, _, _, "?", _, _, ..] or [_, _, _, _, _, "?", ..]) and [not ['c', ..], ..] and var fields when fields[4..6].Any(StepAfterName().IsMatch) =>
+            $"'{text}' has a step after a name, and is read as '{string.Join(' ', WithoutSteps(fields))}'. Write that to keep it without this warning. Quartz 3 reads "
+            + "MON/2 as every second Monday, and ignores other steps after names. For that meaning, leave the step out, and check the week in the job.",
+        _ => null,
+    };
+
+    /// <summary>Lists the months and weekdays that steps after names stand for.</summary>
+    private static IEnumerable<string> WithoutSteps(string[] fields) => fields.Select((field, index) => !StepAfterName().IsMatch(field) ? field
+        : index == 4 ? NamesOf($"0 0 0 1 {field} ?", "MMM")
+        : NamesOf(string.Join(' ', ["0 0 0 * *", .. fields[5..]]), "ddd"));
+
+    private static string NamesOf(string expression, string format)
+    {
+        var sunday = new DateTime(2023, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+        return string.Join(',', Parse(expression).GetOccurrences(sunday, sunday.AddYears(1)).Select(day => day.ToString(format, CultureInfo.InvariantCulture).ToUpperInvariant()).Distinct());
+    }
 
     /// <summary>Quartz and Spring both have this form with a '?', and number the weekdays differently.</summary>
     private static CronExpression ReadWithSeconds(string[] fields)
@@ -84,4 +100,7 @@ internal static partial class CronDialects
 
     [GeneratedRegex("(?<=^|,)([A-Za-z]{3}|[0-6])/")]
     private static partial Regex StepWithoutRange();
+
+    [GeneratedRegex("[A-Za-z]{3}/")]
+    private static partial Regex StepAfterName();
 }

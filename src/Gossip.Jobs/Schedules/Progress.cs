@@ -9,7 +9,8 @@ namespace Gossip.Jobs.Schedules;
 /// <param name="Reached">Due times up to this moment have begun, or were skipped.</param>
 /// <param name="LastRun">The latest run.</param>
 /// <param name="Repeats">How often the due time of the latest run has begun again.</param>
-internal sealed record Progress(string Schedule, DateTimeOffset Reached, JobRun? LastRun, int Repeats = 0);
+/// <param name="Changed">When this schedule has replaced another, if that is known.</param>
+internal sealed record Progress(string Schedule, DateTimeOffset Reached, JobRun? LastRun, int Repeats = 0, DateTimeOffset? Changed = null);
 
 /// <summary>Shares the progress of a job, as JSON in a replicated map. Texts do not depend on the application's serializer.</summary>
 internal sealed partial class SharedProgress(Messenger messenger, string job)

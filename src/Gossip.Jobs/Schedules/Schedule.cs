@@ -37,6 +37,19 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
         }
     }
 
+    /// <summary>Reads the <see cref="Text"/> of another instance; <see langword="null"/> if this one does not understand it.</summary>
+    public static Schedule? FromText(string? text)
+    {
+        try
+        {
+            return text?.Split(" (", 2) is [var cron, [.. var zone, ')']] ? Parse(job: "", cron, zone) : null;
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns the first due time after a moment, with the offset of the zone.</summary>
     public DateTimeOffset After(DateTimeOffset moment) => expressions.Min(expression => expression.GetNextOccurrence(moment, zone)) ?? DateTimeOffset.MaxValue;
 

@@ -94,11 +94,42 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
 
         if (progress?.Schedule != schedule.Text)
         {
-            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0);
+            if (progress is not null)
+            {
+                ReportLeftOut(progress, now);
+            }
+
+            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0, now);
             await _shared.WriteAsync(progress);
         }
 
         return progress;
+    }
+
+    /// <summary>
+    /// A change of the schedule runs nothing late, because the former one may have done that day's work. It reports what either schedule has had due since
+    /// the last run, and what the new one had due while this instance waited for the job.
+    /// </summary>
+    private void ReportLeftOut(Progress former, DateTimeOffset now)
+    {
+        DateTimeOffset waiting = former.Changed > _starts.Own ? former.Changed.Value : _starts.Own;
+        var before = Schedule.FromText(former.Schedule);
+        DateTimeOffset first = schedule.After(waiting < former.Reached ? waiting : former.Reached);
+        while (first <= former.Reached && before?.After(first.AddSeconds(-1)) == first)
+        {
+            first = schedule.After(first); // the former schedule has had that time too
+        }
+
+        Report(schedule, first);
+        Report(before, before?.After(former.Reached));
+
+        void Report(Schedule? of, DateTimeOffset? due)
+        {
+            if (due <= now)
+            {
+                context.Log.LeftOutInChange(context.Name, of!.Text, due.Value, schedule.After(now));
+            }
+        }
     }
 
     /// <summary>Claims the latest run again, if it did not finish and the options allow it.</summary>

@@ -14,7 +14,7 @@ internal sealed class Starts(JobContext context)
     private readonly string _prefix = $"{context.Name}\0";
     private readonly long _started = context.Time.GetTimestamp();
 
-    private DateTimeOffset Own => context.Time.GetUtcNow() - context.Time.GetElapsedTime(_started);
+    public DateTimeOffset Own => context.Time.GetUtcNow() - context.Time.GetElapsedTime(_started);
 
     public ValueTask AnnounceAsync() => _map.SetOwnedAsync(_prefix + context.Messenger.NodeName, Own.ToString("O", CultureInfo.InvariantCulture));
 

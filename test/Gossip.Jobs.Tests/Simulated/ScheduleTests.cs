@@ -192,6 +192,22 @@ public sealed class ScheduleTests
         Assert.That(application.Minutes, Is.EqualTo(new[] { 1, 4 }));
     }
 
+    [TestCase("50 * * * *", "2 * * * *", 1)]
+    [TestCase("2 * * * *", "1 * * * *", 1)]
+    [TestCase("1 * * * *", "1,4 * * * *", 0)]
+    public void A_due_time_that_a_change_of_the_schedule_leaves_out_is_logged(string before, string after, int warnings)
+    {
+        using var application = new Application(services => services.AddScheduledJob<Report>(before));
+        Instance old = application.With(instances: 1).Holder;
+        application.Start(otherJobs: services => services.AddScheduledJob<Report>(after));
+        application.AdvanceTo(3, 0);
+
+        old.Stop();
+        application.AdvanceTo(5, 0);
+
+        Assert.That(application.Logged(315), Has.Exactly(warnings).Items.And.All.Contains($"'{after} (UTC)' from").And.All.Contains($":0{after[0]}:00"));
+    }
+
     [TestCase("30 2 * * *", "2030-03-31T00:10Z", "03:00+02:00", TestName = "A_time_that_spring_leaves_out_runs_when_the_clocks_change")]
     [TestCase("30 2 * * *", "2030-10-26T23:50Z", "02:30+02:00", TestName = "A_time_that_autumn_repeats_runs_once")]
     [TestCase("*/30 * * * *", "2030-10-26T23:50Z", "02:00+02:00 02:30+02:00 02:00+01:00 02:30+01:00", TestName = "An_interval_continues_evenly_in_autumn")]
