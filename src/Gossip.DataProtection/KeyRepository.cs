@@ -153,22 +153,29 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
     /// <returns>Whether it is.</returns>
     private bool Save()
     {
+        // Keys wait for all revocations, so that a crash leaves no revoked key valid. Otherwise one failure does not hold up the rest.
+        _unstored.RemoveAll(element => _deleted.Contains(element.Subject));
+        _unstored.RemoveAll(element => !element.IsKey && Try(() => folder.StoreUnlessPresent(element)));
+        if (_unstored.TrueForAll(element => element.IsKey))
+        {
+            _unstored.RemoveAll(element => Try(() => folder.StoreUnlessPresent(element)));
+        }
+
+        bool areDeleted = _deleted.Count == 0;
+        if (!areDeleted)
+        {
+            Try(() => areDeleted = _deleted.Except(folder.GetDeletions()).ToList().FindAll(subject => !Try(() => folder.StoreDeletion(subject))) is [] && folder.Delete(IsDeleted));
+        }
+
+        return areDeleted && _unstored.Count == 0;
+    }
+
+    private bool Try(Action change)
+    {
         try
         {
-            // Revocations first, so that a crash leaves no revoked key valid.
-            _unstored.RemoveAll(element => _deleted.Contains(element.Subject));
-            foreach (KeyElement element in _unstored.OrderBy(element => element.IsKey).ToArray())
-            {
-                folder.StoreUnlessPresent(element);
-                _unstored.Remove(element);
-            }
-
-            foreach (string subject in _deleted.Except(folder.GetDeletions()))
-            {
-                folder.StoreDeletion(subject);
-            }
-
-            return _deleted.Count == 0 || folder.Delete(IsDeleted);
+            change();
+            return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

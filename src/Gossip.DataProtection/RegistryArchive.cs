@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml;
@@ -43,13 +44,29 @@ internal sealed class RegistryArchive(RegistryStorage storage, KeyLog log) : IKe
         if (all.Count > 0 && !(read is [var only] && only.Document.HasPrimaryKey && all.Except(only.Keys).Count == 0))
         {
             _known.Add(await storage.AddAsync(Encoding.UTF8.GetBytes(new KeyMessage(Application: null, all).ToText()), cancellationToken).ConfigureAwait(false));
-            foreach ((RegistryDocument document, _) in read)
-            {
-                await storage.RemoveAsync(document, cancellationToken).ConfigureAwait(false);
-            }
+            await RemoveAsync(read.Select(each => each.Document), cancellationToken).ConfigureAwait(false);
         }
 
         _primary = primary;
+    }
+
+    /// <summary>A document that cannot be removed fails the comparison only after the others are gone. Otherwise each try would leave one more.</summary>
+    private async Task RemoveAsync(IEnumerable<RegistryDocument> documents, CancellationToken cancellationToken)
+    {
+        ExceptionDispatchInfo? first = null;
+        foreach (RegistryDocument document in documents)
+        {
+            try
+            {
+                await storage.RemoveAsync(document, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception exception) when (exception is not (TimeoutException or OperationCanceledException))
+            {
+                first ??= ExceptionDispatchInfo.Capture(exception);
+            }
+        }
+
+        first?.Throw();
     }
 
     /// <summary>A fault is logged at the start. Later, another instance may just be ahead in a rotation.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Xml.Linq;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection.Repositories;
@@ -40,7 +41,7 @@ internal sealed class RepositoryArchive : IKeyArchive
             if (IsDue && await _request.AskAllAsync("", cancellationToken)
                 .AllAsync(answer => answer.Member.Name == _messenger.NodeName || answer is { IsAnswered: true, Value: not Writing }, cancellationToken).ConfigureAwait(false))
             {
-                await Task.Run(() => Array.ForEach(FindMissing(merge), missing => _store.StoreElement(new XElement(missing.Xml), missing.Name)), cancellationToken).ConfigureAwait(false);
+                await Task.Run(() => Store(FindMissing(merge)), cancellationToken).ConfigureAwait(false);
                 IsDue = false;
             }
         }
@@ -50,10 +51,31 @@ internal sealed class RepositoryArchive : IKeyArchive
         }
     }
 
-    /// <summary>Revocations come first, so that no revoked key is valid in between.</summary>
+    /// <summary>An element that the store refuses does not stop the others. But keys wait for all revocations, so that no revoked key is valid in between.</summary>
+    private void Store(KeyElement[] missing)
+    {
+        foreach (IGrouping<bool, KeyElement> kind in missing.GroupBy(element => element.IsKey).OrderBy(kind => kind.Key))
+        {
+            ExceptionDispatchInfo? first = null;
+            foreach (KeyElement element in kind)
+            {
+                try
+                {
+                    _store.StoreElement(new XElement(element.Xml), element.Name);
+                }
+                catch (Exception exception)
+                {
+                    first ??= ExceptionDispatchInfo.Capture(exception);
+                }
+            }
+
+            first?.Throw();
+        }
+    }
+
     private KeyElement[] FindMissing(Func<KeySet, KeySet> merge)
     {
         var stored = new KeySet([.. _store.GetAllElements().Select(KeyElement.From).OfType<KeyElement>().DistinctBy(element => element.Name)], []);
-        return [.. merge(stored).Except(stored).Elements.OrderBy(element => element.IsKey)];
+        return [.. merge(stored).Except(stored).Elements];
     }
 }

@@ -12,6 +12,7 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
     private readonly RegistryCalls _calls = new(time);
     private readonly LeftOvers _leftOvers = new(time);
     private int _rounds;
+    private int _failedRemovals;
     private bool _isFailing;
 
     /// <summary>The number of rounds that have ended.</summary>
@@ -79,12 +80,28 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
             report.Reach(wasCutOff && IsCutOff(cluster), view.Unreached(cluster), () => view.Explain(cluster));
         }
 
-        foreach (Sighting expired in sightings.All.Where(other => other.IsExpired).Take(MostDeletionsPerRound))
+        report.Ended(failure ?? await RemoveExpiredAsync(sightings, stopping), isNeeded: !sightings.IsComplete);
+    }
+
+    /// <summary>An entry that cannot be removed is tried again, and does not keep others from their turn.</summary>
+    /// <returns>The first failure.</returns>
+    private async Task<Exception?> RemoveExpiredAsync(Sightings sightings, CancellationToken stopping)
+    {
+        (Exception? first, long began) = (null, time.GetTimestamp());
+        Sighting[] expired = [.. sightings.All.Where(other => other.IsExpired)];
+        foreach (Sighting other in expired.Concat(expired).Skip(_failedRemovals % Math.Max(expired.Length, 1)).Take(Math.Min(expired.Length, MostDeletionsPerRound)))
         {
-            failure ??= await _calls.TryAsync(token => store.RemoveAsync(expired.Row.Id, token), stopping);
+            if (await _calls.TryAsync(token => store.RemoveAsync(other.Row.Id, token), stopping) is { } failure)
+            {
+                (first, _failedRemovals) = (first ?? failure, (_failedRemovals + 1) % expired.Length);
+                if (time.GetElapsedTime(began) >= Sightings.Interval)
+                {
+                    break; // the renewal is due
+                }
+            }
         }
 
-        report.Ended(failure, isNeeded: !sightings.IsComplete);
+        return first;
     }
 
     private bool IsCutOff(Cluster cluster) => cluster.LocalMember.State != MemberState.Left && (cluster.Members.Count == 1 || !view.IsAdmitted(cluster));

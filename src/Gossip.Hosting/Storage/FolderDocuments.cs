@@ -23,14 +23,15 @@ internal sealed class FolderDocuments(string folder) : IDocumentStore
             try
             {
                 List<(string, byte[])> documents = [];
+                List<UnauthorizedAccessException> refusals = [];
                 foreach (FileInfo file in Directory.CreateDirectory(folder).EnumerateFiles($"{prefix}*{Extension}").Take(IDocumentStore.MaximumDocuments))
                 {
                     // Opening a pipe, which has no length, or a link to one would block.
                     bool isPlain = file is { Length: > 0 and <= IDocumentStore.MaximumLength, LinkTarget: null };
-                    documents.Add((file.Name[prefix.Length..^Extension.Length], isPlain ? await File.ReadAllBytesAsync(file.FullName, cancellationToken) : []));
+                    documents.Add((file.Name[prefix.Length..^Extension.Length], isPlain ? await ReadAsync(file, refusals, cancellationToken) : []));
                 }
 
-                return documents;
+                return refusals.Count > 0 && refusals.Count == documents.Count ? throw refusals[0] : documents;
             }
             catch (FileNotFoundException) when (repeats < MostRepeats)
             {
@@ -66,6 +67,20 @@ internal sealed class FolderDocuments(string folder) : IDocumentStore
     {
         File.Delete(PathOf(scope, id));
         return Task.CompletedTask;
+    }
+
+    /// <summary>A file of another user counts as a document that does not open, so that the rest are still read.</summary>
+    private static async Task<byte[]> ReadAsync(FileInfo file, List<UnauthorizedAccessException> refusals, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await File.ReadAllBytesAsync(file.FullName, cancellationToken);
+        }
+        catch (UnauthorizedAccessException refusal)
+        {
+            refusals.Add(refusal);
+            return [];
+        }
     }
 
     private string PathOf(string scope, string id) => $"{PathOf(scope)}-{id}{Extension}";
