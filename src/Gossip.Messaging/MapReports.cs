@@ -32,7 +32,7 @@ internal static class MapReports
         writer.WriteArrayHeader(maps.Count);
         foreach (MapStatistics map in maps)
         {
-            writer.WriteArrayHeader(Fields + 2);
+            writer.WriteArrayHeader(Fields + 3);
             writer.Write(map.Name);
             writer.Write(map.Entries);
             writer.Write(map.Bytes);
@@ -41,6 +41,7 @@ internal static class MapReports
             writer.Write(map.Expired);
             writer.Write(map.BehindReason);
             writer.Write(map.RefusedWrites);
+            writer.Write(map.SaveWarning);
         }
 
         writer.Flush();
@@ -86,6 +87,9 @@ internal static class MapReports
                             break;
                         case MessagePackType.Integer when field == Fields + 1:
                             maps[^1] = maps[^1] with { RefusedWrites = reader.ReadInt64() };
+                            break;
+                        case MessagePackType.String when field == Fields + 2:
+                            maps[^1] = maps[^1] with { SaveWarning = Shorten(reader.ReadString()!) };
                             break;
                         case MessagePackType.Array or MessagePackType.Map:
                             return null; // skipping nested values would recurse as deep as the sender likes

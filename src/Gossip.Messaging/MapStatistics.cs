@@ -26,4 +26,10 @@ public sealed record MapStatistics
 
     /// <summary>The number of calls of <see cref="ReplicatedMap{T}.ReportRefusedWrite"/> on this member.</summary>
     public long RefusedWrites { get; init; }
+
+    /// <summary>
+    /// Why a stop of all members may lose the entries despite <see cref="ReplicatedMapOptions.SaveOnlyAtStop"/>, as sentences for people: the folder is too
+    /// small, too slow, or cannot be written. Otherwise <see langword="null"/>.
+    /// </summary>
+    public string? SaveWarning { get; init; }
 }

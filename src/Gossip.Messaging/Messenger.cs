@@ -178,7 +178,7 @@ public sealed partial class Messenger : IAsyncDisposable
     }
 
     /// <summary>
-    /// Refuses further work, waits like <see cref="FlushAsync"/>, and closes all connections, which takes at most 2 seconds more. Subscriptions end,
+    /// Refuses further work, waits like <see cref="FlushAsync"/>, saves maps that have a file, and closes all connections, which takes at most 2 seconds more. Subscriptions end,
     /// and requests fail. May be called any number of times.
     /// </summary>
     /// <returns>A task that completes when everything has ended.</returns>
@@ -189,6 +189,9 @@ public sealed partial class Messenger : IAsyncDisposable
 
     /// <summary>Why a map will never be served, if one has too little memory for what the others have.</summary>
     internal string? Withdrawal => _parts.Maps.Replicas.Select(map => map.Withdrawal).FirstOrDefault(reason => reason is not null);
+
+    /// <inheritdoc cref="MessengerParts.HasFailedToSave"/>
+    internal bool HasFailedToSave => _parts.HasFailedToSave;
 
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());
 

@@ -45,6 +45,7 @@ internal sealed class MessengerParts
             Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.Doubt),
             WaitUntilLinkedAsync = LinkedAsync,
             UsesFiles = Context.Options.UsesFiles,
+            StartAside = (name, run) => context.Errands.Start(name, stopping => context.Host.RunAsideAsync(() => run(stopping))),
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)
@@ -93,6 +94,9 @@ internal sealed class MessengerParts
         MessengerState.Ready => Maps.Replicas.Select(map => map.WaitReason is { } reason ? $"The map '{map.Name}' is not served. {reason}" : null).FirstOrDefault(text => text is not null),
         _ => "The messenger is stopping.",
     };
+
+    /// <summary>Whether a map was to be saved at the stop, and is not.</summary>
+    public bool HasFailedToSave { get; private set; }
 
     /// <summary>Whether the application has published or written something that others should have.</summary>
     private bool HasAccepted => Topics.PublishedCount > 0 || Maps.Replicas.Any(map => map.HasWritten);
@@ -158,6 +162,7 @@ internal sealed class MessengerParts
             Context.Log.StoppedUndelivered(failure.Message);
         }
 
+        HasFailedToSave = !await Maps.FinishSavingAsync();
         await Context.Host.RunAsync(() => Mesh.CloseAsync(TimeToClose));
         End();
         TimeSpan timeout = Context.NodeOptions.Limits.LeaveTimeout;
@@ -214,6 +219,7 @@ internal sealed class MessengerParts
         Life.MoveTo(MessengerState.Draining);
         _leases.Drain();
         Shards.Retire();
+        Maps.Drain();
     }
 
     /// <summary>Ends all subscriptions, watches and requests.</summary>

@@ -49,7 +49,7 @@ public sealed class ReplicatedMapOptions
     /// file for each member and map. It is written at most every 10 seconds, and when the messenger is disposed.
     /// </summary>
     /// <remarks>
-    /// A damaged file is renamed to end in <c>.corrupt</c>. This is logged, and the map starts without it. If the file may not be read, it is not
+    /// A damaged file is renamed to end in <c>.corrupt</c>. This is logged, and the map starts without it. While the file cannot be read, it is not
     /// written either.
     /// </remarks>
     public string? File { get; set; }
@@ -57,9 +57,22 @@ public sealed class ReplicatedMapOptions
     /// <summary>
     /// Whether the <see cref="File"/> is written only when the messenger is disposed, for a map that is large or changes all the time. Default: no. The
     /// file is deleted once the map is served, or within 10 seconds of a later opening, so a crash brings no old entries back. With
-    /// <see cref="ConfirmWrites"/>, only the members that stop last write it. On Unix, only its owner can read it, unless it is encrypted.
+    /// <see cref="ConfirmWrites"/>, it is written as soon as all members are stopping, and later writes go to journals beside it.
+    /// On Unix, only its owner can read it, unless it is encrypted.
     /// </summary>
     public bool SaveOnlyAtStop { get; set; }
+
+    /// <summary>
+    /// The path that the <see cref="File"/> had before. Default: none. A file there is loaded once and deleted. Only for a map with
+    /// <see cref="SaveOnlyAtStop"/> and <see cref="ConfirmWrites"/>, and for a file of version 0.4 or earlier.
+    /// </summary>
+    public string? FormerFile { get; set; }
+
+    /// <summary>
+    /// How long the platform waits for a stopping process before it kills it, above zero. Default: 10 seconds, as Docker does. With <see cref="SaveOnlyAtStop"/>
+    /// and <see cref="ConfirmWrites"/>, a folder that would need longer is reported in <see cref="MapStatistics.SaveWarning"/>. It does not end a save.
+    /// </summary>
+    public TimeSpan SaveTime { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The keys for the <see cref="File"/>. The primary one encrypts it. Default: none. A file that none of them opens is set aside as a damaged one is, and so
@@ -85,6 +98,8 @@ public sealed class ReplicatedMapOptions
         Require(CatchUpTimeout > TimeSpan.Zero && CatchUpTimeout <= TimeSpan.FromHours(1), nameof(CatchUpTimeout), "above zero and at most an hour");
         Require(Enum.IsDefined(Scope), nameof(Scope), "Cluster or Application");
         Require(File is null || !string.IsNullOrWhiteSpace(File), nameof(File), "a path, or null");
+        Require(FormerFile is null || !string.IsNullOrWhiteSpace(FormerFile), nameof(FormerFile), "a path, or null");
+        Require(SaveTime > TimeSpan.Zero, nameof(SaveTime), "above zero");
     }
 
     internal ReplicatedMapOptions Copy() => (ReplicatedMapOptions)MemberwiseClone();

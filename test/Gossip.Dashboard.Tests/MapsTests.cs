@@ -26,6 +26,19 @@ internal sealed class MapsTests
 
     [Test]
     [Category("Long")]
+    public async Task The_page_warns_of_a_folder_that_cannot_take_the_entries()
+    {
+        await using Site site = await Site.StartAsync(new MadeUpNode(1) { MapsOf = _ => [new MapStatistics { Name = "carts", SaveWarning = "Make <b>room." }] }, isReal: true);
+        await using Chromium browser = await Chromium.StartAsync();
+        await browser.OpenAsync(site.Address);
+
+        await browser.WaitUntilAsync("document.querySelectorAll('#shared:not([hidden]) #copies tr').length === 1", Patience.Limit);
+
+        Assert.That(await browser.EvaluateAsync("document.querySelector('#copies td:last-child').textContent"), Is.EqualTo("at riskMake <b>room."));
+    }
+
+    [Test]
+    [Category("Long")]
     public async Task The_page_shows_each_copy_and_first_the_one_that_is_behind()
     {
         await using Site site = await Site.StartAsync(Node, isReal: true);

@@ -102,6 +102,7 @@ internal static class PageJson
             json.WriteNumber("refused", map.RefusedWrites);
             json.WriteBoolean("behind", map.IsBehind);
             json.WriteString("reason", map.BehindReason);
+            json.WriteString("warning", map.SaveWarning);
             json.WriteEndObject();
         }
 

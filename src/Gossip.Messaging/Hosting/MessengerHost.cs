@@ -89,6 +89,10 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
         if (_messenger.IsValueCreated)
         {
             await _messenger.Value.DisposeAsync();
+            if (_messenger.Value.HasFailedToSave && Environment.ExitCode == 0)
+            {
+                Environment.ExitCode = 1;
+            }
         }
     }
 

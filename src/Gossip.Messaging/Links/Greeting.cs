@@ -15,7 +15,7 @@ namespace Gossip.Messaging.Links;
 /// <param name="Application">Its <see cref="MessengerOptions.Application"/>.</param>
 internal sealed record Greeting(ulong Instance, Abilities Abilities, TimeSpan Age, string Application)
 {
-    public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications | Abilities.Expiry | Abilities.Leases | Abilities.Streams;
+    public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications | Abilities.Expiry | Abilities.Leases | Abilities.Streams | Abilities.Saving;
 
     /// <summary>Peers refuse any other number, so it never changes.</summary>
     private const byte Version = 3;
@@ -92,4 +92,7 @@ internal enum Abilities : ulong
 
     /// <summary>Its node accepts streams beside the link.</summary>
     Streams = 16,
+
+    /// <summary>It reads <see cref="Maps.MapMessage.Saving"/>.</summary>
+    Saving = 32,
 }

@@ -17,6 +17,8 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
     private readonly Lock _gate = new();
     private readonly (long Next, long LeftOut)[] _causes = new (long, long)[5];
 
+    public ILogger Logger { get; } = logger;
+
     /// <summary>An entry from another member was dropped.</summary>
     public void EntryRefused(string map, string member, MapRefusal reason)
     {

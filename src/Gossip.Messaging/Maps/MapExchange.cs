@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Saving;
 using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 
@@ -49,6 +50,9 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
+
+    /// <summary>Starts a loop that may block. Needed for maps with confirmed writes.</summary>
+    public Action<string, Func<CancellationToken, Task>> StartAside { get; init; } = (_, _) => { };
 
     public IEnumerable<MapReplica> Replicas => Volatile.Read(ref _maps).Select(entry => entry.Replica);
 
@@ -176,14 +180,34 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
             while (true)
             {
                 Save();
-                bool isExpected = Array.Exists(Volatile.Read(ref _maps), entry => entry is { File.IsExpected: true, Replica.Options: { SaveOnlyAtStop: true, ConfirmWrites: true } });
-                await timeProvider.DelayAsync(isExpected ? TickInterval : SaveInterval, cancellationToken);
+                await timeProvider.DelayAsync(SaveInterval, cancellationToken);
             }
         }
         finally
         {
             Save(isLast: true);
         }
+    }
+
+    /// <summary>This member has begun to stop. If all have, the maps are saved.</summary>
+    public void Drain()
+    {
+        foreach (MapReplica replica in Replicas.Where(replica => replica.IsSavedTogether))
+        {
+            replica.ChangeSaving(state => state.MoveTo(SaveStage.Stopping));
+        }
+    }
+
+    /// <inheritdoc cref="MapSaver.FinishAsync"/>
+    public async Task<bool> FinishSavingAsync()
+    {
+        bool areSaved = true;
+        foreach (MapSaver saver in _maps.Select(entry => entry.Saver).OfType<MapSaver>())
+        {
+            areSaved &= await saver.FinishAsync();
+        }
+
+        return areSaved;
     }
 
     /// <summary>Ends all watches. Later writes fail.</summary>
@@ -207,8 +231,12 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         Quorum? quorum = options.ConfirmWrites
             ? new Quorum(Leases!, $"the map '{name}'", options.Scope, sharesData: true) { Capacity = options.MaximumMemory ?? 0 }
             : null;
-        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options.Copy()) { StartTicks = _needsTicks.Set }, quorum);
-        var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, Load(replica, options.File));
+        options = options.Copy();
+        options.File = UsesFiles ? options.File : null;
+        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set }, quorum);
+        MapSaver? saver = replica.IsSavedTogether ? new MapSaver(replica, timeProvider, new SaveLog(diagnostics.Logger, replica)) : null;
+        MapFile? file = saver is null && options.File is { } path ? Load(replica, new MapFile(path, name, _clock, options.FileKeyring)) : null;
+        var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file, saver);
         quorum?.Open();
         _mapsByName[name] = entry;
         Connection[] connections;
@@ -224,35 +252,37 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
             replica.Ask(connection);
         }
 
+        if (saver is not null)
+        {
+            StartAside("saving a map", saver.RunAsync);
+            StartAside("checking the folder of a map", saver.CheckFolderAsync);
+        }
+
         Opened(replica);
         return entry;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a file, the map starts.")]
-    private MapFile? Load(MapReplica replica, string? path)
+    private MapFile Load(MapReplica replica, MapFile file)
     {
-        if (path is null || !UsesFiles)
-        {
-            return null;
-        }
-
-        var file = new MapFile(path, replica.Name, _clock, replica.Options.FileKeyring);
         try
         {
             if (file.Read() is { } image)
             {
-                replica.Load(image);
+                replica.Load(image, []);
             }
+
+            file.IsUnread = false;
         }
         catch (InvalidDataException exception)
         {
+            file.IsUnread = false;
             diagnostics.FileNotRead(replica.Name, exception.Message);
         }
-        catch (Exception exception)
+        catch (Exception exception) when (!file.IsUnread)
         {
-            // It may be good, so it must not be overwritten.
-            diagnostics.FileNotRead(replica.Name, $"{exception.Message} The map is not saved until the next start.");
-            return null;
+            file.IsUnread = true;
+            diagnostics.FileNotRead(replica.Name, $"{exception.Message} The map is not saved until the file has been read, which is tried again.");
         }
 
         return file;
@@ -265,12 +295,17 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         {
             try
             {
+                if (entry.File is { IsUnread: true } unread)
+                {
+                    Load(entry.Replica, unread);
+                }
+
                 if (entry.Replica.Options.SaveOnlyAtStop)
                 {
                     TakeOver(entry);
                 }
 
-                if (!entry.Replica.Options.SaveOnlyAtStop || (isLast && !entry.Replica.HasSuccessor))
+                if (!entry.Replica.Options.SaveOnlyAtStop || isLast)
                 {
                     entry.File?.Write(entry.Replica);
                 }
@@ -296,6 +331,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     /// <param name="Map">The map as the application sees it.</param>
     /// <param name="Replica">Its content.</param>
-    /// <param name="File">Its file, if it has one.</param>
-    private sealed record Entry(object Map, MapReplica Replica, MapFile? File);
+    /// <param name="File">Its file, if it has one for itself.</param>
+    /// <param name="Saver">Saves it together with the other members, if it confirms its writes.</param>
+    private sealed record Entry(object Map, MapReplica Replica, MapFile? File, MapSaver? Saver);
 }

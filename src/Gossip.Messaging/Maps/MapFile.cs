@@ -1,5 +1,3 @@
-using System.IO.Hashing;
-using Gossip.Hosting.Storage;
 using Gossip.Security;
 using Gossip.Wire;
 
@@ -13,24 +11,10 @@ internal sealed record MapImage(long Forgotten, ulong Hash, IReadOnlyList<MapEnt
 
 /// <summary>
 /// The file of a map. A save writes a second file, flushes it to the disk and renames it, so the file is complete even if the machine stops during a
-/// save. It ends with a hash of its content. Reads and writes block for as long as the disk takes.
+/// save. Reads and writes block for as long as the disk takes.
 /// </summary>
 internal sealed class MapFile(string path, string map, MapClock clock, Keyring? keys = null)
 {
-    private const string Format = "Gossip map 2";
-
-    /// <summary>The same, with entries that expire. Written only if there are some, because the first release cannot read it.</summary>
-    private const string FormatWithExpiry = "Gossip map 3";
-
-    /// <summary>The same, with marked entries. Written only if there are some, because earlier releases would take them for ordinary ones.</summary>
-    private const string FormatWithMarks = "Gossip map 4";
-
-    /// <summary>Has one more time in its header and after each entry.</summary>
-    private const string FormerFormat = "Gossip map 1";
-
-    /// <summary>In bytes. Entries are written in parts of about this length.</summary>
-    private const int PartLength = 1 << 20;
-
     /// <summary>The age at which the second file of a save that never ended is deleted. No save takes this long.</summary>
     private static readonly TimeSpan s_abandoned = TimeSpan.FromHours(1);
 
@@ -43,9 +27,22 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
     private DateTime _read;
 
     /// <summary>Whether the file of a stop is still expected. Another instance can write it while this one starts.</summary>
-    public bool IsExpected { get; private set; } = true;
+    private bool _isExpected = true;
 
-    private string Purpose => $"{map}\n{Path.GetFileName(_path)}";
+    /// <summary>Whether the file could not be read. It may be good, so it must not be overwritten.</summary>
+    public bool IsUnread { get; set; }
+
+    private MapFormat Format => new(map, clock, keys, Path.GetFileName(_path));
+
+    /// <summary>Renames a file that cannot be used.</summary>
+    /// <returns>Sentences that say so.</returns>
+    public static string SetAside(string path, string reason, bool isEncrypted)
+    {
+        string aside = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? $"{path}.corrupt" : $"{path}.{number}.corrupt").First(name => !File.Exists(name));
+        File.Move(path, aside);
+        string cure = isEncrypted ? " To use the file with the right key, stop all instances and give it its former name." : "";
+        return $"'{path}' was set aside as '{aside}': {reason}{cure}";
+    }
 
     /// <returns>The content, or <see langword="null"/> if there is no file, or it was read before.</returns>
     /// <exception cref="InvalidDataException">The content is damaged, or of another map. The file was set aside.</exception>
@@ -58,8 +55,7 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
 
         try
         {
-            byte[] bytes = File.ReadAllBytes(_path);
-            MapImage image = Parse(keys is null ? bytes : Seal.Open(bytes, keys, Purpose).Content.Span);
+            MapImage image = Format.Read(File.ReadAllBytes(_path));
             (_saved, _read) = (image.Hash, written);
             return image;
         }
@@ -69,10 +65,7 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
-            string aside = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? $"{_path}.corrupt" : $"{_path}.{number}.corrupt").First(name => !File.Exists(name));
-            File.Move(_path, aside);
-            string cure = keys is null ? "" : " To use the file with the right key, stop all instances and give it its former name.";
-            throw new InvalidDataException($"'{_path}' was set aside as '{aside}': {exception.Message}{cure}", exception);
+            throw new InvalidDataException(SetAside(_path, exception.Message, isEncrypted: keys is not null), exception);
         }
     }
 
@@ -84,15 +77,14 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
     /// <param name="isClosed">Whether it has been closed. A file may then be that of a member which stops with this one.</param>
     public void TakeOver(MapReplica replica, bool isClosed)
     {
-        bool isServed = !replica.IsBehind && !isClosed;
-        if (Read() is { } image && IsExpected)
+        if (Read() is { } image && _isExpected)
         {
-            replica.Load(image);
+            replica.Load(image, []);
         }
 
-        if (isServed)
+        if (!isClosed)
         {
-            IsExpected = false;
+            _isExpected = false;
             if (_read != default)
             {
                 File.Delete(_path);
@@ -125,7 +117,7 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
             using (file)
             {
                 DeleteAbandoned(before: File.GetLastWriteTimeUtc(file.SafeFileHandle) - s_abandoned);
-                Write(file, image);
+                Format.Write(file, image, goesOn: () => true);
                 file.Flush(flushToDisk: true);
             }
 
@@ -145,79 +137,5 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
         {
             second.Delete();
         }
-    }
-
-    private void Write(FileStream file, MapImage image)
-    {
-        if (keys is not null)
-        {
-            Seal.Write(file, PartsOf(image), keys, Purpose);
-            return;
-        }
-
-        foreach (ReadOnlyMemory<byte> part in PartsOf(image))
-        {
-            file.Write(part.Span);
-        }
-    }
-
-    /// <summary>Each part is valid until the next is asked for.</summary>
-    private IEnumerable<ReadOnlyMemory<byte>> PartsOf(MapImage image)
-    {
-        var hash = new XxHash3();
-        var part = new MapWriter(PartLength);
-        (long age, long now) = (clock.Age, clock.Own);
-        part.Write(image.Entries.Any(entry => entry is ExpiringEntry { IsMarked: true }) ? FormatWithMarks
-            : image.Entries.Any(entry => entry is ExpiringEntry) ? FormatWithExpiry
-            : Format);
-        part.Write(map);
-        part.Write(image.Forgotten);
-        part.Write(image.Hash);
-        foreach (MapEntry entry in image.Entries)
-        {
-            part.Write(entry, MapOffer.Shared, age, now);
-            if (part.Length >= PartLength)
-            {
-                hash.Append(part.Written.Span);
-                yield return part.Written;
-                part.Clear();
-            }
-        }
-
-        hash.Append(part.Written.Span);
-        part.Write(hash.GetCurrentHashAsUInt64());
-        yield return part.Written;
-    }
-
-    private MapImage Parse(ReadOnlySpan<byte> bytes)
-    {
-        int length = bytes.Length - sizeof(ulong);
-        if (length < 0 || new MapReader(bytes[length..]).ReadUInt64() != XxHash3.HashToUInt64(bytes[..length]))
-        {
-            throw new InvalidDataException("it is incomplete or damaged.");
-        }
-
-        var reader = new MapReader(bytes[..length]);
-        string format = reader.ReadKey();
-        if (format is not (Format or FormatWithExpiry or FormatWithMarks or FormerFormat) || reader.ReadKey() != map)
-        {
-            throw new InvalidDataException($"it is not a file of the map '{map}'.");
-        }
-
-        _ = format == FormerFormat ? reader.ReadTime() : 0;
-        long forgotten = reader.ReadTime();
-        ulong hash = reader.ReadUInt64();
-        List<MapEntry> entries = [];
-
-        // Only the time of day tells how long the map was down.
-        (long age, long now) = (clock.Age, clock.Own);
-        Func<long, long> toOwnAge = saved => age - Math.Max(0, now - saved);
-        while (!reader.IsAtEnd)
-        {
-            entries.Add(reader.ReadEntry(out _, toOwnAge));
-            _ = format == FormerFormat ? reader.ReadTime() : 0;
-        }
-
-        return new MapImage(forgotten, hash, entries);
     }
 }

@@ -1,4 +1,5 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Saving;
 using Gossip.Messaging.Silence;
 using Gossip.Wire;
 
@@ -9,7 +10,7 @@ namespace Gossip.Messaging.Maps;
 /// <see cref="MapComparison"/>, <see cref="MapLoading"/>, <see cref="MapClockRepair"/> or <see cref="MapLifetimes"/>, and for confirmed writes
 /// <see cref="MapPartners"/>, <see cref="MapRoom"/> or <see cref="MapConfirmations"/>.
 /// </summary>
-internal sealed class MapReplica
+internal sealed partial class MapReplica
 {
     /// <summary>In ticks. The renewal of an entry that is this close to its end does not wait for the next tick.</summary>
     private const long Urgent = TimeSpan.TicksPerSecond;
@@ -27,7 +28,6 @@ internal sealed class MapReplica
     private readonly MapPartners? _partners;
     private readonly MapRoom? _room;
     private readonly MapConfirmations? _confirmations;
-    private readonly MapSuccessors? _successors;
     private long _refusedWrites;
     private bool _isClosed;
     private volatile bool _hasEnded;
@@ -48,7 +48,7 @@ internal sealed class MapReplica
             _partners = new MapPartners(map, quorum, _links, _loading, CaughtUp);
             _room = new MapRoom(map, _partners, _lifetimes);
             _confirmations = new MapConfirmations(map, _partners);
-            _successors = map.Options is { SaveOnlyAtStop: true, File: not null } ? new MapSuccessors(map, _links, _partners) : null;
+            _saving = map.Options is { SaveOnlyAtStop: true, File: not null } ? new SaveState(map, _links, _partners, _confirmations, CaughtUp) : null;
             quorum.Changed = () => Change(static () => { });
         }
     }
@@ -70,13 +70,10 @@ internal sealed class MapReplica
     public bool IsBehind => IsBehindAt(Clock.Age);
 
     /// <inheritdoc cref="MapPartners.Doubt"/>
-    public string? Doubt => _partners?.Doubt;
+    public string? Doubt => FolderDoubt ?? _partners?.Doubt;
 
     /// <inheritdoc cref="WaitReport.Reason"/>
-    public string? WaitReason => Options.AffectsReadiness ? _partners?.Quorum.Report.Reason : null;
-
-    /// <inheritdoc cref="MapSuccessors"/>
-    public bool HasSuccessor => Locked(() => _successors?.Exist == true);
+    public string? WaitReason => Options.AffectsReadiness ? _partners?.Quorum.Report.Reason ?? FolderDoubt : null;
 
     /// <inheritdoc cref="MapState.Withdrawal"/>
     public string? Withdrawal => _map.Withdrawal;
@@ -100,6 +97,7 @@ internal sealed class MapReplica
         Evicted = _map.Contents.Lapses.Evicted,
         Expired = _map.Contents.Lapses.Expired,
         RefusedWrites = Interlocked.Read(ref _refusedWrites),
+        SaveWarning = SaveWarning,
     });
 
     /// <inheritdoc cref="SharedEntries.MarkedKeys"/>
@@ -125,7 +123,7 @@ internal sealed class MapReplica
 
     public void CountRefusedWrite() => Interlocked.Increment(ref _refusedWrites);
 
-    public bool IsBehindAt(long age) => age >= _partners?.SureUntil;
+    public bool IsBehindAt(long age) => age >= _partners?.SureUntil || _saving?.MustLook == true;
 
     public bool HasExpired(MapEntry entry) => entry is ExpiringEntry && entry.Deadline <= Clock.Age;
 
@@ -147,9 +145,6 @@ internal sealed class MapReplica
 
     /// <summary>Returns what readers see at one moment.</summary>
     public MapEntry[] Snapshot() => Locked(() => _map.Contents.Visible.ToArray());
-
-    /// <summary>Returns what a file keeps.</summary>
-    public MapImage Save() => Locked(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
 
     /// <inheritdoc cref="IExchange.HasSentAll"/>
     public bool HasSentAll(Connection connection) => Locked(() =>
@@ -240,7 +235,7 @@ internal sealed class MapReplica
         lock (_gate)
         {
             _isClosed = true;
-            _successors?.Close();
+            _saving?.MoveTo(SaveStage.Closed);
             _map.Contents.Complete();
             _lifetimes.SendRenewals();
             Pump();
@@ -254,6 +249,7 @@ internal sealed class MapReplica
         {
             _hasEnded = true;
             _confirmations?.End();
+            _saving?.End();
         }
 
         CaughtUp.Announce();
@@ -274,23 +270,6 @@ internal sealed class MapReplica
         }
     });
 
-    /// <summary>Takes over what a file has kept. Only before the map is served.</summary>
-    public void Load(MapImage image)
-    {
-        lock (_gate)
-        {
-            _map.History.Load(image, _map.Now);
-            foreach (MapEntry entry in image.Entries.Where(entry => !HasExpired(entry)))
-            {
-                _entries.Load(entry);
-            }
-
-            _lifetimes.Evict();
-            _clocks.FileWasRead();
-            _links.Pump(flushes: false);
-        }
-    }
-
     /// <summary>Asks a member for its copy.</summary>
     public void Ask(Connection connection)
     {
@@ -306,7 +285,6 @@ internal sealed class MapReplica
         lock (_gate)
         {
             _partners?.Former.Lost(connection);
-            _successors?.Lost(connection);
             if (_links.Find(connection) is { } link)
             {
                 _links.Remove(link);
@@ -355,7 +333,10 @@ internal sealed class MapReplica
                     _partners?.Former.Dismiss(connection);
                     break;
                 case MapMessage.Closed:
-                    _successors?.HearClosed(connection);
+                    _saving?.HearClosed(connection.Peer);
+                    break;
+                case MapMessage.Saving:
+                    _saving?.Hear(connection.Peer, SaveStatus.Read(ref reader));
                     break;
                 default:
                     throw new WireException($"A message about a map has the unknown type {(byte)message}.");
@@ -412,14 +393,17 @@ internal sealed class MapReplica
 
         _room?.Check();
         _links.Pump(flushes);
+        _saving?.NoteDoubt();
         _partners?.Pump();
         _confirmations?.Pump();
+        _saving?.Pump();
     }
 
     private TaskCompletionSource? Written(bool flushes)
     {
         Pump(flushes);
-        return _confirmations?.Await();
+        TaskCompletionSource? confirmed = _confirmations?.Await();
+        return _saving is null ? confirmed : _saving.Await(confirmed);
     }
 
     private void Change(Action change)

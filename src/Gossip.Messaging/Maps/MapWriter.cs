@@ -125,8 +125,11 @@ internal enum MapMessage : byte
     /// <summary>The sender has no such map, or does not confirm its writes, or not yet.</summary>
     Absent = 13,
 
-    /// <summary>See <see cref="MapSuccessors"/>. Goes only to members with Abilities.Leases.</summary>
+    /// <summary>The sender accepts no more writes, so others must not leave the saving to it. Goes only to members with Abilities.Leases.</summary>
     Closed = 14,
+
+    /// <summary>A <see cref="Messaging.Saving.SaveStatus"/>. Goes only to members with Abilities.Saving.</summary>
+    Saving = 15,
 }
 
 /// <summary>The first byte of a batch.</summary>

@@ -44,6 +44,9 @@ internal sealed class SharedEntries(ulong seed)
     /// <summary>The number of the latest change.</summary>
     public long LastChange { get; private set; }
 
+    /// <summary>Collects the changes, while there is a journal for them.</summary>
+    public MapChanges? Unsaved { get; set; }
+
     public IEnumerable<MapEntry> All => Enumerable.Range(0, BucketCount).SelectMany(Bucket);
 
     public static int BucketOf(ulong keyHash) => (int)(keyHash % BucketCount);
@@ -65,6 +68,7 @@ internal sealed class SharedEntries(ulong seed)
         Account(replaced, -1);
         Account(entry, +1);
         _due[bucket] = entry.IsRemoval ? _due[bucket] : Math.Min(_due[bucket], entry.Deadline);
+        Unsaved?.Merge(entry, MapOffer.Shared);
         return replaced;
     }
 
@@ -73,6 +77,7 @@ internal sealed class SharedEntries(ulong seed)
     {
         Account(entry, -1);
         (entry.RenewedAt, entry.Change) = (renewed, ++LastChange);
+        Unsaved?.Merge(entry, MapOffer.Renewal);
         Account(entry, +1);
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Gossip.Caching.Tests.Distributed;
 
@@ -71,8 +72,8 @@ internal sealed class CacheLifeCycleTests
 
         await Task.WhenAll(hosts.Select(host => Task.Run(() => host.StopAsync())));
 
-        Assert.That(Directory.GetFiles(folder).Select(Path.GetFileName), Is.EqualTo(["distributed-cache.map"]));
-        Assert.That(_hosts.Fixture.Log.Entries.Where(entry => entry.Text.Contains(folder, StringComparison.Ordinal)), Is.Empty);
+        Assert.That(Directory.GetFiles(folder).Select(Path.GetExtension).Where(extension => extension != ".journal"), Is.EqualTo([".map"]));
+        Assert.That(_hosts.Fixture.Log.Entries.Where(entry => entry.Level > LogLevel.Information && entry.Text.Contains(folder, StringComparison.Ordinal)), Is.Empty);
         Assert.That(await (await StartAsync()).Cache().GetStringAsync("cart"), Is.EqualTo("apples"));
         Assert.That(await (await StartAsync()).Cache().GetStringAsync("cart"), Is.EqualTo("apples"));
 

@@ -155,6 +155,25 @@ public sealed class MapFileTests
     }
 
     [Test]
+    public void A_file_that_cannot_be_read_at_the_start_is_read_and_saved_later()
+    {
+        FakeMember member = Add("one");
+        member.Set("a", "1");
+        member.Exchange.Save();
+        member.Stop();
+        using (File.Open(Path.Combine(_directory, "one"), FileMode.Open, FileAccess.ReadWrite, FileShare.None))
+        {
+            member.Start();
+        }
+
+        member.Set("b", "1");
+        member.Exchange.Save();
+        member.Stop();
+        member.Start();
+        Assert.That(member.Map.Keys, Is.EquivalentTo(["a", "b"]));
+    }
+
+    [Test]
     public void A_file_that_cannot_be_written_costs_a_log_message()
     {
         FakeMember member = _network.Add("one", new ReplicatedMapOptions { File = Path.Combine(_directory, "missing", "file") });

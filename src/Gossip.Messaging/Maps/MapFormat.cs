@@ -1,0 +1,112 @@
+using System.IO.Hashing;
+using Gossip.Hosting.Storage;
+using Gossip.Security;
+
+namespace Gossip.Messaging.Maps;
+
+/// <summary>The bytes in which a file keeps the entries of a map. They end with their hash.</summary>
+/// <param name="map">The name of the map.</param>
+/// <param name="clock">Its clock.</param>
+/// <param name="keys">The keys that encrypt the bytes, if any.</param>
+/// <param name="fileName">Encrypted bytes open only under this name.</param>
+internal sealed class MapFormat(string map, MapClock clock, Keyring? keys, string fileName)
+{
+    private const string Format = "Gossip map 2";
+
+    /// <summary>The same, with entries that expire. Written only if there are some, because the first release cannot read it.</summary>
+    private const string FormatWithExpiry = "Gossip map 3";
+
+    /// <summary>The same, with marked entries. Written only if there are some, because earlier releases would take them for ordinary ones.</summary>
+    private const string FormatWithMarks = "Gossip map 4";
+
+    /// <summary>Has one more time in its header and after each entry.</summary>
+    private const string FormerFormat = "Gossip map 1";
+
+    /// <summary>In bytes. Entries are written in parts of about this length.</summary>
+    private const int PartLength = 1 << 20;
+
+    private string Purpose => $"{map}\n{fileName}";
+
+    /// <summary>Turns the time of a save into a <see cref="MapClock.Age"/>. Only the time of day tells how long the map was down.</summary>
+    public static Func<long, long> ToOwnAge(MapClock clock)
+    {
+        (long age, long now) = (clock.Age, clock.Own);
+        return saved => age - Math.Max(0, now - saved);
+    }
+
+    /// <exception cref="InvalidDataException">The bytes are damaged, or of another map. The message ends a sentence.</exception>
+    public MapImage Read(byte[] bytes) => Parse(keys is null ? bytes : Seal.Open(bytes, keys, Purpose).Content.Span);
+
+    /// <summary>Writes the entries, and asks before each part whether to go on.</summary>
+    public void Write(Stream file, MapImage image, Func<bool> goesOn)
+    {
+        IEnumerable<ReadOnlyMemory<byte>> parts = PartsOf(image).TakeWhile(_ => goesOn());
+        if (keys is not null)
+        {
+            Seal.Write(file, parts, keys, Purpose);
+            return;
+        }
+
+        foreach (ReadOnlyMemory<byte> part in parts)
+        {
+            file.Write(part.Span);
+        }
+    }
+
+    /// <summary>Each part is valid until the next is asked for.</summary>
+    private IEnumerable<ReadOnlyMemory<byte>> PartsOf(MapImage image)
+    {
+        var hash = new XxHash3();
+        var part = new MapWriter(PartLength);
+        (long age, long now) = (clock.Age, clock.Own);
+        part.Write(image.Entries.Any(entry => entry is ExpiringEntry { IsMarked: true }) ? FormatWithMarks
+            : image.Entries.Any(entry => entry is ExpiringEntry) ? FormatWithExpiry
+            : Format);
+        part.Write(map);
+        part.Write(image.Forgotten);
+        part.Write(image.Hash);
+        foreach (MapEntry entry in image.Entries)
+        {
+            part.Write(entry, MapOffer.Shared, age, now);
+            if (part.Length >= PartLength)
+            {
+                hash.Append(part.Written.Span);
+                yield return part.Written;
+                part.Clear();
+            }
+        }
+
+        hash.Append(part.Written.Span);
+        part.Write(hash.GetCurrentHashAsUInt64());
+        yield return part.Written;
+    }
+
+    private MapImage Parse(ReadOnlySpan<byte> bytes)
+    {
+        int length = bytes.Length - sizeof(ulong);
+        if (length < 0 || new MapReader(bytes[length..]).ReadUInt64() != XxHash3.HashToUInt64(bytes[..length]))
+        {
+            throw new InvalidDataException("it is incomplete or damaged.");
+        }
+
+        var reader = new MapReader(bytes[..length]);
+        string format = reader.ReadKey();
+        if (format is not (Format or FormatWithExpiry or FormatWithMarks or FormerFormat) || reader.ReadKey() != map)
+        {
+            throw new InvalidDataException($"it is not a file of the map '{map}'.");
+        }
+
+        _ = format == FormerFormat ? reader.ReadTime() : 0;
+        long forgotten = reader.ReadTime();
+        ulong hash = reader.ReadUInt64();
+        List<MapEntry> entries = [];
+        Func<long, long> toOwnAge = ToOwnAge(clock);
+        while (!reader.IsAtEnd)
+        {
+            entries.Add(reader.ReadEntry(out _, toOwnAge));
+            _ = format == FormerFormat ? reader.ReadTime() : 0;
+        }
+
+        return new MapImage(forgotten, hash, entries);
+    }
+}

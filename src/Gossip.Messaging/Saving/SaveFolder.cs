@@ -1,0 +1,193 @@
+using System.Text;
+using Gossip.Messaging.Maps;
+using Gossip.Wire;
+
+namespace Gossip.Messaging.Saving;
+
+/// <summary>
+/// The files of a save: a snapshot, and the journals that it names. The save is whole while all of them exist, so deleting a journal withdraws it, even on a
+/// full disk or before the snapshot is finished. Beside them is a note, which tells the next start why there is no save. Calls block.
+/// </summary>
+internal sealed class SaveFolder(MapReplica replica)
+{
+    private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+
+    /// <summary>In bytes. Enough for the group of as many instances as a node has links.</summary>
+    private const int LongestHead = 16 << 10;
+
+    /// <summary>In bytes. The note is overwritten in place, which needs no free space.</summary>
+    private const int NoteLength = 1024;
+
+    /// <summary>In bytes. A snapshot is flushed in steps, so that a slow disk can be told from one that hangs.</summary>
+    private const int FlushLength = 16 << 20;
+
+    public string Snapshot { get; } = Path.GetFullPath(replica.Options.File!);
+
+    /// <summary>The files that may have entries.</summary>
+    public string[] Sources => replica.Options.FormerFile is { } former ? [Path.GetFullPath(former), Snapshot] : [Snapshot];
+
+    public string Directory => Path.GetDirectoryName(Snapshot)!;
+
+    /// <summary>The file to which this instance writes what is not finished.</summary>
+    public string Draft => $"{Snapshot}.{replica.Self:x16}.new";
+
+    /// <summary>The file with which this instance measures the folder. It is named like a draft, so one that stays behind is deleted too.</summary>
+    public string Trial => $"{Snapshot}.{~replica.Self:x16}.new";
+
+    /// <summary>The group follows, and then what a file of format 2 to 4 has.</summary>
+    private static ReadOnlySpan<byte> Format => "Gossip map 5\n"u8;
+
+    private string Note => $"{Snapshot}.note";
+
+    public static FileStream Open(string path, FileAccess access = FileAccess.Read) => new(path, FileMode.Open, access, Shared, bufferSize: 0);
+
+    public static FileStream Create(string path, bool isPrivate)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = Shared, BufferSize = 0 };
+        if (isPrivate && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new FileStream(path, options);
+    }
+
+    /// <summary>Unlike <see cref="File.Exists"/>, throws if the folder cannot tell.</summary>
+    public static bool Exists(string path) => (int)new FileInfo(path).Attributes != -1;
+
+    public static void Delete(string path)
+    {
+        if (Exists(path))
+        {
+            File.Delete(path);
+        }
+    }
+
+    /// <summary>Reads the journals that a snapshot needs, and moves on to its entries. The file of an earlier release needs none.</summary>
+    /// <exception cref="WireException">The file is damaged.</exception>
+    public static ulong[] ReadGroup(FileStream file)
+    {
+        byte[] head = new byte[Math.Min(file.Length, LongestHead)];
+        file.ReadExactly(head);
+        if (!head.AsSpan().StartsWith(Format))
+        {
+            file.Position = 0;
+            return [];
+        }
+
+        var reader = new MapReader(head.AsSpan(Format.Length));
+        ulong[] group = SaveStatus.ReadGroup(ref reader);
+        file.Position = head.Length - reader.Rest.Length;
+        return group;
+    }
+
+    /// <summary>Like <see cref="ReadGroup"/>. A file that is missing or does not open needs no journals.</summary>
+    public static ulong[] GroupOf(string path)
+    {
+        try
+        {
+            using FileStream file = Open(path);
+            return ReadGroup(file);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or WireException)
+        {
+            return [];
+        }
+    }
+
+    public string JournalOf(ulong id) => $"{Snapshot}.{id:x16}.journal";
+
+    public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(Exists);
+
+    /// <summary>The encryption covers the group too.</summary>
+    public MapFormat FormatOf(string path, ulong[] group) =>
+        new(replica.Name, replica.Clock, replica.Options.FileKeyring, string.Join('\n', group.Select(id => $"{id:x16}").Prepend(Path.GetFileName(path))));
+
+    /// <summary>Writes the snapshot. Gives up if the save is withdrawn meanwhile.</summary>
+    /// <param name="image">The entries.</param>
+    /// <param name="group">The journals that it needs.</param>
+    /// <param name="advanced">Called after each part.</param>
+    /// <returns>Whether it is in its place.</returns>
+    public bool WriteSnapshot(MapImage image, ulong[] group, Action advanced)
+    {
+        try
+        {
+            if (!HasAll(GroupOf(Snapshot)))
+            {
+                Delete(Snapshot); // it only takes room
+            }
+
+            using (FileStream file = Create(Draft, isPrivate: replica.Options.FileKeyring is null))
+            {
+                var head = new MapWriter();
+                head.Write(Format);
+                SaveStatus.WriteGroup(head, group);
+                file.Write(head.Written.Span);
+                long flushed = 0;
+                FormatOf(Snapshot, group).Write(file, image, goesOn: () =>
+                {
+                    advanced();
+                    if (file.Position - flushed >= FlushLength)
+                    {
+                        flushed = file.Position;
+                        file.Flush(flushToDisk: true);
+                    }
+
+                    return HasAll(group[0]);
+                });
+                file.Flush(flushToDisk: true);
+            }
+
+            if (!HasAll(group))
+            {
+                return false;
+            }
+
+            Array.ForEach(Sources[..^1], Delete);
+            File.Move(Draft, Snapshot, overwrite: true);
+            return true;
+        }
+        finally
+        {
+            Delete(Draft);
+        }
+    }
+
+    /// <summary>Lists journals and drafts, except the journals of snapshots that were set aside.</summary>
+    public string[] FindLeftOvers() =>
+    [
+        .. Find(Snapshot, $"{new string('?', 16)}.journal").Except(Find(Snapshot, "*corrupt").SelectMany(GroupOf).Select(JournalOf)),
+        .. Sources.SelectMany(source => Find(source, $"{new string('?', 16)}.new")),
+    ];
+
+    /// <summary>Returns the note, which is a sentence for people; <see langword="null"/> if there is none.</summary>
+    public string? ReadNote()
+    {
+        if (!Exists(Note))
+        {
+            return null;
+        }
+
+        using FileStream file = Open(Note);
+        byte[] bytes = new byte[NoteLength];
+        return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, NoteLength, throwOnEndOfStream: false)).ReplaceLineEndings(" ").Trim();
+    }
+
+    /// <summary>Replaces the note, or with <see langword="null"/>, deletes it.</summary>
+    public void WriteNote(string? text)
+    {
+        if (text is null)
+        {
+            Delete(Note);
+        }
+        else if (text != ReadNote())
+        {
+            using var file = new FileStream(Note, FileMode.OpenOrCreate, FileAccess.Write, Shared, bufferSize: 0);
+            file.Write(Encoding.UTF8.GetBytes(text.PadRight(NoteLength)), 0, NoteLength);
+        }
+    }
+
+    private static string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && Exists(folder)
+        ? System.IO.Directory.GetFiles(folder, $"{Path.GetFileName(path)}.{ending}", new EnumerationOptions { AttributesToSkip = 0 })
+        : [];
+}
