@@ -6,16 +6,17 @@ namespace Gossip.Caching.Distributed;
 /// <summary>The file in which the entries survive an orderly stop of all instances.</summary>
 /// <param name="FullName">Its path.</param>
 /// <param name="Keyring">The keys that encrypt it, if any.</param>
-internal sealed record CacheFile(string FullName, Keyring? Keyring)
+/// <param name="FormerName">Its path until version 0.4, if that was another.</param>
+internal sealed record CacheFile(string FullName, Keyring? Keyring, string? FormerName = null)
 {
     /// <summary>Returns the file in the folder of the options, or else in that of the registry; <see langword="null"/> if there is none.</summary>
-    public static CacheFile? Of(string? folder, Func<RegistryStorage?> registry) =>
+    public static CacheFile? Of(string? folder, string application, Func<RegistryStorage?> registry) =>
         string.IsNullOrWhiteSpace(folder) ? (registry() is { FilePath: { } path } storage ? new CacheFile($"{path}.map", storage.Keyring) : null)
         : folder.Trim().Equals(GossipDistributedCacheOptions.NoFolder, StringComparison.OrdinalIgnoreCase) ? null
-        : new CacheFile(Prepare(folder), Keyring: null);
+        : new CacheFile(Path.Combine(Prepare(folder), $"distributed-cache-{application}.map"), Keyring: null, Path.Combine(Path.GetFullPath(folder), "distributed-cache.map"));
 
     /// <summary>Creates the folder for this user alone, unless it exists, and checks that it is writable.</summary>
-    /// <returns>The path of the map's file.</returns>
+    /// <returns>Its full path.</returns>
     /// <exception cref="InvalidOperationException">The folder cannot be used.</exception>
     private static string Prepare(string folder)
     {
@@ -25,7 +26,7 @@ internal sealed record CacheFile(string FullName, Keyring? Keyring)
                 ? Directory.CreateDirectory(folder)
                 : Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             File.Create(Path.Combine(created.FullName, Path.GetRandomFileName()), bufferSize: 0, FileOptions.DeleteOnClose).Dispose();
-            return Path.Combine(created.FullName, "distributed-cache.map");
+            return created.FullName;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -37,6 +37,11 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
             faults.Add($"{Section}:{nameof(options.CatchUpTimeout)} is {options.CatchUpTimeout}, allowed is {ShortestTimeout} to {LongestTimeout}");
         }
 
+        if (options.SaveTime <= TimeSpan.Zero)
+        {
+            faults.Add($"{Section}:{nameof(options.SaveTime)} is {options.SaveTime}, allowed is a time above zero");
+        }
+
         if (!Enum.IsDefined(options.Store))
         {
             faults.Add($"{Section}:{nameof(options.Store)} is {options.Store}, allowed is {Roles}");
@@ -70,6 +75,14 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
             {
                 options.CatchUpTimeout = SettingText.TryParseTime(text, out TimeSpan time) ? time : Refuse(Time, options.CatchUpTimeout);
             }
+            else if (Is(nameof(options.SaveTime)))
+            {
+                options.SaveTime = SettingText.TryParseTime(text, out TimeSpan time) ? time : Refuse(Time, options.SaveTime);
+            }
+            else if (Is(nameof(options.OwnsStore)))
+            {
+                options.OwnsStore = bool.TryParse(text, out bool owns) ? owns : Refuse("true or false", options.OwnsStore);
+            }
             else if (Is(nameof(options.Folder)))
             {
                 options.Folder = setting.GetChildren().Any() ? Refuse("a path", options.Folder) : text;
@@ -84,7 +97,8 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
             {
                 faults.Add(
                     $"{setting.Path} is not an option of the distributed cache, allowed are {nameof(options.MaximumMemory)}, "
-                    + $"{nameof(options.MaximumValueLength)}, {nameof(options.Folder)}, {nameof(options.Store)} and {nameof(options.CatchUpTimeout)}");
+                    + $"{nameof(options.MaximumValueLength)}, {nameof(options.Folder)}, {nameof(options.SaveTime)}, {nameof(options.Store)}, "
+                    + $"{nameof(options.OwnsStore)} and {nameof(options.CatchUpTimeout)}");
             }
 
             bool Is(string option) => setting.Key.Equals(option, StringComparison.OrdinalIgnoreCase);

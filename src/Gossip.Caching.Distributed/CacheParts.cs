@@ -1,8 +1,11 @@
+using System.Security.Cryptography;
+using System.Text;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -17,29 +20,35 @@ internal sealed class CacheParts
     /// <summary>The framework's default, which is no store. This package does not reference its assembly.</summary>
     private const string InMemory = "Microsoft.Extensions.Caching.Distributed.MemoryDistributedCache";
 
-    private readonly CacheContext _context;
-
     /// <exception cref="InvalidOperationException">The options name a store, and there is none.</exception>
     public CacheParts(IServiceProvider services, string cluster)
     {
         GossipDistributedCacheOptions settings = services.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value;
-        _context = new CacheContext(
-            services.GetRequiredKeyedService<Messenger>(cluster),
-            settings,
-            services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider,
-            new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance));
+        GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster);
         string application = services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(cluster).Application.Trim();
-        Memory = new GossipDistributedCache(
-            _context.Messenger, settings, CacheFile.Of(settings.Folder, () => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster)));
+        Context = new CacheContext(
+            services.GetRequiredKeyedService<Messenger>(cluster), settings, node.TimeProvider, new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance))
+        {
+            ApplicationId = Identify(node.Label, node.Label + application is "" ? services.GetService<IHostEnvironment>()?.ApplicationName : application),
+            MetricTags = [new("gossip.node", node.NodeName), .. node.MetricTags],
+        };
+        var file = CacheFile.Of(settings.Folder, Context.ApplicationId, () => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster));
+        Memory = new GossipDistributedCache(Context.Messenger, settings, file);
+        LossRecord = file is null ? RegistryStorage.Create(services, $"distributed cache has entries 1\n{application}", cluster) : null;
         if (settings.Store != CacheStoreRole.None)
         {
             Store = services.GetKeyedService<IDistributedCache>(typeof(CacheParts)) is { } store
-                ? new StoreParts(services, store, _context, Memory)
+                ? new StoreParts(services, store, Context, Memory)
                 : throw new InvalidOperationException(
                     $"{Setting} is {settings.Store}, but the application has no store. Add one, such as AddStackExchangeRedisCache, before any call of "
                     + "AddGossipDistributedCache, or remove the setting.");
         }
     }
+
+    public CacheContext Context { get; }
+
+    /// <summary>The documents of the <see cref="LossReporter"/>, if there is a registry and no file.</summary>
+    public RegistryStorage? LossRecord { get; }
 
     public GossipDistributedCache Memory { get; }
 
@@ -71,7 +80,11 @@ internal sealed class CacheParts
             return;
         }
 
-        _context.Messenger.RequireBeforeReady(
-            "the entries of instances that have a store", stopping => Mover.WaitForMemoryAsync(_context.Messenger, _context.Time, _context.Log, stopping));
+        Context.Messenger.RequireBeforeReady(
+            "the entries of instances that have a store", stopping => Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping));
     }
+
+    /// <summary>Instances share entries if their labels are equal, and their applications differ at most in case.</summary>
+    private static string Identify(string label, string? application) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{label.Length}:{label}{application?.ToUpperInvariant()}")), 0, 8);
 }

@@ -17,6 +17,8 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
         CatchUpTimeout = settings.CatchUpTimeout,
         MaximumMemory = settings.MaximumMemory,
         File = file?.FullName,
+        FormerFile = file?.FormerName,
+        SaveTime = settings.SaveTime,
         FileKeyring = file?.Keyring,
         SaveOnlyAtStop = true,
         AffectsReadiness = settings.Store == CacheStoreRole.None,

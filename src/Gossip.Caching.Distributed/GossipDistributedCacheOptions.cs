@@ -25,10 +25,16 @@ public sealed class GossipDistributedCacheOptions
     public long MaximumValueLength { get; set; } = LargeValue.MaximumLength;
 
     /// <summary>
-    /// A folder in which the entries survive an orderly stop of all instances, unencrypted. Instances of one application may share it. It is created if
+    /// A folder in which the entries survive an orderly stop of all instances, unencrypted. Instances and applications may share it. It is created if
     /// necessary. By default they are kept in the registry, encrypted, if that is a folder. <see cref="NoFolder"/> turns both off.
     /// </summary>
     public string? Folder { get; set; }
+
+    /// <summary>
+    /// How long the platform waits for a stopping process before it kills it. Default: 10 seconds, as Docker does. The log and the dashboard warn if saving
+    /// the entries would take longer. It does not end a save.
+    /// </summary>
+    public TimeSpan SaveTime { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// What becomes of the cache that the application has chosen. Default: <see cref="CacheStoreRole.None"/>. With a store, the entries survive a crash of all
@@ -38,9 +44,15 @@ public sealed class GossipDistributedCacheOptions
 
     /// <summary>
     /// Lists all keys of the <see cref="Store"/>, as the application uses them, with their expiries. Only needed to leave the store: when an instance without
-    /// one starts, the listed entries are copied to memory, and then removed from the store.
+    /// one starts, the listed entries are copied to memory. See also <see cref="OwnsStore"/>.
     /// </summary>
     public Func<IServiceProvider, CancellationToken, IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>>>? ListStore { get; set; }
+
+    /// <summary>
+    /// Declares that every key which <see cref="ListStore"/> lists is this application's alone, so that they may be removed when it leaves the store or returns
+    /// to it. Default: no. The keys then stay, and the application does not return to them, because entries that were removed since would come back.
+    /// </summary>
+    public bool OwnsStore { get; set; }
 
     /// <summary>
     /// How long a call waits while this instance may lack writes of others, 1 ms to 1 minute. Default: 2 seconds. The call then throws a

@@ -5,11 +5,11 @@ namespace Gossip.Caching.Distributed.Store;
 
 /// <summary>
 /// The cache of an instance that has a store. While other instances have none, the entries are in memory alone, as theirs are. A call that a move
-/// overtakes is made again.
+/// overtakes is made again. Until the place is decided, each call first makes sure that the store is not out of date.
 /// </summary>
-internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache memory, Whereabouts entries) : IBufferDistributedCache
+internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache memory, Whereabouts entries, StaleMark mark) : IBufferDistributedCache
 {
-    private IDistributedCache Current => entries.AreInMemory ? memory : front;
+    private IDistributedCache Current => entries.AreInMemory || (entries.Stage == Stage.Undecided && mark.IsSet()) ? memory : front;
 
     public byte[]? Get(string key)
     {
@@ -22,9 +22,9 @@ internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
         Check(key, token);
-        IDistributedCache asked = Current;
+        IDistributedCache asked = await ChooseAsync(entries.Stage, token).ConfigureAwait(false);
         byte[]? value = await asked.GetAsync(key, token).ConfigureAwait(false);
-        return asked == Current ? value : await GetAsync(key, token).ConfigureAwait(false);
+        return asked == await ChooseAsync(entries.Stage, token).ConfigureAwait(false) ? value : await GetAsync(key, token).ConfigureAwait(false);
     }
 
     public bool TryGet(string key, IBufferWriter<byte> destination) => CopyTo(destination, Get(key));
@@ -51,7 +51,9 @@ internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache 
     public Task RefreshAsync(string key, CancellationToken token = default)
     {
         Check(key, token);
-        return Current.RefreshAsync(key, token);
+        return RefreshThereAsync();
+
+        async Task RefreshThereAsync() => await (await ChooseAsync(entries.Stage, token).ConfigureAwait(false)).RefreshAsync(key, token).ConfigureAwait(false);
     }
 
     public void Remove(string key) => Blocking.Run(() => RemoveAsync(key));
@@ -70,13 +72,16 @@ internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache 
         return value is not null && new FoundValue(value).CopyTo(destination);
     }
 
+    private async ValueTask<IDistributedCache> ChooseAsync(Stage stage, CancellationToken token) =>
+        Whereabouts.IsMemory(stage) || (stage == Stage.Undecided && await mark.IsSetAsync(token).ConfigureAwait(false)) ? memory : front;
+
     /// <summary>A move begins to copy when all instances know of it. So it has every write that has ended before its instance knew.</summary>
     private async Task WriteAsync(string key, Func<IDistributedCache, Task> write, CancellationToken token)
     {
         Check(key, token);
         for (IDistributedCache? written = null; ;)
         {
-            IDistributedCache place = await entries.SettleAsync(token).ConfigureAwait(false) ? memory : front;
+            IDistributedCache place = await ChooseAsync(await entries.SettleAsync(token).ConfigureAwait(false), token).ConfigureAwait(false);
             if (place == written)
             {
                 return;

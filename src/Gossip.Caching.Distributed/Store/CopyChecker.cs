@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -7,17 +8,21 @@ namespace Gossip.Caching.Distributed.Store;
 /// Reads from the store each key whose copy was used, once a second. That renews its sliding expiry there. A copy that is equal gets a seal, and one that
 /// differs is removed. So memory and store cannot stay apart, whatever has parted them.
 /// </summary>
-internal sealed class CopyChecker(IDistributedCache store, Copies copies, NoticeBoard board, TimeProvider time, StoreLog log)
+internal sealed class CopyChecker(IDistributedCache store, Copies copies, NoticeBoard board, CacheContext context)
 {
-    /// <summary>Beyond this many waiting keys, reads go to the store themselves.</summary>
+    /// <summary>Beyond this many waiting keys, reads go to the store themselves. While it is down, no copies are made, and their number is the limit.</summary>
     private const int MostWaiting = 10_000;
 
     private const int MostCalls = 8;
+    private const int MostFailures = 3;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, bool> _used = new(StringComparer.Ordinal);
+    /// <summary>The keys that wait, and how often in a row each has failed.</summary>
+    private readonly ConcurrentDictionary<string, int> _used = new(StringComparer.Ordinal);
     private int _waiting;
+    private long _dropped;
+    private string _refusal = "";
 
     /// <returns>Whether the key will be checked.</returns>
     public bool TryAdd(string key)
@@ -27,7 +32,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
             return true;
         }
 
-        if (Volatile.Read(ref _waiting) >= MostWaiting)
+        if (Volatile.Read(ref _waiting) >= MostWaiting && !board.IsStoreDown)
         {
             return false;
         }
@@ -38,19 +43,27 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+        using var meter = new Meter(new MeterOptions("Gossip.Caching.Distributed") { Tags = context.MetricTags });
+        meter.CreateObservableCounter("gossip.cache.renewals.dropped", () => Interlocked.Read(ref _dropped), "{renewal}", "Renewals that a working store kept refusing.");
+        using var timer = new PeriodicTimer(Interval, context.Time);
+        for (long logged = 0; await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false); logged = _dropped)
         {
             await CheckAllAsync(stopping).ConfigureAwait(false);
+            if (_dropped > logged)
+            {
+                context.Log.RenewalsDropped(_dropped - logged, _refusal);
+            }
         }
     }
 
-    /// <summary>Checks the keys that wait. After a failure of the store, which the board logs, the rest wait for the next round.</summary>
+    /// <summary>Checks the keys that wait. After a failure of the whole store, which the board logs, the rest wait for the next round.</summary>
     public async Task CheckAllAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await Parallel.ForEachAsync(_used.Keys, new ParallelOptions { MaxDegreeOfParallelism = MostCalls, CancellationToken = cancellationToken }, CheckAsync).ConfigureAwait(false);
+            // Keys that have failed go last, and a key that hangs holds up one call for a limited time.
+            IEnumerable<string> keys = _used.ToArray().OrderBy(used => used.Value).Select(used => used.Key);
+            await Parallel.ForEachAsync(keys, new ParallelOptions { MaxDegreeOfParallelism = MostCalls, CancellationToken = cancellationToken }, CheckAsync).ConfigureAwait(false);
         }
         catch (Exception)
         {
@@ -58,21 +71,52 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
         }
     }
 
-    private void Add(string key) => Interlocked.Add(ref _waiting, _used.TryAdd(key, true) ? 1 : 0);
+    private void Add(string key) => Interlocked.Add(ref _waiting, _used.TryAdd(key, 0) ? 1 : 0);
+
+    /// <returns>How often the key has failed.</returns>
+    private int Take(string key)
+    {
+        Interlocked.Add(ref _waiting, _used.TryRemove(key, out int failures) ? -1 : 0);
+        return failures;
+    }
+
+    private async Task<byte[]?> ReadAsync(string key, CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(Copies.Margin / 2, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        return await store.GetAsync(key, either.Token).WaitAsync(either.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>A failure counts against a key only if the store answers for another. Without its copy, the key's readers get the store's own error.</summary>
+    private async Task CountFailureAsync(string key, int failures, Exception failure, CancellationToken cancellationToken)
+    {
+        Add(key);
+        await ReadAsync(NoticeBoard.Key, cancellationToken).ConfigureAwait(false);
+        if (failures < MostFailures)
+        {
+            _used.TryUpdate(key, failures, comparisonValue: 0);
+            return;
+        }
+
+        await copies.TryRemoveAsync(key).ConfigureAwait(false);
+        Take(key);
+        _refusal = failure.Message;
+        Interlocked.Increment(ref _dropped);
+    }
 
     private async ValueTask CheckAsync(string key, CancellationToken cancellationToken)
     {
-        Interlocked.Add(ref _waiting, _used.TryRemove(key, out _) ? -1 : 0);
+        int failures = Take(key);
         (Guid? notice, Copy? before) = (board.Seals, copies.Find(key));
         byte[]? stored;
         try
         {
-            stored = await store.GetAsync(key, cancellationToken).ConfigureAwait(false);
+            stored = await ReadAsync(key, cancellationToken).ConfigureAwait(false);
         }
-        catch
+        catch (Exception exception)
         {
-            Add(key);
-            throw;
+            await CountFailureAsync(key, failures + 1, exception, cancellationToken).ConfigureAwait(false);
+            return;
         }
 
         if (before is not { } copy || !copies.IsSure || copies.Find(key)?.Write != copy.Write)
@@ -90,7 +134,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
         if (board.Answers is { } current && copy.SealedUnder == current)
         {
             board.Spoil();
-            log.Differs();
+            context.Log.Differs();
         }
 
         await copies.TryRemoveAsync(key).ConfigureAwait(false);

@@ -6,12 +6,18 @@ namespace Gossip.Caching.Distributed.Store;
 /// <summary>Copies all entries between the store and memory, and clears the place that they have left. Each step can be repeated.</summary>
 /// <param name="store">The store.</param>
 /// <param name="memory">The cache of instances without a store.</param>
+/// <param name="mark">Says that the store is out of date.</param>
 /// <param name="list">Lists the entries of the store, if the application has said how.</param>
-/// <param name="log">The log.</param>
+/// <param name="context">The settings and the log.</param>
 internal sealed class EntryCarrier(
-    IDistributedCache store, GossipDistributedCache memory, Func<CancellationToken, IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>>>? list, StoreLog log)
+    IDistributedCache store,
+    GossipDistributedCache memory,
+    StaleMark mark,
+    Func<CancellationToken, IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>>>? list,
+    CacheContext context)
 {
     private const int MostCalls = 32;
+    private const string TrialKey = "gossip-trial";
     private const string Option = $"{nameof(GossipDistributedCacheOptions)}.{nameof(GossipDistributedCacheOptions.ListStore)}";
 
     /// <summary>Why the store cannot be left; <see langword="null"/> if it can.</summary>
@@ -22,41 +28,78 @@ internal sealed class EntryCarrier(
 
     public Task WaitUntilLoadedAsync(CancellationToken cancellationToken) => memory.Map.WaitUntilLoadedAsync(cancellationToken);
 
+    public Task<bool> IsStoreStaleAsync(CancellationToken cancellationToken) => mark.IsSetAsync(cancellationToken);
+
+    /// <exception cref="InvalidOperationException">The store may have keys of others, or cannot be listed.</exception>
+    public void ThrowUnlessClearable()
+    {
+        if (!context.Settings.OwnsStore || list is null)
+        {
+            throw new InvalidOperationException(
+                "They stay in memory, because the store still has the entries from when this application left it, and logouts would be undone. Give the application a "
+                + $"fresh prefix or table. Or, if all keys there are its own, set {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.OwnsStore)} to true and "
+                + $"set {Option}, which clears them. If a release without Gossip has been using the store since, delete its key '{mark.Key}' instead.");
+        }
+    }
+
+    /// <summary>Throws unless the store takes writes. One that is full or read-only still answers reads.</summary>
+    public async Task TryWritingAsync(CancellationToken cancellationToken)
+    {
+        await store.SetAsync(TrialKey, [1], new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(1) }, cancellationToken).ConfigureAwait(false);
+        await store.RemoveAsync(TrialKey, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <param name="check">Throws unless this instance is still the one that moves the entries.</param>
     /// <param name="cancellationToken">Ends the step.</param>
-    /// <exception cref="InvalidOperationException">The entries cannot be listed, or do not fit.</exception>
+    /// <exception cref="InvalidOperationException">The entries cannot be listed or read, or do not fit.</exception>
     public async Task CopyToMemoryAsync(Action check, CancellationToken cancellationToken)
     {
         await ClearMemoryAsync(check, cancellationToken).ConfigureAwait(false);
-        (long evicted, int count) = (memory.Map.Statistics.Evicted, 0);
+        (long evicted, int count, int expired) = (memory.Map.Statistics.Evicted, 0, 0);
+        DateTimeOffset longAgo = context.Time.GetUtcNow() - TimeSpan.FromMinutes(1);
         await ForEachListedAsync(
+            CheckRoom,
             async (entry, token) =>
             {
                 if (await store.GetAsync(entry.Key, token).ConfigureAwait(false) is { } value)
                 {
                     check();
                     await memory.SetAsync(entry.Key, value, entry.Value, token).ConfigureAwait(false);
-                    Interlocked.Increment(ref count);
-                }
-
-                if (memory.Map.Statistics.Evicted != evicted)
-                {
-                    throw new InvalidOperationException($"They do not fit. Raise {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.MaximumMemory)} on all instances.");
+                    Interlocked.Increment(ref entry.Value.AbsoluteExpiration < longAgo ? ref expired : ref count);
                 }
             },
             cancellationToken).ConfigureAwait(false);
-        log.Moved(count, "the memory of the instances");
-    }
+        CheckRoom();
+        context.Log.Moved(count, "the memory of the instances");
+        if (expired > 0)
+        {
+            context.Log.ListedAsExpired(expired);
+        }
 
-    /// <summary>An entry that stayed in the store would come back with it, although it has been removed since.</summary>
-    /// <inheritdoc cref="CopyToMemoryAsync" path="/param"/>
-    public Task ClearStoreAsync(Action check, CancellationToken cancellationToken) => ForEachListedAsync(
-        async (entry, token) =>
+        void CheckRoom()
         {
             check();
-            await store.RemoveAsync(entry.Key, token).ConfigureAwait(false);
-        },
-        cancellationToken);
+            if (memory.Map.Statistics.Evicted != evicted)
+            {
+                throw new InvalidOperationException($"They do not fit. Raise {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.MaximumMemory)} on all instances.");
+            }
+        }
+    }
+
+    /// <summary>Marks the store as out of date until it is cleared. A listing does not show whose keys it has, so only the operator can allow that.</summary>
+    /// <inheritdoc cref="CopyToMemoryAsync" path="/param"/>
+    public async Task ClearStoreAsync(Action check, CancellationToken cancellationToken)
+    {
+        await mark.SetAsync(cancellationToken).ConfigureAwait(false);
+        if (!context.Settings.OwnsStore)
+        {
+            context.Log.NotCleared(mark.Key);
+            return;
+        }
+
+        await ForEachListedAsync(check, (entry, token) => store.RemoveAsync(entry.Key, token), cancellationToken).ConfigureAwait(false);
+        await mark.RemoveAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <inheritdoc cref="CopyToMemoryAsync" path="/param"/>
     public async Task CopyToStoreAsync(Action check, CancellationToken cancellationToken)
@@ -65,10 +108,10 @@ internal sealed class EntryCarrier(
         int lost = 0;
         await Parallel.ForEachAsync(keys, Limits(cancellationToken), async (key, token) =>
             Interlocked.Add(ref lost, StoredKeys.Of(key) == key && await TryStoreAsync(key, check, token).ConfigureAwait(false) ? 0 : 1)).ConfigureAwait(false);
-        log.Moved(keys.Length - lost, "the store");
+        context.Log.Moved(keys.Length - lost, "the store");
         if (lost > 0)
         {
-            log.LeftOut(lost);
+            context.Log.LeftOut(lost);
         }
     }
 
@@ -99,7 +142,7 @@ internal sealed class EntryCarrier(
             }
             catch (Exception)
             {
-                await store.GetAsync(NoticeBoard.Key, cancellationToken).ConfigureAwait(false); // throws if the store has failed
+                await TryWritingAsync(cancellationToken).ConfigureAwait(false);
                 if (isLastTry)
                 {
                     return false;
@@ -108,20 +151,37 @@ internal sealed class EntryCarrier(
         }
     }
 
-    /// <summary>The notice is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.</summary>
-    private async Task ForEachListedAsync(Func<KeyValuePair<string, DistributedCacheEntryOptions>, CancellationToken, ValueTask> action, CancellationToken cancellationToken)
+    /// <summary>An entry that fails does not stop the others, and leaves the step unfinished.</summary>
+    private async Task ForEachListedAsync(Action check, Func<KeyValuePair<string, DistributedCacheEntryOptions>, CancellationToken, Task> action, CancellationToken cancellationToken)
     {
-        bool hasNotice = false;
-        await Parallel.ForEachAsync(list?.Invoke(cancellationToken) ?? throw new InvalidOperationException(Obstacle), Limits(cancellationToken), (entry, token) =>
+        (bool hasNotice, int failed, Exception? first) = (false, 0, null);
+        await Parallel.ForEachAsync(list?.Invoke(cancellationToken) ?? throw new InvalidOperationException(Obstacle), Limits(cancellationToken), async (entry, token) =>
         {
-            if (entry.Key != NoticeBoard.Key)
+            check();
+            try
             {
-                return action(entry, token);
+                if (entry.Key == NoticeBoard.Key)
+                {
+                    hasNotice = true;
+                }
+                else if (entry.Key != TrialKey && !entry.Key.StartsWith(StaleMark.Prefix, StringComparison.Ordinal))
+                {
+                    await action(entry, token).ConfigureAwait(false);
+                }
             }
-
-            hasNotice = true;
-            return default;
+            catch (Exception exception)
+            {
+                await store.GetAsync(NoticeBoard.Key, token).ConfigureAwait(false); // throws if the store has failed
+                Interlocked.CompareExchange(ref first, exception, null);
+                Interlocked.Increment(ref failed);
+            }
         }).ConfigureAwait(false);
+        if (first is not null)
+        {
+            throw new InvalidOperationException($"{failed} of the listed entries have failed, and are tried again. The first: {first.Message}", first);
+        }
+
+        // The notice is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
         if (!hasNotice)
         {
             throw new InvalidOperationException($"{Option} has not listed the key '{NoticeBoard.Key}', which is in the store. List every key, without the store's prefix.");

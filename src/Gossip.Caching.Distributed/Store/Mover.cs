@@ -13,6 +13,11 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
     /// <summary>Each try to leave the store makes writes wait.</summary>
     private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a start waits for the store, and the pause after a failure for which no write waits.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    /// <summary>Whether memory had no entries at the start, so that only the store's answer is missing to decide.</summary>
+    private volatile bool _awaitsStore;
     private volatile string? _failure;
     private long? _refused;
 
@@ -52,7 +57,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         {
             await board.UpdateRosterAsync(stopping).ConfigureAwait(false);
             await (entries.Stage == Stage.Undecided ? TryAsync(StepAsync, stopping) : Task.CompletedTask).ConfigureAwait(false);
-            if (entries.Stage != Stage.Undecided || !entries.IsSure)
+            if (entries.Stage != Stage.Undecided || !entries.IsSure || _awaitsStore)
             {
                 return;
             }
@@ -66,7 +71,10 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         using var timer = new PeriodicTimer(Interval, time);
         while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
         {
-            await TryAsync(StepAsync, stopping).ConfigureAwait(false);
+            if (!await TryAsync(StepAsync, stopping).ConfigureAwait(false) && entries.Stage is Stage.ClearingStore or Stage.Memory)
+            {
+                await Task.Delay(Pause, time, stopping).ConfigureAwait(false);
+            }
         }
     }
 
@@ -94,7 +102,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         bool needsMemory = roster.Has(InstanceKind.MemoryOnly);
         return !entries.IsSure || !roster.IsCurrent || roster.Has(InstanceKind.Unknown) ? Task.CompletedTask : entries.Stage switch
         {
-            Stage.Undecided => SetAsync(needsMemory || !carrier.IsMemoryEmpty ? Stage.Memory : Stage.Store, stopping),
+            Stage.Undecided when (needsMemory && !_awaitsStore) || !carrier.IsMemoryEmpty => SetAsync(Stage.Memory, stopping),
+            Stage.Undecided => DecideByStoreAsync(stopping),
             _ when !IsMover => Task.CompletedTask,
             Stage.Store when needsMemory && (_refused is not { } refused || time.GetElapsedTime(refused) >= AfterRefusal) => BeginToLeaveStoreAsync(stopping),
             Stage.LeavingStore => LeaveStoreAsync(stopping),
@@ -104,6 +113,22 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             Stage.ClearingMemory => TakeAsync(Stage.ClearingMemory, carrier.ClearMemoryAsync, Stage.Store, stopping),
             _ => Task.CompletedTask,
         };
+    }
+
+    private async Task DecideByStoreAsync(CancellationToken stopping)
+    {
+        bool isStale;
+        try
+        {
+            isStale = await carrier.IsStoreStaleAsync(stopping).WaitAsync(_awaitsStore ? AfterRefusal : Pause, time, stopping).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            _awaitsStore = true; // the board logs why
+            return;
+        }
+
+        await (entries.Stage == Stage.Undecided ? SetAsync(isStale ? Stage.Memory : Stage.Store, stopping) : Task.CompletedTask).ConfigureAwait(false);
     }
 
     private async Task BeginToLeaveStoreAsync(CancellationToken stopping)
@@ -132,6 +157,13 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
     private async Task BeginToLeaveMemoryAsync(CancellationToken stopping)
     {
         await board.CallAsync(raises: false, stopping).ConfigureAwait(false);
+        if (await carrier.IsStoreStaleAsync(stopping).ConfigureAwait(false))
+        {
+            carrier.ThrowUnlessClearable();
+            await TakeAsync(Stage.Memory, carrier.ClearStoreAsync, Stage.Memory, stopping).ConfigureAwait(false);
+        }
+
+        await carrier.TryWritingAsync(stopping).ConfigureAwait(false);
         await SetAsync(Stage.LeavingMemory, stopping).ConfigureAwait(false);
         await board.UpdateRosterAsync(stopping).ConfigureAwait(false);
         await (!roster.IsCurrent || roster.Has(InstanceKind.MemoryOnly) || roster.Has(InstanceKind.Unknown)

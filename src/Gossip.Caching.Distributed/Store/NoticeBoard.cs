@@ -38,6 +38,9 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
     /// <summary>Whether an instance with which this one has no link may be using the store.</summary>
     public bool HasStranger => Now < _strangerSeen + NoticeRule.Quiet;
 
+    /// <summary>Whether the store has failed, or is late with its answer.</summary>
+    public bool IsStoreDown => Volatile.Read(ref _isFailing) || Now - _rule.Checked > 2 * Interval;
+
     private TimeSpan Now => time.GetElapsedTime(_created);
 
     /// <summary>Keeps the roster and the lease current.</summary>
@@ -155,16 +158,16 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
             failure = exception;
         }
 
-        if (failure is not null && !_isFailing)
+        bool wasFailing = Interlocked.Exchange(ref _isFailing, failure is not null);
+        if (failure is not null && !wasFailing)
         {
             log.Failed(failure.Message);
         }
-        else if (failure is null && _isFailing)
+        else if (failure is null && wasFailing)
         {
             log.Recovered();
         }
 
-        _isFailing = failure is not null;
         return failure;
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.Caching.Distributed.Store;
 
-/// <summary>The log messages about the store, with stable event ids.</summary>
+/// <summary>The log messages of the cache, with stable event ids.</summary>
 internal sealed partial class StoreLog(ILoggerFactory loggers)
 {
     private readonly ILogger _logger = loggers.CreateLogger("Gossip.Caching.Distributed");
@@ -34,4 +34,31 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
 
     [LoggerMessage(8, LogLevel.Warning, "This instance has no store, and waits until the others have moved the entries out of theirs. {Reason}")]
     public partial void WaitsForMove(string reason);
+
+    [LoggerMessage(9, LogLevel.Warning, "{Count} entries are no longer renewed in the store, which works but keeps refusing them. Their reads go to the store. {Reason}")]
+    public partial void RenewalsDropped(long count, string reason);
+
+    [LoggerMessage(
+        10,
+        LogLevel.Information,
+        "The store keeps its entries, because Gossip:DistributedCache:OwnsStore is not set. Its key '{Mark}' marks them as out of date. A release without Gossip "
+        + "would use them again, also those that were removed since.")]
+    public partial void NotCleared(string mark);
+
+    [LoggerMessage(
+        11,
+        LogLevel.Error,
+        "{Count} entries were not copied: the store still has them, but ListStore says that they have expired. Take their expiry from the store's time to live, "
+        + "as docs/redis.md does.")]
+    public partial void ListedAsExpired(int count);
+
+    [LoggerMessage(
+        12,
+        LogLevel.Error,
+        "The entries of the distributed cache, such as sessions, were lost: all instances have stopped or crashed, and they have no folder to save to. Set "
+        + "Gossip:DistributedCache:Folder to a lasting folder, or put a store behind the cache.")]
+    public partial void Lost();
+
+    [LoggerMessage(13, LogLevel.Warning, "A loss of the distributed cache's entries may not be reported at the next start, because {Registry} has failed. {Reason}")]
+    public partial void LossNotRecorded(string registry, string reason);
 }

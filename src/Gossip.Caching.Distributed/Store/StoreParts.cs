@@ -19,11 +19,12 @@ internal sealed class StoreParts
         var copies = new Copies(_messenger, settings, time);
         _roster = new Roster(_messenger, settings.Store);
         _board = new NoticeBoard(store, _roster, time, log);
-        _checker = new CopyChecker(store, copies, _board, time, log);
+        _checker = new CopyChecker(store, copies, _board, context);
         _entries = new Whereabouts(_messenger, time);
-        var carrier = new EntryCarrier(store, memory, settings.ListStore is { } list ? token => list(services, token) : null, log);
+        var mark = new StaleMark(store, context.ApplicationId);
+        var carrier = new EntryCarrier(store, memory, mark, settings.ListStore is { } list ? token => list(services, token) : null, context);
         _mover = new Mover(_entries, _roster, _board, carrier, time, log);
-        Cache = new CacheWithStore(new FrontCache(store, copies, _board, _checker), memory, _entries);
+        Cache = new CacheWithStore(new FrontCache(store, copies, _board, _checker), memory, _entries, mark);
     }
 
     public IBufferDistributedCache Cache { get; }

@@ -5,7 +5,7 @@ namespace Gossip.Caching.Distributed.Store;
 /// <summary>Where the entries are. The stages follow each other in a circle.</summary>
 internal enum Stage
 {
-    /// <summary>No instance has said so yet. The store is used.</summary>
+    /// <summary>No instance has said so yet. The store is used, unless it has the <see cref="StaleMark"/>.</summary>
     Undecided,
 
     /// <summary>They are in the store.</summary>
@@ -14,7 +14,7 @@ internal enum Stage
     /// <summary>They are being copied to memory. Writes wait.</summary>
     LeavingStore,
 
-    /// <summary>They are in memory, and are being removed from the store.</summary>
+    /// <summary>They are in memory, and the store is being marked as out of date, or cleared.</summary>
     ClearingStore,
 
     /// <summary>They are in memory, because an instance has no store.</summary>
@@ -59,15 +59,15 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     }
 
     /// <summary>Waits while the entries are being copied.</summary>
-    /// <returns>Whether they are in memory.</returns>
+    /// <returns>The stage after that.</returns>
     /// <exception cref="TimeoutException">The copying has not ended.</exception>
-    public ValueTask<bool> SettleAsync(CancellationToken cancellationToken) => Stage is var stage && IsCopying(stage) ? WaitAsync(cancellationToken) : new(IsMemory(stage));
+    public ValueTask<Stage> SettleAsync(CancellationToken cancellationToken) => Stage is var stage && IsCopying(stage) ? WaitAsync(cancellationToken) : new(stage);
 
     public static bool IsCopying(Stage stage) => stage is Stage.LeavingStore or Stage.LeavingMemory;
 
     public static bool IsMemory(Stage stage) => stage is Stage.ClearingStore or Stage.Memory or Stage.LeavingMemory;
 
-    private async ValueTask<bool> WaitAsync(CancellationToken cancellationToken)
+    private async ValueTask<Stage> WaitAsync(CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(Patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
@@ -77,7 +77,7 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
             {
                 if (Stage is var stage && !IsCopying(stage))
                 {
-                    return IsMemory(stage);
+                    return stage;
                 }
             }
         }

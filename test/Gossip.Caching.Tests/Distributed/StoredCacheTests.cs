@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using Gossip.Caching.Distributed;
+using Gossip.Caching.Tests.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -23,5 +25,35 @@ internal sealed class StoredCacheTests
 
         Assert.That((cache.GetString("small"), cache.GetString(new string('k', 1000))), Is.EqualTo(("apples", "bread")));
         Assert.That(cache.Get("large")?.SequenceEqual(Enumerable.Range(0, 1_100_000).Select(number => (byte)(number % 251))), Is.True);
+        Assert.That(Directory.GetFiles(folder, "*.map"), Is.Empty);
     }
+
+    [Test]
+    public async Task A_file_of_format_5_opens_with_its_journal()
+    {
+        string folder = TemporaryFolder.Create("cache");
+        Array.ForEach(FilesOf("map-5"), file => File.Copy(file, Path.Combine(folder, Path.GetFileName(file))));
+
+        await using var hosts = new CacheHosts();
+        IDistributedCache cache = (await hosts.StartAsync(services => services.AddGossipDistributedCache(options => options.Folder = folder), "shop")).Cache();
+
+        Assert.That(new[] { "cart", "ticket", "order" }.Select(cache.GetString), Is.EqualTo(["apples", null, "paid"]));
+    }
+
+    [Test]
+    public async Task A_store_with_the_mark_of_format_1_does_not_answer([Values] bool isDownAtStart)
+    {
+        await using var store = new StoreHosts { IsDown = isDownAtStart };
+        Array.ForEach(FilesOf("left-1"), file => store.Data.Set(Path.GetFileName(file), File.ReadAllBytes(file)));
+        store.Data.SetString("ticket", "ann");
+
+        await using var hosts = new CacheHosts();
+        IDistributedCache cache = (await hosts.StartAsync(
+            services => services.AddSingleton<IDistributedCache>(new StoreClient(store)).AddGossipDistributedCache(options => options.Store = CacheStoreRole.Behind), "shop")).Cache();
+        store.IsDown = false;
+
+        Assert.That(cache.GetString("ticket") ?? await cache.GetStringAsync("ticket"), Is.Null);
+    }
+
+    private static string[] FilesOf(string fixture) => Directory.GetFiles(Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures", fixture));
 }

@@ -17,21 +17,34 @@ internal static class RedisSamples
 
         async IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>> ListAsync()
         {
-            IDatabase database = redis.GetDatabase();
             await foreach (RedisKey[] keys in redis.GetServers().Where(server => !server.IsReplica).ToAsyncEnumerable()
                 .SelectMany(server => server.KeysAsync(pattern: $"{Prefix}*")).Chunk(500))
             {
-                RedisValue[][] expiries = await Task.WhenAll(keys.Select(async key =>
-                    await database.KeyTypeAsync(key) == RedisType.Hash ? await database.HashGetAsync(key, ["absexp", "sldexp"]) : []));
-                foreach ((RedisKey key, RedisValue[] ticks) in keys.Zip(expiries).Where(entry => entry.Second is [{ HasValue: true }, _]))
+                foreach ((RedisKey key, DistributedCacheEntryOptions? expiry) in keys.Zip(await Task.WhenAll(keys.Select(ExpiryAsync))))
                 {
-                    yield return new($"{key}"[Prefix.Length..], new()
+                    if (expiry is not null)
                     {
-                        AbsoluteExpiration = ticks[0] == -1 ? null : new DateTimeOffset((long)ticks[0], TimeSpan.Zero),
-                        SlidingExpiration = ticks[1] == -1 ? null : new TimeSpan((long)ticks[1]),
-                    });
+                        yield return new($"{key}"[Prefix.Length..], expiry);
+                    }
                 }
             }
+        }
+
+        async Task<DistributedCacheEntryOptions?> ExpiryAsync(RedisKey key)
+        {
+            IDatabase database = redis.GetDatabase();
+            if (await database.KeyTypeAsync(key) != RedisType.Hash
+                || await database.HashGetAsync(key, ["absexp", "sldexp"]) is not [{ HasValue: true } absolute, var sliding])
+            {
+                return null;
+            }
+
+            // absexp lacks its time zone. Redis's cache uses it, as UTC, only to renew a sliding entry.
+            return sliding == -1 ? new() { AbsoluteExpiration = DateTimeOffset.UtcNow + await database.KeyTimeToLiveAsync(key) } : new()
+            {
+                AbsoluteExpiration = absolute == -1 ? null : new DateTimeOffset((long)absolute, TimeSpan.Zero),
+                SlidingExpiration = new TimeSpan((long)sliding),
+            };
         }
         #endregion
     }

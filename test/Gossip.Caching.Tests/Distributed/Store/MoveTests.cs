@@ -60,6 +60,30 @@ internal sealed class MoveTests
         Assert.That((next.Cache().GetString("cart"), _hosts.Data.GetString("cart")), Is.EqualTo(("apples", (string?)null)));
     }
 
+    [Test]
+    public async Task A_store_that_may_have_keys_of_others_keeps_them_and_the_way_back_asks([Values] bool isDeclaredLater)
+    {
+        IHost old = await _hosts.StartAsync(configure: options => options.OwnsStore = false);
+        old.Store().SetString("blog:cart", "books", Session);
+        await old.Cache().SetStringAsync("ticket", "ann", Session);
+        IHost canary = await _hosts.StartAsync(CacheStoreRole.None);
+        Assert.That((canary.Cache().GetString("ticket"), _hosts.Data.GetString("blog:cart")), Is.EqualTo(("ann", "books")));
+        await canary.Cache().RemoveAsync("ticket");
+        old.Store().SetString("blog:cart", "pens", Session);
+
+        await canary.StopAsync();
+        await _hosts.LoggedAsync("fresh prefix");
+        await old.Cache().SetStringAsync("cart", "bread", Session);
+        Assert.That((old.Cache().GetString("ticket") ?? _hosts.Data.GetString("cart"), _hosts.Data.GetString("blog:cart")), Is.EqualTo(((string?)null, "pens")));
+
+        // An empty store is what a fresh prefix shows.
+        Array.ForEach<string>(isDeclaredLater ? [] : [.. _hosts.Listed.Keys.OrderBy(key => key.StartsWith(StaleMark.Prefix, StringComparison.Ordinal))], old.Store().Remove);
+        IHost next = await _hosts.StartAsync(configure: options => options.OwnsStore = isDeclaredLater);
+        await old.StopAsync();
+        await _hosts.LoggedAsync("entries of the distributed cache to the store");
+        Assert.That((next.Cache().GetString("ticket") ?? _hosts.Data.GetString("ticket"), _hosts.Data.GetString("cart")), Is.EqualTo(((string?)null, "bread")));
+    }
+
     [TestCase("no list", "cannot list its entries")]
     [TestCase("wrong prefix", "has not listed the key 'gossip-notice-1'")]
     [TestCase("little memory", "They do not fit")]

@@ -29,6 +29,9 @@ internal sealed class StoreHosts : IAsyncDisposable
 
     public bool IsDown { get; set; }
 
+    /// <summary>Tells for a key, and for whether it is written, if an asynchronous call fails.</summary>
+    public Func<string, bool, bool>? Refuses { get; set; }
+
     /// <summary>Waits until a read of a key is answered from memory. Every read must return the value.</summary>
     /// <param name="reader">The instance that reads.</param>
     /// <param name="key">The key.</param>
@@ -57,6 +60,7 @@ internal sealed class StoreHosts : IAsyncDisposable
             _ = role is not { } chosen ? services : services.AddGossipDistributedCache(options =>
             {
                 (options.Store, options.CatchUpTimeout, options.ListStore) = (chosen, TimeSpan.FromMinutes(1), (_, _) => Listed.ToAsyncEnumerable());
+                options.OwnsStore = true;
                 configure?.Invoke(options);
             });
         }));
@@ -101,6 +105,7 @@ internal sealed class StoreClient(StoreHosts hosts) : IDistributedCache
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
         Read.Enqueue(key);
+        ThrowIfRefused(key, isWrite: false);
         return await Data.GetAsync(key, token);
     }
 
@@ -124,9 +129,18 @@ internal sealed class StoreClient(StoreHosts hosts) : IDistributedCache
 
     public Task RemoveAsync(string key, CancellationToken token = default) => WriteAsync(key, () => Remove(key));
 
+    private void ThrowIfRefused(string key, bool isWrite)
+    {
+        if (hosts.Refuses?.Invoke(key, isWrite) == true)
+        {
+            throw new IOException("The store refuses this.");
+        }
+    }
+
     private async Task WriteAsync(string key, Action write)
     {
         await Task.Yield();
+        ThrowIfRefused(key, isWrite: true);
         if (key == "cart" && AroundWrite is { } around)
         {
             await around(write);
