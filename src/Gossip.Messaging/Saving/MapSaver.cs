@@ -142,7 +142,7 @@ internal sealed class MapSaver
             if (!_isFinished)
             {
                 Save(isFinishing);
-                _isFinished |= isFinishing && TryLeave();
+                _isFinished |= isFinishing && (TryLeaveEmpty() || TryLeave());
             }
         }
         catch (FileNotFoundException)
