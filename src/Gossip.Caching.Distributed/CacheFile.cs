@@ -9,6 +9,9 @@ namespace Gossip.Caching.Distributed;
 /// <param name="FormerName">Its path until version 0.4, if that was another.</param>
 internal sealed record CacheFile(string FullName, Keyring? Keyring, string? FormerName = null)
 {
+    /// <summary>Whether an earlier run has left a save or a note.</summary>
+    public bool HasTraces => Directory.EnumerateFiles(Path.GetDirectoryName(FullName)!, $"{Path.GetFileName(FullName)}*").Any() || File.Exists(FormerName);
+
     /// <summary>Returns the file in the folder of the options, or else in that of the registry; <see langword="null"/> if there is none.</summary>
     public static CacheFile? Of(string? folder, string application, Func<RegistryStorage?> registry) =>
         string.IsNullOrWhiteSpace(folder) ? (registry() is { FilePath: { } path } storage ? new CacheFile($"{path}.map", storage.Keyring) : null)

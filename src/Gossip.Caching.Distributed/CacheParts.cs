@@ -20,6 +20,10 @@ internal sealed class CacheParts
     /// <summary>The framework's default, which is no store. This package does not reference its assembly.</summary>
     private const string InMemory = "Microsoft.Extensions.Caching.Distributed.MemoryDistributedCache";
 
+    /// <summary>Whether the folder has lasted. The map then loads the entries, or says why it cannot.</summary>
+    private readonly bool _folderTells;
+    private volatile bool _hasMetStore;
+
     /// <exception cref="InvalidOperationException">The options name a store, and there is none.</exception>
     public CacheParts(IServiceProvider services, string cluster)
     {
@@ -33,8 +37,14 @@ internal sealed class CacheParts
             MetricTags = [new("gossip.node", node.NodeName), .. node.MetricTags],
         };
         var file = CacheFile.Of(settings.Folder, Context.ApplicationId, () => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster));
+        _folderTells = file is { Keyring: null, HasTraces: true };
         Memory = new GossipDistributedCache(Context.Messenger, settings, file);
-        LossRecord = file is null ? RegistryStorage.Create(services, $"distributed cache has entries 1\n{application}", cluster) : null;
+        MemoryRecord = file?.Keyring is null && RegistryStorage.Create(services, $"distributed cache has entries 1\n{application}", cluster) is { } ofMemory
+            ? new(ofMemory, () => Memory.Map.Count > 0, ReportLost)
+            : null;
+        StoreRecord = RegistryStorage.Create(services, $"distributed cache is in a store 1\n{application}", cluster) is { } ofStore
+            ? new(ofStore, () => Store?.HasEntries == true, ReportLeftBehind)
+            : null;
         if (settings.Store != CacheStoreRole.None)
         {
             Store = services.GetKeyedService<IDistributedCache>(typeof(CacheParts)) is { } store
@@ -47,8 +57,11 @@ internal sealed class CacheParts
 
     public CacheContext Context { get; }
 
-    /// <summary>The documents of the <see cref="LossReporter"/>, if there is a registry and no file.</summary>
-    public RegistryStorage? LossRecord { get; }
+    /// <summary>Says that memory has entries, unless they are saved in the registry itself.</summary>
+    public LossRecord? MemoryRecord { get; }
+
+    /// <summary>Says that the entries are in a store.</summary>
+    public LossRecord? StoreRecord { get; }
 
     public GossipDistributedCache Memory { get; }
 
@@ -81,7 +94,24 @@ internal sealed class CacheParts
         }
 
         Context.Messenger.RequireBeforeReady(
-            "the entries of instances that have a store", stopping => Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping));
+            "the entries of instances that have a store",
+            async stopping => _hasMetStore = await Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping).ConfigureAwait(false));
+    }
+
+    private void ReportLost()
+    {
+        if (!_folderTells)
+        {
+            Context.Log.Lost();
+        }
+    }
+
+    private void ReportLeftBehind()
+    {
+        if (Store is null && !_hasMetStore)
+        {
+            Context.Log.LeftBehind();
+        }
     }
 
     /// <summary>Instances share entries if their labels are equal, and their applications differ at most in case.</summary>

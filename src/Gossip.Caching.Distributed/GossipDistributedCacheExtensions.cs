@@ -61,7 +61,8 @@ public static class GossipDistributedCacheExtensions
         services.AddKeyedSingleton(cluster, (provider, _) => new CacheParts(provider, cluster));
         services.AddSingleton<IHostedService>(provider => new PartSweeper(() => provider.GetRequiredKeyedService<CacheParts>(cluster).Memory.Values, TimeOf(provider)));
         services.AddSingleton<IHostedService>(provider => new StoreService(() => provider.GetRequiredKeyedService<CacheParts>(cluster).Store, TimeOf(provider)));
-        services.AddSingleton<IHostedService>(provider => new LossReporter(() => provider.GetRequiredKeyedService<CacheParts>(cluster)));
+        services.AddSingleton<IHostedService>(provider => new LossReporter(() => provider.GetRequiredKeyedService<CacheParts>(cluster), parts => parts.MemoryRecord));
+        services.AddSingleton<IHostedService>(provider => new LossReporter(() => provider.GetRequiredKeyedService<CacheParts>(cluster), parts => parts.StoreRecord));
         services.OpenWithMessenger(
             (provider, _) =>
             {

@@ -5,18 +5,23 @@ using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Caching.Distributed;
 
-/// <summary>
-/// Tells of a loss where there is a registry, but no folder to save to. The registry has an empty document while memory has entries. An instance that starts
-/// empty and finds one knows that all copies have ended.
-/// </summary>
+/// <summary>An empty document of the registry, which says that the entries are in a place that the next start may not have.</summary>
+/// <param name="Registry">Keeps the document.</param>
+/// <param name="IsDue">Tells whether they are in that place now.</param>
+/// <param name="Report">Called if an instance starts empty, and finds the document.</param>
+internal sealed record LossRecord(RegistryStorage Registry, Func<bool> IsDue, Action Report);
+
+/// <summary>Keeps a <see cref="LossRecord"/> current, and reports the one that an earlier run has left.</summary>
 /// <param name="open">Returns the parts, once the host has started.</param>
-internal sealed class LossReporter(Func<CacheParts> open) : BackgroundService
+/// <param name="choose">Returns the record; <see langword="null"/> if none is needed.</param>
+internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossRecord?> choose) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeToStop = TimeSpan.FromSeconds(2);
 
     private CacheParts? _parts;
+    private LossRecord? _record;
     private bool? _hasStartedEmpty;
 
     /// <summary>Whether the registry says that there are entries; <see langword="null"/> until it has answered.</summary>
@@ -26,16 +31,17 @@ internal sealed class LossReporter(Func<CacheParts> open) : BackgroundService
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         _parts = open();
+        _record = choose(_parts);
         _hasStartedEmpty = _parts.Memory.Map is { IsBehind: false } map ? map.Count == 0 : null;
-        return _parts.LossRecord is null ? Task.CompletedTask : base.StartAsync(cancellationToken);
+        return _record is null ? Task.CompletedTask : base.StartAsync(cancellationToken);
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
-        if (_parts?.LossRecord is not null && !_isFailing)
+        if (_record is not null && !_isFailing)
         {
-            using var deadline = new CancellationTokenSource(TimeToStop, _parts.Context.Time);
+            using var deadline = new CancellationTokenSource(TimeToStop, _parts!.Context.Time);
             await RecordAsync(deadline.Token).ConfigureAwait(false);
         }
     }
@@ -51,8 +57,8 @@ internal sealed class LossReporter(Func<CacheParts> open) : BackgroundService
 
     private async Task RecordAsync(CancellationToken cancellationToken)
     {
-        (ReplicatedMap<ReadOnlyMemory<byte>> map, RegistryStorage registry, StoreLog log) = (_parts!.Memory.Map, _parts.LossRecord!, _parts.Context.Log);
-        bool hasEntries = map.Count > 0;
+        (ReplicatedMap<ReadOnlyMemory<byte>> map, RegistryStorage registry, StoreLog log) = (_parts!.Memory.Map, _record!.Registry, _parts.Context.Log);
+        bool hasEntries = _record.IsDue();
         if (map.IsBehind || hasEntries == _isRecorded)
         {
             return;
@@ -60,11 +66,11 @@ internal sealed class LossReporter(Func<CacheParts> open) : BackgroundService
 
         try
         {
-            _hasStartedEmpty ??= !hasEntries;
+            _hasStartedEmpty ??= map.Count == 0;
             IReadOnlyList<RegistryDocument> records = await registry.ReadAsync(cancellationToken).ConfigureAwait(false);
             if (_hasStartedEmpty == true && records.Count > 0)
             {
-                log.Lost();
+                _record.Report();
             }
 
             _hasStartedEmpty = false;

@@ -29,7 +29,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         : roster.Others.All(other => other.Id == default || other.Id.CompareTo(roster.Self) > 0);
 
     /// <summary>Holds up the start of an instance without a store until all others use memory.</summary>
-    public static async Task WaitForMemoryAsync(Messenger messenger, TimeProvider time, StoreLog log, CancellationToken stopping)
+    /// <returns>Whether one of them has a store.</returns>
+    public static async Task<bool> WaitForMemoryAsync(Messenger messenger, TimeProvider time, StoreLog log, CancellationToken stopping)
     {
         Request<string, string> request = InstanceStatus.RequestOf(messenger);
         for (string logged = ""; messenger.LinkCount > 0; await Task.Delay(Interval, time, stopping).ConfigureAwait(false))
@@ -38,7 +39,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             InstanceStatus[] behind = [.. answers.Select(answer => InstanceStatus.Parse(answer.Value ?? "")).OfType<InstanceStatus>().Where(status => !status.ServesMemory)];
             if (behind is [] && !answers.Exists(answer => answer.Failure?.Failure is RequestFailure.NoAnswer or RequestFailure.Overloaded))
             {
-                return;
+                return answers.Exists(answer => answer.IsAnswered);
             }
 
             if (behind.Select(status => status.Obstacle).Max(StringComparer.Ordinal) is { Length: > 0 } obstacle && obstacle != logged)
@@ -46,6 +47,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
                 log.WaitsForMove(logged = obstacle);
             }
         }
+
+        return false;
     }
 
     /// <summary>Holds up the start until it is known where the entries are. An instance that waits for its registry decides later, and is not ready before.</summary>
@@ -102,7 +105,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         bool needsMemory = roster.Has(InstanceKind.MemoryOnly);
         return !entries.IsSure || !roster.IsCurrent || roster.Has(InstanceKind.Unknown) ? Task.CompletedTask : entries.Stage switch
         {
-            Stage.Undecided when (needsMemory && !_awaitsStore) || !carrier.IsMemoryEmpty => SetAsync(Stage.Memory, stopping),
+            Stage.Undecided when (needsMemory && !_awaitsStore) || !carrier.IsMemoryEmpty => DecideForMemoryAsync(needsMemory, stopping),
             Stage.Undecided => DecideByStoreAsync(stopping),
             _ when !IsMover => Task.CompletedTask,
             Stage.Store when needsMemory && (_refused is not { } refused || time.GetElapsedTime(refused) >= AfterRefusal) => BeginToLeaveStoreAsync(stopping),
@@ -113,6 +116,16 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             Stage.ClearingMemory => TakeAsync(Stage.ClearingMemory, carrier.ClearMemoryAsync, Stage.Store, stopping),
             _ => Task.CompletedTask,
         };
+    }
+
+    private Task DecideForMemoryAsync(bool isNeeded, CancellationToken stopping)
+    {
+        if (!isNeeded)
+        {
+            log.SaveReplacesStore();
+        }
+
+        return SetAsync(Stage.Memory, stopping);
     }
 
     private async Task DecideByStoreAsync(CancellationToken stopping)

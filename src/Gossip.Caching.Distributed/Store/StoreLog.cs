@@ -55,10 +55,24 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
     [LoggerMessage(
         12,
         LogLevel.Error,
-        "The entries of the distributed cache, such as sessions, were lost: all instances have stopped or crashed, and they have no folder to save to. Set "
+        "The entries of the distributed cache, such as sessions, were lost: all instances have stopped or crashed, and no folder of this instance has them. Set "
         + "Gossip:DistributedCache:Folder to a lasting folder, or put a store behind the cache.")]
     public partial void Lost();
 
     [LoggerMessage(13, LogLevel.Warning, "A loss of the distributed cache's entries may not be reported at the next start, because {Registry} has failed. {Reason}")]
     public partial void LossNotRecorded(string registry, string reason);
+
+    [LoggerMessage(
+        14,
+        LogLevel.Error,
+        "The distributed cache starts empty. Its entries, such as sessions, are still in the store, because all instances with the store had stopped before this one "
+        + "started. To keep them, go back, and leave the store by a rolling deployment (docs/redis.md).")]
+    public partial void LeftBehind();
+
+    [LoggerMessage(
+        15,
+        LogLevel.Warning,
+        "The entries that were saved at the last stop take the place of those in the store. If a release without Gossip has used the store since, its changes to "
+        + "them, such as logouts, are undone.")]
+    public partial void SaveReplacesStore();
 }

@@ -29,6 +29,9 @@ internal sealed class StoreParts
 
     public IBufferDistributedCache Cache { get; }
 
+    /// <summary>Whether the entries are in the store.</summary>
+    public bool HasEntries => !_entries.AreInMemory;
+
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
     public void Open()
     {

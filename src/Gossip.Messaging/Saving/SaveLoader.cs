@@ -10,7 +10,7 @@ namespace Gossip.Messaging.Saving;
 /// </summary>
 internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, SaveLog log)
 {
-    private const string Crashed = "All instances ended without saving: they crashed, were killed, or were not in touch with each other when they stopped.";
+    private const string Crashed = "All instances ended without saving: they crashed, were killed, or could not reach each other or the folder when they stopped.";
 
     /// <summary>The time and the length of each snapshot that has been loaded.</summary>
     private readonly Dictionary<string, (DateTime Written, long Length)> _loaded = [];
@@ -116,6 +116,10 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, SaveLog 
         if (image is not null)
         {
             (_loaded[path], _isExplained) = (version, true);
+        }
+
+        if (image?.Entries.Count > 0)
+        {
             log.Loaded(replica.Name, replica.Count, path);
         }
     }

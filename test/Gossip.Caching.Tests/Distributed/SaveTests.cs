@@ -188,11 +188,15 @@ internal sealed class SaveTests
         }
     }
 
-    [Test]
-    public async Task A_registry_without_a_folder_tells_the_next_start_of_the_loss()
+    [TestCase("no folder", "were lost.* no folder")]
+    [TestCase("a new folder", "were lost.* no folder")]
+    [TestCase("a store", "still in the store")]
+    public async Task A_registry_tells_the_next_start_of_entries_that_it_lacks(string place, string expected)
     {
-        IHost first = await _hosts.StartAsync(Configure);
-        await first.Cache().SetStringAsync("cart", "apples", Session);
+        await using var store = new StoreHosts();
+        IHost first = await _hosts.StartAsync(services => Configure(place != "a store" ? services
+            : services.AddSingleton<IDistributedCache>(store.Data).AddGossipDistributedCache(options => options.Store = CacheStoreRole.Shared)));
+        await (place == "a store" ? store.Data : first.Cache()).SetStringAsync("cart", "apples", Session);
         await Eventually.Async(() => Directory.GetFiles(_folder, "*.sealed").Length == 1);
         await first.StopAsync();
         Assert.That(Errors, Is.Empty);
@@ -200,10 +204,11 @@ internal sealed class SaveTests
         await _hosts.StartAsync(Configure);
 
         await Eventually.Async(() => Directory.GetFiles(_folder, "*.sealed").Length == 0);
-        Assert.That(Errors, Has.One.Match("were lost.* no folder"));
+        Assert.That(Errors, Has.One.Match(expected));
 
         void Configure(IServiceCollection services) =>
-            services.AddGossipDistributedCache(options => options.Folder = "none").AddGossip().ConfigureHosting(options => options.Registry = _folder);
+            services.AddGossipDistributedCache(options => options.Folder = place == "a new folder" ? TemporaryFolder.Create("cache") : "none")
+                .AddGossip().ConfigureHosting(options => options.Registry = _folder);
     }
 
     [Test]
