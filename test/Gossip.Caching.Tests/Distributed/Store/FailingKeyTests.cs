@@ -73,15 +73,16 @@ internal sealed class FailingKeyTests
             .AddSingleton(new StoreClient(_hosts)).AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<StoreClient>())
             .AddGossipDistributedCache(options => options.Store = CacheStoreRole.Behind));
         Task answering = FromMemoryAsync(host, "first", "apples", writer: host);
-        await Eventually.Async(() =>
+        while (!answering.IsCompleted)
         {
-            hosts.Time.Shift(TimeSpan.FromMilliseconds(answering.IsCompleted ? 0 : 10));
-            return answering.IsCompleted;
-        });
-        int calls = host.Store().Read.Count(key => key == NoticeBoard.Key);
-        await Eventually.Async(() => host.Store().Read.Count(key => key == NoticeBoard.Key) > calls + 1);
+            hosts.Time.Shift(NoticeRule.Lease);
+            int calls = host.Store().Read.Count(key => key == NoticeBoard.Key);
+            await Eventually.Async(() => host.Store().Read.Count(key => key == NoticeBoard.Key) > calls + 2);
+        }
+
+        await answering;
         string[] keys = [.. Enumerable.Range(0, 10_500).Select(number => $"{number}")];
-        await Task.WhenAll(keys.Select(key => host.Cache().SetStringAsync(key, "bread", Session)).Append(answering));
+        await Task.WhenAll(keys.Select(key => host.Cache().SetStringAsync(key, "bread", Session)));
 
         _hosts.IsDown = true;
         await Eventually.Async(() => hosts.Fixture.Log.Entries.Any(entry => entry.Text.Contains("does not answer", StringComparison.Ordinal)));
