@@ -1,8 +1,11 @@
+using System.Security.Cryptography;
+using System.Text;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -17,29 +20,48 @@ internal sealed class CacheParts
     /// <summary>The framework's default, which is no store. This package does not reference its assembly.</summary>
     private const string InMemory = "Microsoft.Extensions.Caching.Distributed.MemoryDistributedCache";
 
-    private readonly CacheContext _context;
+    /// <summary>Whether the folder has lasted. The map then loads the entries, or says why it cannot.</summary>
+    private readonly bool _folderTells;
+    private volatile bool _hasMetStore;
 
     /// <exception cref="InvalidOperationException">The options name a store, and there is none.</exception>
     public CacheParts(IServiceProvider services, string cluster)
     {
         GossipDistributedCacheOptions settings = services.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value;
-        _context = new CacheContext(
-            services.GetRequiredKeyedService<Messenger>(cluster),
-            settings,
-            services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider,
-            new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance));
+        GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster);
         string application = services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(cluster).Application.Trim();
-        Memory = new GossipDistributedCache(
-            _context.Messenger, settings, CacheFile.Of(settings.Folder, () => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster)));
+        Context = new CacheContext(
+            services.GetRequiredKeyedService<Messenger>(cluster), settings, node.TimeProvider, new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance))
+        {
+            ApplicationId = Identify(node.Label, node.Label + application is "" ? services.GetService<IHostEnvironment>()?.ApplicationName : application),
+            MetricTags = [new("gossip.node", node.NodeName), .. node.MetricTags],
+        };
+        var file = CacheFile.Of(settings.Folder, Context.ApplicationId, () => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster));
+        _folderTells = file is { Keyring: null, HasTraces: true };
+        Memory = new GossipDistributedCache(Context.Messenger, settings, file);
+        MemoryRecord = file?.Keyring is null && RegistryStorage.Create(services, $"distributed cache has entries 1\n{application}", cluster) is { } ofMemory
+            ? new(ofMemory, () => Memory.Map.Count > 0, ReportLost)
+            : null;
+        StoreRecord = RegistryStorage.Create(services, $"distributed cache is in a store 1\n{application}", cluster) is { } ofStore
+            ? new(ofStore, () => Store?.HasEntries == true, ReportLeftBehind)
+            : null;
         if (settings.Store != CacheStoreRole.None)
         {
             Store = services.GetKeyedService<IDistributedCache>(typeof(CacheParts)) is { } store
-                ? new StoreParts(services, store, _context, Memory)
+                ? new StoreParts(services, store, Context, Memory)
                 : throw new InvalidOperationException(
                     $"{Setting} is {settings.Store}, but the application has no store. Add one, such as AddStackExchangeRedisCache, before any call of "
                     + "AddGossipDistributedCache, or remove the setting.");
         }
     }
+
+    public CacheContext Context { get; }
+
+    /// <summary>Says that memory has entries, unless they are saved in the registry itself.</summary>
+    public LossRecord? MemoryRecord { get; }
+
+    /// <summary>Says that the entries are in a store.</summary>
+    public LossRecord? StoreRecord { get; }
 
     public GossipDistributedCache Memory { get; }
 
@@ -71,7 +93,28 @@ internal sealed class CacheParts
             return;
         }
 
-        _context.Messenger.RequireBeforeReady(
-            "the entries of instances that have a store", stopping => Mover.WaitForMemoryAsync(_context.Messenger, _context.Time, _context.Log, stopping));
+        Context.Messenger.RequireBeforeReady(
+            "the entries of instances that have a store",
+            async stopping => _hasMetStore = await Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping).ConfigureAwait(false));
     }
+
+    private void ReportLost()
+    {
+        if (!_folderTells)
+        {
+            Context.Log.Lost();
+        }
+    }
+
+    private void ReportLeftBehind()
+    {
+        if (Store is null && !_hasMetStore)
+        {
+            Context.Log.LeftBehind();
+        }
+    }
+
+    /// <summary>Instances share entries if their labels are equal, and their applications differ at most in case.</summary>
+    private static string Identify(string label, string? application) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{label.Length}:{label}{application?.ToUpperInvariant()}")), 0, 8);
 }

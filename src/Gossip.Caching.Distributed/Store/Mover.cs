@@ -13,6 +13,11 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
     /// <summary>Each try to leave the store makes writes wait.</summary>
     private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a start waits for the store, and the pause after a failure for which no write waits.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    /// <summary>Whether memory had no entries at the start, so that only the store's answer is missing to decide.</summary>
+    private volatile bool _awaitsStore;
     private volatile string? _failure;
     private long? _refused;
 
@@ -24,7 +29,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         : roster.Others.All(other => other.Id == default || other.Id.CompareTo(roster.Self) > 0);
 
     /// <summary>Holds up the start of an instance without a store until all others use memory.</summary>
-    public static async Task WaitForMemoryAsync(Messenger messenger, TimeProvider time, StoreLog log, CancellationToken stopping)
+    /// <returns>Whether one of them has a store.</returns>
+    public static async Task<bool> WaitForMemoryAsync(Messenger messenger, TimeProvider time, StoreLog log, CancellationToken stopping)
     {
         Request<string, string> request = InstanceStatus.RequestOf(messenger);
         for (string logged = ""; messenger.LinkCount > 0; await Task.Delay(Interval, time, stopping).ConfigureAwait(false))
@@ -33,7 +39,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             InstanceStatus[] behind = [.. answers.Select(answer => InstanceStatus.Parse(answer.Value ?? "")).OfType<InstanceStatus>().Where(status => !status.ServesMemory)];
             if (behind is [] && !answers.Exists(answer => answer.Failure?.Failure is RequestFailure.NoAnswer or RequestFailure.Overloaded))
             {
-                return;
+                return answers.Exists(answer => answer.IsAnswered);
             }
 
             if (behind.Select(status => status.Obstacle).Max(StringComparer.Ordinal) is { Length: > 0 } obstacle && obstacle != logged)
@@ -41,6 +47,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
                 log.WaitsForMove(logged = obstacle);
             }
         }
+
+        return false;
     }
 
     /// <summary>Holds up the start until it is known where the entries are. An instance that waits for its registry decides later, and is not ready before.</summary>
@@ -52,7 +60,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         {
             await board.UpdateRosterAsync(stopping).ConfigureAwait(false);
             await (entries.Stage == Stage.Undecided ? TryAsync(StepAsync, stopping) : Task.CompletedTask).ConfigureAwait(false);
-            if (entries.Stage != Stage.Undecided || !entries.IsSure)
+            if (entries.Stage != Stage.Undecided || !entries.IsSure || _awaitsStore)
             {
                 return;
             }
@@ -66,7 +74,10 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         using var timer = new PeriodicTimer(Interval, time);
         while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
         {
-            await TryAsync(StepAsync, stopping).ConfigureAwait(false);
+            if (!await TryAsync(StepAsync, stopping).ConfigureAwait(false) && entries.Stage is Stage.ClearingStore or Stage.Memory)
+            {
+                await Task.Delay(Pause, time, stopping).ConfigureAwait(false);
+            }
         }
     }
 
@@ -94,7 +105,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         bool needsMemory = roster.Has(InstanceKind.MemoryOnly);
         return !entries.IsSure || !roster.IsCurrent || roster.Has(InstanceKind.Unknown) ? Task.CompletedTask : entries.Stage switch
         {
-            Stage.Undecided => SetAsync(needsMemory || !carrier.IsMemoryEmpty ? Stage.Memory : Stage.Store, stopping),
+            Stage.Undecided when (needsMemory && !_awaitsStore) || !carrier.IsMemoryEmpty => DecideForMemoryAsync(needsMemory, stopping),
+            Stage.Undecided => DecideByStoreAsync(stopping),
             _ when !IsMover => Task.CompletedTask,
             Stage.Store when needsMemory && (_refused is not { } refused || time.GetElapsedTime(refused) >= AfterRefusal) => BeginToLeaveStoreAsync(stopping),
             Stage.LeavingStore => LeaveStoreAsync(stopping),
@@ -104,6 +116,32 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             Stage.ClearingMemory => TakeAsync(Stage.ClearingMemory, carrier.ClearMemoryAsync, Stage.Store, stopping),
             _ => Task.CompletedTask,
         };
+    }
+
+    private Task DecideForMemoryAsync(bool isNeeded, CancellationToken stopping)
+    {
+        if (!isNeeded)
+        {
+            log.SaveReplacesStore();
+        }
+
+        return SetAsync(Stage.Memory, stopping);
+    }
+
+    private async Task DecideByStoreAsync(CancellationToken stopping)
+    {
+        bool isStale;
+        try
+        {
+            isStale = await carrier.IsStoreStaleAsync(stopping).WaitAsync(_awaitsStore ? AfterRefusal : Pause, time, stopping).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            _awaitsStore = true; // the board logs why
+            return;
+        }
+
+        await (entries.Stage == Stage.Undecided ? SetAsync(isStale ? Stage.Memory : Stage.Store, stopping) : Task.CompletedTask).ConfigureAwait(false);
     }
 
     private async Task BeginToLeaveStoreAsync(CancellationToken stopping)
@@ -132,6 +170,13 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
     private async Task BeginToLeaveMemoryAsync(CancellationToken stopping)
     {
         await board.CallAsync(raises: false, stopping).ConfigureAwait(false);
+        if (await carrier.IsStoreStaleAsync(stopping).ConfigureAwait(false))
+        {
+            carrier.ThrowUnlessClearable();
+            await TakeAsync(Stage.Memory, carrier.ClearStoreAsync, Stage.Memory, stopping).ConfigureAwait(false);
+        }
+
+        await carrier.TryWritingAsync(stopping).ConfigureAwait(false);
         await SetAsync(Stage.LeavingMemory, stopping).ConfigureAwait(false);
         await board.UpdateRosterAsync(stopping).ConfigureAwait(false);
         await (!roster.IsCurrent || roster.Has(InstanceKind.MemoryOnly) || roster.Has(InstanceKind.Unknown)
