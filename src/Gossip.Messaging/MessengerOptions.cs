@@ -67,6 +67,9 @@ public sealed record MessengerOptions
     /// <summary>The registry of the host, if it has one.</summary>
     internal IRunningInstances? Registry { get; init; }
 
+    /// <summary>Whether the host runs in Development, where a lone instance does not wait to be found.</summary>
+    internal bool IsDevelopment { get; init; }
+
     /// <summary>Whether maps use their files. They do not under a design-time tool.</summary>
     internal bool UsesFiles { get; init; } = true;
 

@@ -103,7 +103,7 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
         }
 
         RegistryView? registry = _services.GetKeyedService<RegistryView>(_name) is { IsUsed: true } used ? used : null;
-        var messenger = Messenger.Create(node, options with { Registry = registry });
+        var messenger = Messenger.Create(node, options with { Registry = registry, IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true });
         registry?.FindLinked = () => messenger.GetLinkedMembers().Select(member => member.Name);
         return messenger;
     }

@@ -1,0 +1,17 @@
+namespace Gossip.Messaging;
+
+/// <content>The judgement of silence, for code that must not wait for a majority.</content>
+public sealed partial class Messenger
+{
+    /// <summary>
+    /// Returns whether a member is known not to answer, so that waiting for it is useless. That is known within a second if the two share sessions, a job
+    /// or a map with confirmed writes. Otherwise it takes an unanswered request and a suspicion. The member may still be running.
+    /// </summary>
+    /// <param name="memberName">The name of the member.</param>
+    /// <returns><see langword="false"/> also for a member that has never been linked.</returns>
+    public bool IsSilent(string memberName)
+    {
+        ArgumentNullException.ThrowIfNull(memberName);
+        return _parts.Context.HasNode && _parts.Peers.IsGivenUp(memberName, Cluster);
+    }
+}
