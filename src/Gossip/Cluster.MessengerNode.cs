@@ -30,6 +30,8 @@ public sealed partial class Cluster
         public Task WaitForFirstSearchAsync(CancellationToken cancellationToken) =>
             cluster.RunAsync(cluster._node.Joining.Status.WaitForFirstSearchAsync, cancellationToken);
 
+        public void LookForSeeds() => cluster._node.Joining.Finder.LookForSeeds();
+
         public Task KeepLinkAsync(Member member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken)
         {
             // Only nodes of this library introduce each other.

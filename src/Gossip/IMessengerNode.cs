@@ -31,6 +31,9 @@ internal interface IMessengerNode
     /// <summary>Waits until the node has joined others, or its first attempt has failed. Completes immediately if it has no seeds.</summary>
     Task WaitForFirstSearchAsync(CancellationToken cancellationToken);
 
+    /// <summary>Tries the seeds twice a second for half a minute, while the node is alone.</summary>
+    void LookForSeeds();
+
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
     /// <param name="member">The member. It may have left, and so may this node. The table need not list it.</param>
     /// <param name="use">Uses a link until it ends.</param>

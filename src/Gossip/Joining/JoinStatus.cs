@@ -32,6 +32,7 @@ internal sealed class JoinStatus
     private volatile int _attemptsSinceRefusal;
     private long _refused = Never;
     private bool _isTold;
+    private int _members;
 
     public JoinStatus(NodeContext node, bool isSearchWanted, EventHub events)
     {
@@ -45,6 +46,12 @@ internal sealed class JoinStatus
 
     /// <summary>Wakes the member finder when this node has found others, or is alone again.</summary>
     public Signal Changed { get; } = new();
+
+    /// <summary>Wakes the member finder when it may have to look for seeds.</summary>
+    public Signal SeedsWanted { get; } = new();
+
+    /// <summary>The timestamp at which the cluster last became smaller.</summary>
+    public long? LastLoss { get; private set; }
 
     public JoinState State => _state;
 
@@ -141,6 +148,13 @@ internal sealed class JoinStatus
             return;
         }
 
+        if (_node.Table.Snapshot.Count < _members)
+        {
+            LastLoss = _node.Time.GetTimestamp();
+            SeedsWanted.Set();
+        }
+
+        _members = _node.Table.Snapshot.Count;
         JoinState state = _node.Table.Snapshot.Count > 1 ? JoinState.Joined : _isSearchWanted ? JoinState.Joining : JoinState.Alone;
         // The member finder reports how its search goes. Only the fact that it is searching is reported here, as soon as this node is a member.
         bool isChange = (_state == JoinState.Joined) != (state == JoinState.Joined);

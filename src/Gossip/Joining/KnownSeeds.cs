@@ -99,6 +99,17 @@ internal sealed class KnownSeeds(NodeContext node)
             [.. failures.Select(failure => new JoinFailure(nameof(GossipOptions.SeedProvider), failure))]);
     }
 
+    /// <summary>Returns the seeds that may be asked for every second, without the addresses of live members.</summary>
+    public async ValueTask<string[]> FindUnknownAsync(CancellationToken cancellationToken)
+    {
+        (string[] watched, _) = await AskAsync(static provider => provider.IsWatched, cancellationToken);
+        return
+        [
+            .. _configured.Union(watched.Take(Maximum), StringComparer.Ordinal)
+                .Where(seed => IsUsable(seed) && (AddressOf(seed) is not { } address || !node.Table.Snapshot.TryFind(address, out _))),
+        ];
+    }
+
     /// <summary>
     /// Returns whether watched providers have seeds that were not there the last time. It compares seeds, not files: a changed comment or a removed
     /// seed is not new, and it does not matter how a file was replaced. Failures are ignored, because the next attempt asks the same providers.

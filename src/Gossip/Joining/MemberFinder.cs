@@ -10,7 +10,7 @@ namespace Gossip.Joining;
 /// remembers, less and less often. Once there are other members, it tries one lost member or one seed now and then, so that a divided
 /// cluster becomes one again.
 /// </summary>
-internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMembers absent, PeerRecorder peers, JoinStatus status, Joiner joiner)
+internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMembers absent, PeerRecorder peers, JoinStatus status, Joiner joiner)
 {
     /// <summary>In larger clusters, this many members try in each interval, so that failed members are not flooded with attempts.</summary>
     private const int TriesPerInterval = 16;
@@ -45,6 +45,25 @@ internal sealed class MemberFinder(NodeContext node, KnownSeeds seeds, AbsentMem
     private bool IsSearching => seeds.IsSearchWanted && !status.IsJoined;
 
     public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task watching = WatchSeedsAsync(ending.Token);
+        try
+        {
+            await SearchAndHealAsync(cancellationToken);
+        }
+        finally
+        {
+            ending.Cancel();
+            await watching.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            if (watching.Exception is { } failure)
+            {
+                node.Diagnostics.PartFailed("looking for seeds", failure.GetBaseException());
+            }
+        }
+    }
+
+    private async Task SearchAndHealAsync(CancellationToken cancellationToken)
     {
         long last = node.Time.GetTimestamp();
         double part = DrawPart();

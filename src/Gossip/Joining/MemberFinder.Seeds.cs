@@ -1,0 +1,106 @@
+using Gossip.Scheduling;
+
+namespace Gossip.Joining;
+
+/// <content>
+/// Looks for seeds that are no members, for some minutes after a member was lost. A restarted seed may know no address but its own, so the others have to
+/// find it. Looks overlap, because a silent address must not delay the next one.
+/// </content>
+internal sealed partial class MemberFinder
+{
+    /// <summary>About this many members look in each second, however large the cluster is.</summary>
+    private const int LookingMembers = 3;
+
+    private const int MostLooksUnderWay = 32;
+
+    /// <summary>After this, only healing tries the seeds.</summary>
+    private static readonly TimeSpan s_lookingForLost = TimeSpan.FromMinutes(5);
+
+    /// <summary>Twice as long as an instance with sessions waits for its seeds, so that those which have started alone meet soon.</summary>
+    private static readonly TimeSpan s_lookingAtStart = TimeSpan.FromSeconds(30);
+
+    /// <summary>The <see cref="JoinStatus.LastLoss"/> after which all seeds were found to be members.</summary>
+    private long? _harmlessLoss;
+    private long _hurriesUntil = long.MinValue;
+
+    private bool IsHurried => !status.IsJoined && node.Time.GetTimestamp() < Volatile.Read(ref _hurriesUntil);
+
+    private bool MayMissSeed =>
+        node.Options.HealInterval > s_lookInterval && status.LastLoss is { } loss && loss != _harmlessLoss && node.Time.GetElapsedTime(loss) < s_lookingForLost;
+
+    /// <inheritdoc cref="IMessengerNode.LookForSeeds"/>
+    public void LookForSeeds()
+    {
+        Volatile.Write(ref _hurriesUntil, After(s_lookingAtStart));
+        status.SeedsWanted.Set();
+    }
+
+    private async Task WatchSeedsAsync(CancellationToken cancellationToken)
+    {
+        List<Task> looks = [];
+        try
+        {
+            while (seeds.IsSearchWanted && !node.Local.IsLeaving)
+            {
+                if (!IsHurried && !MayMissSeed)
+                {
+                    await status.SeedsWanted.WaitAsync(cancellationToken);
+                    continue;
+                }
+
+                await node.Time.DelayAsync(IsHurried ? s_lookInterval / 2 : s_lookInterval, cancellationToken);
+                looks.RemoveAll(look => look.IsCompleted);
+                if ((IsHurried || MayMissSeed) && !node.Local.IsLeaving && looks.Count < MostLooksUnderWay && _random.Next(node.Table.Snapshot.Count) < LookingMembers)
+                {
+                    looks.Add(LookAsync(cancellationToken));
+                }
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(looks);
+        }
+    }
+
+    private async Task LookAsync(CancellationToken cancellationToken)
+    {
+        long? loss = status.LastLoss;
+        string[] unknown = await seeds.FindUnknownAsync(cancellationToken);
+        _random.Shuffle(unknown);
+        bool[] areMissing = await Task.WhenAll(unknown.Take(AskedConcurrently).Select(seed => LookAtAsync(seed, cancellationToken)));
+        if (unknown.Length <= AskedConcurrently && !areMissing.Contains(true))
+        {
+            _harmlessLoss = loss;
+        }
+    }
+
+    /// <summary>Tries one address of a seed. A failure is expected, and is left to the search and to healing to report.</summary>
+    /// <returns>Whether the seed may lead to a node that is no member.</returns>
+    private async Task<bool> LookAtAsync(string seed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            NodeAddress[] addresses = [.. await joiner.ResolveAsync(seed, cancellationToken)];
+            MemberSnapshot before = node.Table.Snapshot;
+            NodeAddress[] strangers = Array.FindAll(addresses, address => !before.TryFind(address.EndPoint, out _) && !joiner.IsOwn(address));
+            if (strangers.Length == 0)
+            {
+                return addresses.Length == 0;
+            }
+
+            NodeAddress chosen = strangers[_random.Next(strangers.Length)];
+            string[] missed = [.. absent.FindLost(before).Select(member => member.Address.Name)];
+            if (await joiner.TryMemberAsync(chosen, join: true, cancellationToken) is null)
+            {
+                TellOfStrangers(chosen, before, missed);
+            }
+        }
+        catch (Exception exception)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            node.Diagnostics.TellUnexpected("looking for a seed", exception);
+        }
+
+        return true;
+    }
+}
