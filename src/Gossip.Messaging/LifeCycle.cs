@@ -1,4 +1,5 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging;
@@ -167,10 +168,26 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
             null,
             first > TimeSpan.Zero ? first : TimeSpan.Zero,
             6 * Timeout);
-        await mesh.WaitForFirstSearchAsync(stopping);
+        await SearchAsync(stopping);
         loading.HasSearched = true;
         await mesh.WaitUntilMetAsync(stopping);
         await load(stopping);
+    }
+
+    /// <summary>Many silent seeds can make the first attempt take minutes. The wait for them ends with the patience.</summary>
+    private async Task SearchAsync(CancellationToken stopping)
+    {
+        TimeSpan left = TimeSpan.FromTicks(Math.Max(Contact.Beat, Contact.Patience - Contact.Lease - context.Time.GetElapsedTime(_started).Ticks));
+        using var deadline = new Deadline(left, context.Time, stopping);
+        try
+        {
+            await mesh.WaitForFirstSearchAsync(context.Options.Registry is null ? deadline.Token : stopping);
+        }
+        catch (OperationCanceledException)
+        {
+            stopping.ThrowIfCancellationRequested();
+            context.Log.StartedWithout(Math.Round(context.Time.GetElapsedTime(_started).TotalSeconds), "its seeds");
+        }
     }
 
     private string Describe(Loading loading) => !loading.IsRequired ? loading.What

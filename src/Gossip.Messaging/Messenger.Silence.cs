@@ -12,6 +12,6 @@ public sealed partial class Messenger
     public bool IsSilent(string memberName)
     {
         ArgumentNullException.ThrowIfNull(memberName);
-        return _parts.Context.HasNode && _parts.Peers.IsGivenUp(memberName, Cluster);
+        return _parts.Context.HasNode && _parts.Peers.FindLatest(memberName) is { } peer && (peer.Contact.IsSilent || peer.IsGivenUp(_parts.Context.Time, Cluster));
     }
 }

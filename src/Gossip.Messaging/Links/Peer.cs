@@ -24,9 +24,6 @@ internal sealed class Peer(ulong instance, Member member)
     /// <summary>When it started, by this node's clock. For a version that does not tell, when the two first met.</summary>
     public long Started { get; init; }
 
-    /// <summary>When it started, by its own time of day. Unlike <see cref="Started"/>, this gives all members the same order.</summary>
-    public long Birth { get; set; }
-
     /// <summary>What its silence means for the maps and jobs that it shares with this process.</summary>
     public Contact Contact { get; } = new();
 

@@ -37,10 +37,13 @@ internal sealed class Peers(TimeProvider time, string application)
 
     public IEnumerable<Connection> Connections => _all.Select(peer => peer.Connection).OfType<Connection>();
 
+    /// <summary>For how long this messenger has run.</summary>
+    public TimeSpan Age => time.GetElapsedTime(_started);
+
     public int LinkCount => _all.Count(peer => peer.Connection is { IsSettled: true });
 
     /// <summary>What this node says of itself when a connection begins.</summary>
-    public Greeting Greet(ulong instance) => new(instance, Greeting.OwnAbilities, time.GetElapsedTime(_started), application);
+    public Greeting Greet(ulong instance) => new(instance, Greeting.OwnAbilities, Age, application);
 
     /// <summary>The name counts too, so a member cannot take the place of another by claiming its instance.</summary>
     public Peer? Find(ulong instance, string name) => Array.Find(_all, peer => peer.Instance == instance && peer.Member.Name == name);
@@ -49,8 +52,10 @@ internal sealed class Peers(TimeProvider time, string application)
     public Connection? FindConnection(string name) => Array.FindLast(_all, peer => peer.Connection is not null && peer.Member.Name == name)?.Connection;
 
     /// <summary>Whether a member has had peers, and none of them is worth waiting for.</summary>
-    public bool IsGivenUp(string name, Cluster cluster) =>
-        (FindConnection(name)?.Peer ?? Array.FindLast(_all, peer => peer.Member.Name == name))?.IsGivenUp(time, cluster) ?? false;
+    public bool IsGivenUp(string name, Cluster cluster) => FindLatest(name)?.IsGivenUp(time, cluster) ?? false;
+
+    /// <summary>Returns the latest peer of a member, and prefers one with a connection.</summary>
+    public Peer? FindLatest(string name) => FindConnection(name)?.Peer ?? Array.FindLast(_all, peer => peer.Member.Name == name);
 
     public bool HasSentAll(Connection connection) => Exchanges.Values.All(exchange => exchange.HasSentAll(connection));
 

@@ -77,15 +77,12 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
         }
 
         Follow();
-        for (int i = 0; _isStarted && i < _seated.Length; i++)
+        TalkWithAll();
+        if (Verdict.Doubt is not null)
         {
-            if (_seated[i] is { } link)
-            {
-                Talk(Verdict.Seats[i], link);
-            }
+            TalkWithAll(); // an answer may have given this copy its majority, which calls for another comparison
         }
 
-        Follow();
         long until = Math.Min(_verdictUntil, Former.Pump(Verdict, _isStarted, loading) ? ToAge(Verdict.RunsUntil) : long.MaxValue);
         until = Former.Doubt is null ? until : 0;
         long former = Interlocked.Exchange(ref _sureUntil, until);
@@ -95,6 +92,19 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
         }
 
         quorum.Report.Update(Verdict.Doubt ?? Former.Doubt, Verdict.Awake);
+    }
+
+    private void TalkWithAll()
+    {
+        for (int i = 0; _isStarted && i < _seated.Length; i++)
+        {
+            if (_seated[i] is { } link)
+            {
+                Talk(Verdict.Seats[i], link);
+            }
+        }
+
+        Follow();
     }
 
     private void Talk(in Seat seat, MapLink link)

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Silence;
 
 /// <summary>
 /// Keeps the <see cref="Contact"/> of each peer that shares a <see cref="Quorum"/> with this process: asks for leases, grants them, and decides which are
-/// paused or gone. Costs nothing before the first quorum. Holds the lock of all of them, under which no user is called.
+/// paused or given up. Costs nothing before the first quorum. Holds the lock of all of them, under which no user is called.
 /// </summary>
 internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) : IExchange
 {
@@ -29,10 +29,12 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     {
         Question = 1,
         Answer = 2,
-        Standing = 3,
+        Status = 3,
     }
 
     public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
+
+    public FirstContact FirstContact { get; } = new(context, peers);
 
     public SilenceLog Log => context.SilenceLog;
 
@@ -42,15 +44,15 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <inheritdoc cref="IRunningInstances.IsListed"/>
     public bool IsListed => Registry?.IsListed ?? true;
 
-    /// <summary>The connections whose peers read standings.</summary>
+    /// <summary>The connections whose peers read statuses.</summary>
     public IReadOnlyList<Connection> Connections => _connections;
 
     private IRunningInstances? Registry => context.Options.Registry;
 
-    public static byte[] Write(ulong group, Standing standing)
+    public static byte[] Write(ulong group, Status status)
     {
-        byte[] message = Write(Operation.Standing, (long)group, standing.Length);
-        standing.Write(message.AsSpan(HeaderLength));
+        byte[] message = Write(Operation.Status, (long)group, status.Length);
+        status.Write(message.AsSpan(HeaderLength));
         return message;
     }
 
@@ -72,10 +74,10 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Change(quorum, () =>
         {
             _quorums = [.. _quorums.Append(quorum).Distinct()];
-            foreach (Peer peer in _connections.Select(connection => connection.Peer).Where(peer => peer.Contact.Standings.ContainsKey(quorum.Key) && !quorum.Includes(peer)))
+            foreach (Peer peer in _connections.Select(connection => connection.Peer).Where(peer => peer.Contact.Statuses.ContainsKey(quorum.Key) && !quorum.Includes(peer)))
             {
-                peer.Contact.Hear(_clock.Awake);
-                quorum.Hear(peer, peer.Contact.Standings[quorum.Key]);
+                peer.Contact.Hear(_clock);
+                quorum.Hear(peer, peer.Contact.Statuses[quorum.Key]);
                 Ask(peer);
             }
         });
@@ -117,7 +119,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <summary>This node has left the cluster. It is about to end, so it counts as younger than all that stay, and they do not need it for a tie.</summary>
     public void Drain() => Change(_ =>
     {
-        Self = (Self.Birth | (1L << 62), Self.Instance);
+        Self = (Self.Birth | Status.Draining, Self.Instance);
         return true;
     });
 
@@ -130,10 +132,10 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
 
         context.LeaveThreadPool();
-        var knocker = new Knocker(context, mesh, this);
+        var detector = new PauseDetector(context, mesh, this);
         while (true)
         {
-            Change(_ => Beat(knocker));
+            Change(_ => Beat(detector));
             await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), cancellationToken);
         }
     }
@@ -143,7 +145,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         if (connection.Abilities.HasFlag(Abilities.Leases))
         {
             _connections.Add(connection);
-            connection.Peer.Contact.Hear(clock.Awake);
+            connection.Peer.Contact.Hear(clock);
             connection.Peer.Contact.Asked = 0;
             Array.ForEach(_quorums, quorum => quorum.Linked(connection));
         }
@@ -168,8 +170,8 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
         var operation = (Operation)message[0];
         long number = BinaryPrimitives.ReadInt64LittleEndian(message[1..]);
-        Standing? standing = operation == Operation.Standing ? Standing.Read(message[HeaderLength..]) : null;
-        Change(_ => connection.Peer.Connection == connection && Receive(connection, operation, number, standing), standing is null ? null : (ulong)number);
+        Status? status = operation == Operation.Status ? Status.Read(message[HeaderLength..]) : null;
+        Change(_ => connection.Peer.Connection == connection && Receive(connection, operation, number, status), status is null ? null : (ulong)number);
     }
 
     private static byte[] Write(Operation operation, long number, int more = 0)
@@ -181,11 +183,11 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     }
 
     /// <returns>Whether more has changed than the end of a lease, which the next beat takes in.</returns>
-    private bool Receive(Connection connection, Operation operation, long number, Standing? standing)
+    private bool Receive(Connection connection, Operation operation, long number, Status? status)
     {
         (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
         bool wasLasting = contact.IsInTouch(_clock.RunsUntil);
-        contact.Hear(_clock.Awake);
+        contact.Hear(_clock);
         if (operation == Operation.Question)
         {
             contact.GrantedUntil = now + Contact.Lease;
@@ -195,11 +197,10 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         {
             contact.HeldUntil = Math.Max(contact.HeldUntil, number + Contact.Lease);
         }
-        else if (standing is not null)
+        else if (status is not null)
         {
-            peer.Birth = standing.Birth;
-            contact.Standings[(ulong)number] = contact.Standings.Count < MostGroups ? standing : throw new WireException("A member tells of too many groups.");
-            Array.Find(_quorums, quorum => quorum.Key == (ulong)number)?.Hear(peer, standing);
+            contact.Statuses[(ulong)number] = contact.Statuses.Count < MostGroups ? status : throw new WireException("A member tells of too many groups.");
+            Array.Find(_quorums, quorum => quorum.Key == (ulong)number)?.Hear(peer, status);
         }
 
         if (contact.HeldUntil <= now && IsShared(peer))
@@ -207,19 +208,29 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             Ask(peer);
         }
 
-        return standing is not null || !wasLasting;
+        return status is not null || !wasLasting;
     }
 
     /// <summary>After a pause, anything can run before the next beat. So every call begins with this.</summary>
     /// <returns>Whether this process was paused.</returns>
     private bool Advance()
     {
-        if (_clock.Advance() is not { } since)
+        long? paused = _clock.Advance();
+        if (Registry is not null && !GoesOnAlone && (!IsListed || _clock.Now - paused > Contact.LongPause))
+        {
+            // A peer that was given up may reach the registry again, and give up this process in turn. [UnlistedCountsAgain]
+            foreach (Peer peer in peers.All.Where(peer => peer.End is null or PeerEnd.OutOfReach))
+            {
+                peer.Contact.IsGivenUp &= _clock.Now - peer.Contact.HeardAt > Sightings.Expiry.Ticks;
+            }
+        }
+
+        if (paused is not { } since)
         {
             return false;
         }
 
-        Array.ForEach(_quorums, quorum => quorum.Paused(since, _clock.Now));
+        Array.ForEach(_quorums, quorum => quorum.Resume(since, _clock.Now));
         foreach (Peer peer in peers.All)
         {
             peer.Contact.HeldUntil = Math.Min(peer.Contact.HeldUntil, since);
@@ -228,27 +239,33 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         return true;
     }
 
-    private bool Beat(Knocker knocker)
+    private bool Beat(PauseDetector detector)
     {
-        foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().ToArray())
+        foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().Where(peer => !peer.Contact.IsGivenUp).ToArray())
         {
             Contact contact = peer.Contact;
             if (peer.Connection is { } connection && connection.LastHeard != contact.LastArrival)
             {
                 contact.LastArrival = connection.LastHeard;
-                contact.Hear(_clock.Awake);
+                contact.Hear(_clock);
             }
 
             Ask(peer);
             long silence = _clock.Awake - contact.Heard;
+            contact.IsSilent |= silence >= Contact.Lease;
             if (silence >= Contact.Patience && !MayBeRunning(peer))
             {
+                if (peer.End is null or PeerEnd.OutOfReach)
+                {
+                    Log.GivesUp(peer.Member.Name, silence / TimeSpan.TicksPerSecond);
+                }
+
                 Array.ForEach(_quorums, quorum => quorum.GiveUp(peer));
-                contact.IsGone = true;
+                contact.IsGivenUp = true;
             }
-            else if (silence >= Contact.Beat && contact.HeldUntil < _clock.RunsUntil && !contact.IsKnockedAt && peer.End is null or PeerEnd.OutOfReach)
+            else if (silence >= Contact.Beat && contact.HeldUntil < _clock.RunsUntil && !contact.IsProbed && peer.End is null or PeerEnd.OutOfReach)
             {
-                knocker.Start(peer, _clock);
+                detector.Start(peer, _clock);
             }
         }
 
@@ -268,7 +285,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
     }
 
-    /// <summary>The entry with a peer's name may be that of a later process.</summary>
+    /// <summary>The entry with a peer's name may be that of a later process. [GiveUpNeedsExpiredEntry] [GiveUpNeedsAllListed]</summary>
     private bool MayBeRunning(Peer peer) =>
         !GoesOnAlone && Registry is { } registry && (peers.FindConnection(peer.Member.Name)?.Peer ?? peer) == peer && registry.MayBeRunning(peer.Member.Name);
 }

@@ -5,8 +5,8 @@ using Gossip.Messaging.Links;
 namespace Gossip.Messaging.Silence;
 
 /// <summary>
-/// The instances that share one thing, such as a map or a job. This instance may serve it only while it is in touch with most of them. Tells the others
-/// how it stands, and its user the <see cref="Verdict"/>. Guarded by <see cref="Leases"/>, whose lock the calls of its user take.
+/// The instances that share one thing, such as a map or a job. Feeds the <see cref="MajorityRule"/>, tells the others
+/// its <see cref="Status"/>, and its user the <see cref="Verdict"/>. Guarded by <see cref="Leases"/>, whose lock the calls of its user take.
 /// </summary>
 /// <param name="leases">The judge of silence.</param>
 /// <param name="what">What is shared, such as "the map 'sessions'". Identifies the group.</param>
@@ -14,9 +14,10 @@ namespace Gossip.Messaging.Silence;
 /// <param name="sharesData">Whether <see cref="CatchUp"/> and <see cref="Offer"/> are needed.</param>
 internal sealed class Quorum(Leases leases, string what, MessageScope scope, bool sharesData)
 {
-    private readonly Electorate _electorate = new(leases.GoesOnAlone);
+    private readonly MajorityRule _rule = new(leases.GoesOnAlone);
+    private readonly Dictionary<Voter, Peer> _peers = [];
 
-    /// <summary>The instances that were found gone while this one was not sure.</summary>
+    /// <summary>The instances that were given up while this one was not sure.</summary>
     private readonly List<string> _givenUp = [];
     private volatile Verdict _verdict = new() { Doubt = "This instance has not started." };
     private ReadOnlyMemory<byte> _told;
@@ -26,7 +27,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     public ulong Key { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(what));
 
-    /// <inheritdoc cref="Standing.Capacity"/>
+    /// <inheritdoc cref="Status.Capacity"/>
     public long Capacity { get; init; }
 
     /// <summary>Called after each beat and each change, without a lock, unless the user has made the change.</summary>
@@ -41,7 +42,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>The time by the clock of the verdicts.</summary>
     public long Now => leases.Read();
 
-    /// <summary>Sends this instance's standing, and takes in those that have arrived.</summary>
+    /// <summary>Sends this instance's status, and takes in those that have arrived.</summary>
     public void Open() => leases.Open(this);
 
     /// <summary>This instance has loaded what it found, and takes part from now on.</summary>
@@ -51,16 +52,16 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     public void Withdraw(string reason) => leases.Change(this, () => _withdrawal = reason);
 
     /// <summary>A comparison has ended that began in a term.</summary>
-    public void CatchUp(Peer peer, int term) => leases.Change(this, () => Find(peer)?.CaughtUpTerm = term);
+    public void CatchUp(Peer peer, int term) => leases.Change(this, () => Find(peer)?.CatchUp(term));
 
     /// <inheritdoc cref="Voter.Offer"/>
     public void Offer(Peer peer) => leases.Change(this, () => Find(peer)?.Offer());
 
-    /// <summary>Returns once a standing that one peer has got is queued for all.</summary>
+    /// <summary>Returns once a status that one peer has got is queued for all.</summary>
     public void WaitUntilTold() => leases.Change(this, () => { });
 
     /// <summary>The other instances that are not out.</summary>
-    internal IEnumerable<Peer> Peers => _electorate.Voters.Where(voter => !voter.IsOut).Select(voter => voter.Peer);
+    internal IEnumerable<Peer> Peers => _rule.Voters.Where(voter => !voter.IsOut).Select(voter => _peers[voter]);
 
     internal bool Includes(Peer peer) => Find(peer) is { IsOut: false };
 
@@ -70,19 +71,21 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         Tell(connection);
     }
 
-    internal void Hear(Peer peer, Standing standing)
+    internal void Hear(Peer peer, Status status)
     {
-        if (peer.IsIn(scope) && Find(peer) is null)
+        if (peer.IsIn(scope) && _rule.Find(peer.Instance) is null)
         {
-            _electorate.Add(new Voter(peer, leases.Self.Instance, standing, sharesData));
+            var voter = new Voter(peer.Instance, leases.Self.Instance, status, sharesData);
+            _rule.Add(voter);
+            _peers.Add(voter, peer);
         }
 
-        Find(peer)?.Hear(standing);
+        Find(peer)?.Hear(status);
     }
 
-    internal void Paused(long since, long now) => _electorate.Paused(since, now);
+    internal void Resume(long since, long now) => _rule.Resume(since, now);
 
-    /// <summary>A peer is about to be found gone.</summary>
+    /// <summary>A peer is about to be given up.</summary>
     internal void GiveUp(Peer peer)
     {
         if (_verdict.Doubt is not null && Includes(peer))
@@ -91,52 +94,124 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         }
     }
 
-    internal void Forget(IReadOnlyList<Peer> remembered) => _electorate.Forget(remembered);
+    internal void Forget(IReadOnlyList<Peer> remembered)
+    {
+        foreach (Voter voter in _rule.Voters.FindAll(voter => voter.IsOut && !remembered.Contains(_peers[voter])).Where(_rule.TryForget))
+        {
+            _peers.Remove(voter);
+        }
+    }
 
     internal void Update(RunningClock clock)
     {
-        (long now, _electorate.Self) = (clock.Now, leases.Self);
-        _electorate.Voters.ForEach(voter => voter.Refresh(now, _isStarted && _withdrawal is null));
-        Backing.Choose(_electorate.Voters, backsAll: leases.GoesOnAlone);
-        _electorate.Listen(clock, leases.IsListed);
-        string? unmet = _electorate.IsNew ? leases.FindUnmet() : null;
-        string? unregistered = _electorate.IsNew ? leases.FindUnregistered() : null;
-        string? doubt = _withdrawal ?? unmet ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
-        long until = doubt is null ? _electorate.FindSureUntil(clock) : 0;
-        if (until > now)
+        (long now, _rule.Self) = (clock.Now, leases.Self);
+        Observe(clock);
+        bool isNew = _rule.Vote == VoteState.New;
+        string? unmet = isNew ? leases.FindUnmet() : null;
+        string? unfound = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting)) ? leases.FirstContact.FindDoubt(_isStarted) : null;
+        string? unregistered = isNew ? leases.FindUnregistered() : null;
+        string? doubt = _withdrawal ?? unmet ?? unfound ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
+        _rule.Decide(now, clock.RunsUntil, leases.IsListed, mayServe: doubt is null);
+        bool isSure = _rule.Service == ServiceState.Serving;
+        if (isSure)
         {
-            _electorate.Settle(now);
             _wasSure = now;
             leases.TellGoneOn(what, _givenUp);
             _givenUp.Clear();
         }
 
-        _verdict = (sharesData ? _electorate.Describe(now) : new Verdict()) with
+        _verdict = (sharesData ? Describe(now) : new Verdict()) with
         {
-            SureUntil = until,
-            Doubt = until > now ? null : doubt ?? _electorate.Explain(now),
+            SureUntil = isSure ? _rule.ServedUntil : 0,
+            Doubt = isSure ? null : doubt ?? Explain(now),
             AwaitsRegistry = doubt is not null && ReferenceEquals(doubt, unregistered),
             UnsureFor = now - (_wasSure ??= now),
             Awake = clock.Awake,
             RunsUntil = clock.RunsUntil,
             Pauses = clock.Pauses,
         };
-        TellChange(now, isSure: until > now);
+        TellChange(now, isSure);
     }
 
-    private Voter? Find(Peer peer) => _electorate.Find(peer.Instance) is { } voter && voter.Peer == peer ? voter : null;
+    private void Observe(RunningClock clock)
+    {
+        long now = clock.Now;
+        foreach (Voter voter in _rule.Voters)
+        {
+            // Any witness will do, so that both ends of a cut measure the same silence. [AnyWitnessEndsSilence]
+            Peer peer = _peers[voter];
+            if (!voter.HasEnded && !peer.Contact.IsInTouch(now) && IsReachedByAnother(voter, now))
+            {
+                peer.Contact.HearOf(clock);
+            }
+
+            voter.Observe(peer.Contact.Observe(peer.End, now), now, takesPart: _isStarted && _withdrawal is null, _rule.ServedUntil);
+        }
+    }
+
+    private bool IsReachedByAnother(Voter voter, long now) =>
+        _rule.Voters.Exists(witness => witness.Seen.IsInTouch(now) && witness.Said.Has(voter.Instance, Regard.Reached));
+
+    private string Explain(long now)
+    {
+        if (_rule.Service == ServiceState.CatchingUp)
+        {
+            return $"This instance compares its copy with {Names(voter => voter.Supports(now) && !voter.IsCaughtUp)}.";
+        }
+
+        string missing = Names(voter => _rule.Counts(voter) && !voter.Supports(now));
+        string others = _rule.StrangerCount == 0 ? "" : $"{(missing.Length > 0 ? " and " : "")}{_rule.StrangerCount} more that it has no link with";
+        return $"This instance is not in touch with most instances that may be running{(leases.IsListed ? "" : ", and cannot renew its entry in the registry")}. "
+            + $"It waits for {missing}{others}.";
+
+        string Names(Func<Voter, bool> condition) => string.Join(", ", _rule.Voters.Where(condition).Select(voter => _peers[voter].Member.Name));
+    }
+
+    /// <summary>Returns what a write has to wait for.</summary>
+    private Verdict Describe(long now)
+    {
+        List<Voter> seated = _rule.Voters.FindAll(voter => !voter.IsOut);
+        Dictionary<ulong, int> seats = seated.Index().ToDictionary(seat => seat.Item.Instance, seat => seat.Index);
+        return new Verdict
+        {
+            Start = _rule.StartTally(),
+            HasStrangers = _rule.StrangerCount > 0,
+            IsAlwaysMost = leases.GoesOnAlone,
+            LargestCapacity = seated.Max(voter => voter.HasEnded ? null : (long?)voter.Said.Capacity) ?? 0,
+            Seats = [.. seated.Select(voter => new Seat(_peers[voter], voter.Term, leases.GoesOnAlone ? [] : FindAwaited(voter, seats))
+            {
+                Birth = voter.Birth,
+                IsStarted = voter.Said.Is(OwnState.Started) && !voter.HasEnded,
+                IsVoting = voter.Said.Is(OwnState.Voting),
+                IsCounted = _rule.Counts(voter),
+                IsAwaited = voter.AwaitedUntil > now,
+                HasJustStopped = voter.HasJustStopped(now),
+                CaughtUpTerm = voter.CaughtUpTerm,
+                NeedsOffer = !voter.IsOffered && voter.Seen.IsInTouch(now),
+            })],
+        };
+    }
+
+    private int[] FindAwaited(Voter voter, Dictionary<ulong, int> seats) =>
+    [
+        .. from other in voter.Said.Others
+           where other.Value.Regard.HasFlag(Regard.Awaited) && other.Key != _rule.Self.Instance && _rule.Find(other.Key) is not { HasEnded: true }
+           select seats.GetValueOrDefault(other.Key, -1),
+    ];
+
+    private Voter? Find(Peer peer) => _rule.Find(peer.Instance) is { } voter && _peers[voter] == peer ? voter : null;
 
     private void TellChange(long now, bool isSure)
     {
-        OwnState state = (_isStarted ? OwnState.Started : 0) | (_electorate.IsVoting ? OwnState.Voting : 0) | (isSure ? OwnState.Sure : 0)
+        OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0) | (isSure ? OwnState.Sure : 0)
             | (_withdrawal is null ? 0 : OwnState.Withdrawn);
         Dictionary<ulong, (long, Regard)> others = [];
-        foreach (Voter voter in _electorate.Voters.Where(voter => voter.RegardAt(now) != Regard.None))
+        foreach (Voter voter in _rule.Voters.Where(voter => voter.RegardAt(now) != Regard.None))
         {
-            others[voter.Peer.Instance] = (voter.Peer.Birth, voter.RegardAt(now));
+            others[voter.Instance] = (voter.Birth, voter.RegardAt(now));
         }
 
-        byte[] message = Leases.Write(Key, new Standing(state, leases.Self.Birth, Capacity, others));
+        byte[] message = Leases.Write(Key, new Status(state, leases.Self.Birth, Capacity, others));
         if (!_told.Span.SequenceEqual(message))
         {
             _told = message;

@@ -1,22 +1,18 @@
 namespace Gossip.Messaging.Silence;
 
-/// <summary>Counts votes. Most is more than half, or exactly half with the oldest.</summary>
+/// <summary>Counts votes. A majority is more than half, or exactly half with the oldest.</summary>
 internal struct Tally
 {
     private (int Count, (long Birth, ulong Instance) Oldest) _for;
     private (int Count, (long Birth, ulong Instance) Oldest) _against;
-    private bool _mayRun;
 
-    /// <summary>Whether those in touch are most. So they are if all others have ended in sight (<see cref="Voter.HasEndedInSight"/>).</summary>
-    public readonly bool IsMost => !_mayRun || _for.Count > _against.Count || (_for.Count == _against.Count && _for.Oldest.CompareTo(_against.Oldest) < 0);
+    /// <summary>[OldestBreaksTie]</summary>
+    public readonly bool IsMajority =>
+        _against.Count == 0 || _for.Count > _against.Count || (_for.Count == _against.Count && _for.Oldest.CompareTo(_against.Oldest) < 0);
 
     public void AddInTouch(long birth, ulong instance) => Add(ref _for, (birth, instance));
 
-    public void AddMissing(long birth, ulong instance, bool hasEndedInSight = false)
-    {
-        Add(ref _against, (birth, instance));
-        _mayRun |= !hasEndedInSight;
-    }
+    public void AddMissing(long birth, ulong instance) => Add(ref _against, (birth, instance));
 
     private static void Add(ref (int Count, (long, ulong) Oldest) side, (long, ulong) voter) =>
         side = (side.Count + 1, side.Count == 0 || voter.CompareTo(side.Oldest) < 0 ? voter : side.Oldest);

@@ -26,13 +26,16 @@ internal sealed record Verdict
     /// <inheritdoc cref="RunningClock.Pauses"/>
     public int Pauses { get; init; }
 
-    /// <summary>The greatest <see cref="Standing.Capacity"/> of the others.</summary>
+    /// <summary>The greatest <see cref="Status.Capacity"/> of the others.</summary>
     public long LargestCapacity { get; init; }
 
     public Seat[] Seats { get; init; } = [];
 
     /// <summary>The votes that do not depend on a seat: this instance's own, and those of instances that only others know.</summary>
     public Tally Start { get; init; }
+
+    /// <summary>Whether others count an instance that this one has not met.</summary>
+    public bool HasStrangers { get; init; }
 
     /// <summary>Whether this instance goes on without a majority.</summary>
     public bool IsAlwaysMost { get; init; }
@@ -48,25 +51,41 @@ internal sealed record Verdict
         for (int i = 0; i < Seats.Length; i++)
         {
             Seat seat = Seats[i];
-            bool isCovered = Covers(seat, has);
-            if ((seat.IsAwaited && !has[i]) || (seat.HasJustStopped && !isCovered))
+
+            // [WriteReachesAwaited] [WriteReachesAllAfterStop]
+            if ((seat.IsAwaited && !has[i]) || (seat.HasJustStopped && !IsAlwaysMost && !HaveAllBut(i, has)))
             {
                 return false;
             }
 
-            if (seat.IsCounted && !(has[i] && isCovered))
+            if (seat.IsCounted && !(has[i] && Covers(seat, has)))
             {
-                tally.AddMissing(seat.Peer.Birth, seat.Peer.Instance, seat.HasEndedInSight);
+                tally.AddMissing(seat.Birth, seat.Peer.Instance);
             }
             else if (seat is { IsCounted: true, IsVoting: true })
             {
-                tally.AddInTouch(seat.Peer.Birth, seat.Peer.Instance);
+                tally.AddInTouch(seat.Birth, seat.Peer.Instance);
             }
         }
 
-        return IsAlwaysMost || tally.IsMost;
+        return IsAlwaysMost || tally.IsMajority; // [WriteNeedsMajority]
     }
 
+    /// <summary>The last status of an instance that has stopped may be lost, so any other may hold its lease.</summary>
+    private bool HaveAllBut(int stopped, ReadOnlySpan<bool> has)
+    {
+        for (int i = 0; i < Seats.Length; i++)
+        {
+            if (i != stopped && Seats[i].IsStarted && !has[i])
+            {
+                return false;
+            }
+        }
+
+        return !HasStrangers;
+    }
+
+    /// <summary>[WriteReachesAwaitedOfVoters]</summary>
     private static bool Covers(Seat seat, ReadOnlySpan<bool> has)
     {
         foreach (int other in seat.Awaits)
@@ -95,7 +114,8 @@ internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
 
     public bool IsAwaited { get; init; }
 
-    public bool HasEndedInSight { get; init; }
+    /// <inheritdoc cref="Voter.Birth"/>
+    public long Birth { get; init; }
 
     /// <summary>Whether it has stopped, and others may still hold its leases.</summary>
     public bool HasJustStopped { get; init; }

@@ -1,115 +1,174 @@
-using Gossip.Messaging.Links;
-
 namespace Gossip.Messaging.Silence;
 
-/// <summary>Another instance in a <see cref="Quorum"/>. Times are ticks of a <see cref="RunningClock"/>. Guarded by <see cref="Leases"/>.</summary>
-/// <param name="peer">Its process.</param>
-/// <param name="self">The instance of this process.</param>
+/// <summary>
+/// What the <see cref="MajorityRule"/> knows of another instance. Only this class changes its <see cref="State"/>. The words in brackets name conditions
+/// of Silence.pml.
+/// </summary>
+/// <remarks>
+/// An instance <i>backs</i> another by saying so in its <see cref="Status"/>, and then <i>awaits</i> it for each write until its last lease has ended. It
+/// <i>supports</i> the other while that holds such a lease, and has compared its copy with it since the backing began.
+/// </remarks>
+/// <param name="instance">Its process.</param>
+/// <param name="self">This process.</param>
 /// <param name="said">What it has said first.</param>
-/// <param name="sharesData">Whether the two have to compare their data before they rely on each other.</param>
-internal sealed class Voter(Peer peer, ulong self, Standing said, bool sharesData)
+/// <param name="sharesData">Whether the two have copies to compare.</param>
+internal sealed class Voter(ulong instance, ulong self, Status said, bool sharesData)
 {
     /// <summary>The term in which it began to back this instance.</summary>
     private int _backingTerm;
-    private bool _isOffered;
+    private long _stoppedAt;
+    private Link _link;
 
-    public Peer Peer => peer;
+    /// <summary>What this instance does for it. Each step includes the earlier ones.</summary>
+    private enum Link
+    {
+        None,
+        Offered,
+        Reached,
+        Backed,
+    }
 
-    public Standing Said { get; private set; } = said;
+    public ulong Instance => instance;
 
-    /// <summary>
-    /// Rises whenever it may have got confirmed writes that are missing here: when it begins to back this instance, when it gets its vote, and with each
-    /// connection.
-    /// </summary>
+    /// <summary>The lowest decides a tie.</summary>
+    public long Birth { get; private set; } = said.Birth & ~Status.Draining;
+
+    public VoterState State { get; private set; }
+
+    public Status Said { get; private set; } = said;
+
+    public Observation Seen { get; private set; }
+
+    /// <summary>Rises whenever this instance has to compare its copy with it again.</summary>
     public int Term { get; private set; }
 
     /// <summary>The term in which the last comparison began that has ended.</summary>
-    public int CaughtUpTerm { get; set; } = -1;
+    public int CaughtUpTerm { get; private set; } = -1;
 
-    /// <summary>Until then it backs this instance, which has all that it had before.</summary>
     public long SupportsUntil { get; private set; }
 
-    /// <summary>Until then it may count on this instance.</summary>
     public long AwaitedUntil { get; private set; }
 
-    /// <summary>Since when it is known to be paused or to have ended.</summary>
-    public long? Stopped { get; private set; }
+    /// <summary>Whether it is a reason for <see cref="VoteState.Suspended"/>.</summary>
+    public bool MayHaveGoneOn { get; private set; }
 
-    /// <summary>Whether it stopped while it supported this instance. It has not gone on without this one, and cannot, so it counts for neither side.</summary>
-    public bool IsExcused { get; set; }
+    public bool IsCaughtUp => !sharesData || CaughtUpTerm == Term;
 
-    /// <summary>Whether it has a vote, or may get one without this instance's knowledge.</summary>
-    public bool IsCounted { get; set; }
-
-    /// <summary>Whether it has ended, and those that remain are known to have what it had.</summary>
-    public bool IsDismissed { get; set; }
-
-    /// <summary>Whether it may have stopped counting this instance. Until that is settled, this instance has no vote.</summary>
-    public bool MayHaveGoneOn { get; set; }
+    public bool IsOffered => !sharesData || _link >= Link.Offered;
 
     /// <inheritdoc cref="Regard.Reached"/>
-    public bool IsReached { get; private set; }
+    public bool IsReached => _link >= Link.Reached;
 
     /// <inheritdoc cref="Regard.Backed"/>
-    public bool IsBacked { get; private set; }
+    public bool IsBacked => _link == Link.Backed;
 
-    /// <summary>Whether its support counts for this instance's side.</summary>
-    public bool Votes => Said.Is(OwnState.Voting) && (!sharesData || CaughtUpTerm == Term);
+    public bool HasEnded => Seen.Presence is Presence.EndedInSight or Presence.Ended;
 
-    public bool IsOffered => !sharesData || _isOffered;
+    /// <summary>Whether it is neither waited for nor counted.</summary>
+    public bool IsOut => State is VoterState.Dismissed or VoterState.GivenUp;
 
-    public bool HasEnded => peer.End is PeerEnd.Goodbye or PeerEnd.Crashed || Said.Is(OwnState.Withdrawn);
+    public bool Supports(long time) => SupportsUntil > time && Seen.Presence == Presence.MayBeRunning;
 
-    /// <summary>
-    /// Whether it has ended, and has named all that may have its writes. After a crash that is so unless it had long been out of touch: no newcomer gets
-    /// ready without this instance before the membership has given it up.
-    /// </summary>
-    public bool HasEndedInSight => HasEnded && (peer.End != PeerEnd.Crashed || peer.Contact.Lost < peer.Contact.HeldUntil + (4 * Contact.Lease));
+    /// <summary>Whether others may still hold a lease from before it paused or ended, even if it runs again.</summary>
+    public bool HasJustStopped(long now) => now <= _stoppedAt + Contact.Lease;
 
-    /// <summary>Whether it is neither waited for nor counted, until it is heard again.</summary>
-    public bool IsOut => IsDismissed || peer.Contact.IsGone;
-
-    public bool Supports(long time) => SupportsUntil > time && Stopped is null;
-
-    public void Hear(Standing standing)
+    public void Hear(Status status)
     {
-        Term += standing.Is(OwnState.Voting) && !Said.Is(OwnState.Voting) ? 1 : 0;
-        _backingTerm = standing.Has(self, Regard.Backed) && !Said.Has(self, Regard.Backed) ? ++Term : _backingTerm;
-        IsCounted |= standing.Is(OwnState.Voting);
-        IsExcused &= !standing.Is(OwnState.Voting);
-        Said = standing;
+        if (status.Has(self, Regard.Backed) && !Said.Has(self, Regard.Backed))
+        {
+            _backingTerm = ++Term; // [SupportNeedsComparison]
+        }
+
+        if (status.Is(OwnState.Voting) && !HasEnded)
+        {
+            State = VoterState.Counted; // [CountVoting]
+        }
+
+        Said = status;
     }
 
-    public void Relink() => (_backingTerm, IsDismissed) = (++Term, false);
+    /// <summary>It has a new connection. The last one may have lost writes.</summary>
+    public void Relink() => _backingTerm = ++Term;
+
+    public void CompareAgain() => Term++;
+
+    public void CatchUp(int term) => CaughtUpTerm = term;
 
     /// <summary>It has all that this instance has, apart from what is on its way.</summary>
-    public void Offer() => _isOffered = true;
+    public void Offer() => _link = _link == Link.None ? Link.Offered : _link;
 
-    /// <summary>Follows the leases of its process.</summary>
-    public void Refresh(long now, bool isStarted)
+    /// <summary>Follows its process.</summary>
+    /// <param name="seen">What is known of that now.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="takesPart">Whether this instance has started, and has not withdrawn.</param>
+    /// <param name="servedUntil">The end of this instance's latest time of service.</param>
+    public void Observe(Observation seen, long now, bool takesPart, long servedUntil)
     {
-        Contact contact = peer.Contact;
-        AwaitedUntil = HasEnded ? 0 : IsBacked ? contact.GrantedUntil : AwaitedUntil;
-        SupportsUntil = Said.Has(self, Regard.Backed) && (!sharesData || CaughtUpTerm >= _backingTerm) ? contact.HeldUntil : Math.Min(SupportsUntil, now);
-        long? stopped = contact.Paused ?? (!HasEnded ? null : Said.Is(OwnState.Withdrawn) ? Stopped ?? now : contact.Lost);
-        IsExcused |= Stopped is null && stopped < SupportsUntil;
-        Stopped = stopped;
-        _isOffered &= contact.IsInTouch(now);
-        IsReached = isStarted && Said.Is(OwnState.Started) && contact.IsInTouch(now) && IsOffered && !HasEnded;
-        MayHaveGoneOn &= !Supports(now) && !IsOut;
-        IsCounted &= !IsOut;
+        bool wasRunning = Seen.Presence == Presence.MayBeRunning;
+        Seen = Said.Is(OwnState.Withdrawn) ? seen with { Presence = Presence.EndedInSight, StoppedAt = now } : seen;
+        FollowLeases(now, takesPart);
+        if (wasRunning && Seen.Presence != Presence.MayBeRunning)
+        {
+            // [ExcuseStopped] [ExcuseOnlySupporters] [ExcuseOnlyWhileServing]
+            _stoppedAt = Seen.StoppedAt;
+            State = !IsOut && _stoppedAt < Math.Min(SupportsUntil, servedUntil) ? VoterState.Excused : State;
+        }
+
+        State = State switch
+        {
+            VoterState.Dismissed when HasEnded => State,
+            _ when Seen.IsGivenUp => VoterState.GivenUp, // [GiveUpSilent]
+            VoterState.Dismissed or VoterState.GivenUp => VoterState.Uncounted,
+            _ => State,
+        };
+        MayHaveGoneOn &= !Supports(now) && !IsOut; // [SupportRestoresVote]
+        Birth = Supports(now) ? Said.Birth : Birth; // [DrainNeedsSupport]
     }
 
     public void Back(bool isBacked)
     {
-        IsBacked = isBacked;
         if (isBacked)
         {
-            (AwaitedUntil, IsCounted, IsExcused) = (peer.Contact.GrantedUntil, true, false);
+            (_link, AwaitedUntil, State) = (Link.Backed, Seen.GrantedUntil, VoterState.Counted); // [CountBacked]
+        }
+        else if (IsBacked)
+        {
+            _link = Link.Reached;
         }
     }
 
+    /// <summary>Another instance counts or excuses it. [CountNamed]</summary>
+    public void CountNamed() => State = State == VoterState.Uncounted ? VoterState.Counted : State;
+
+    /// <summary>
+    /// It may have got its vote back while this instance did not serve. [WaitingEndsExcuses] The short wait in which its pause was found does not count.
+    /// </summary>
+    public void EndExcuse(long now) => State = State == VoterState.Excused && !HasEnded && !HasJustStopped(now) ? VoterState.Counted : State;
+
+    /// <summary>This process was paused. If the other held its lease then, the other may have excused it. [PauseSuspends]</summary>
+    public void Resume(long pausedSince) => MayHaveGoneOn |= AwaitedUntil > pausedSince;
+
+    /// <summary>It may have given this instance up, whatever this one has concluded about it. [UnlistedCountsAgain]</summary>
+    public void Suspend()
+    {
+        if (!HasEnded)
+        {
+            (State, MayHaveGoneOn) = (VoterState.Counted, true);
+        }
+    }
+
+    public void Dismiss() => (State, MayHaveGoneOn) = (VoterState.Dismissed, false);
+
     public Regard RegardAt(long now) =>
-        (!IsCounted ? 0 : IsExcused ? Regard.Excused : Regard.Counted) | (IsReached ? Regard.Reached : 0)
-        | (IsBacked ? Regard.Backed : 0) | (AwaitedUntil > now ? Regard.Awaited : 0);
+        (State == VoterState.Counted ? Regard.Counted : 0) | (State == VoterState.Excused && !HasEnded ? Regard.Excused : 0)
+        | (IsReached ? Regard.Reached : 0) | (IsBacked ? Regard.Backed : 0) | (AwaitedUntil > now ? Regard.Awaited : 0);
+
+    private void FollowLeases(long now, bool takesPart)
+    {
+        AwaitedUntil = HasEnded ? 0 : IsBacked ? Seen.GrantedUntil : AwaitedUntil;
+        SupportsUntil = Said.Has(self, Regard.Backed) && (!sharesData || CaughtUpTerm >= _backingTerm) ? Seen.HeldUntil : Math.Min(SupportsUntil, now);
+        _link = !Seen.IsInTouch(now) || !IsOffered ? Link.None
+            : !takesPart || !Said.Is(OwnState.Started) ? Link.Offered
+            : IsBacked ? Link.Backed : Link.Reached;
+    }
 }

@@ -59,6 +59,23 @@ internal sealed partial class SilenceLog(ILogger logger)
         + "Set Gossip:Registry to rule that out")]
     public partial void Guessed(string what, string members, long seconds);
 
-    [LoggerMessage(223, LogLevel.Warning, "Serving {What} without {Members}, which the registry no longer lists as running")]
+    [LoggerMessage(
+        223,
+        LogLevel.Error,
+        "Serving {What} without {Members}, which the registry no longer lists as running. If they went on while this instance was cut off, their last writes "
+        + "are missing here. For sessions, a store behind the cache rules that out: Gossip:DistributedCache:Store")]
     public partial void FoundGone(string what, string members);
+
+    [LoggerMessage(224, LogLevel.Warning, "No longer counting {Member}, after {Seconds} s of silence. It is not known to have ended")]
+    public partial void GivesUp(string member, long seconds);
+
+    [LoggerMessage(225, LogLevel.Information, "Not ready yet. {Reason}")]
+    public partial void WaitsToBeFound(string reason);
+
+    [LoggerMessage(
+        226,
+        LogLevel.Warning,
+        "No seed has answered in {Seconds} s, so this instance starts as the first. If others are running, it lacks their entries until they meet. "
+        + "Set Gossip:Registry to rule that out")]
+    public partial void StartsAlone(double seconds);
 }

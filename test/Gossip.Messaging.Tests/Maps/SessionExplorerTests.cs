@@ -30,6 +30,12 @@ public sealed class SessionExplorerTests
     [Category("Long")]
     public void No_visitor_reads_a_wrong_count_in_more_runs([ValueSource(nameof(Worlds))] SessionWorld world) => Explore(world, first: 100, runs: 10);
 
+    /// <summary>How many requests are refused depends on the faults that a seed draws, so only a series has a limit for that.</summary>
+    [Test]
+    [Category("Long")]
+    public void No_visitor_reads_a_wrong_count_with_a_fresh_seed([ValueSource(nameof(Worlds))] SessionWorld world) =>
+        Explore(world, Number(FirstSeed) ?? Random.Shared.Next(1 << 24), runs: 1, limitsRefusals: false);
+
     [Test]
     [Category("Exhaustive")]
     public void No_visitor_reads_a_wrong_count_in_many_runs([ValueSource(nameof(Worlds))] SessionWorld world) =>
@@ -37,7 +43,7 @@ public sealed class SessionExplorerTests
 
     private static int? Number(string variable) => int.TryParse(Environment.GetEnvironmentVariable(variable), out int number) ? number : null;
 
-    private static void Explore(SessionWorld world, int first, int runs)
+    private static void Explore(SessionWorld world, int first, int runs, bool limitsRefusals = true)
     {
         TestContext.Out.WriteLine($"{FirstSeed}={first} {Runs}={runs}");
         (long served, long refused) = (0, 0);
@@ -59,6 +65,9 @@ public sealed class SessionExplorerTests
 
         TestContext.Out.WriteLine($"{served:N0} requests served, {refused:N0} refused by an instance that was behind");
         Assert.That(failures.Count, Is.Zero, string.Join("\n\n", failures));
-        Assert.That(refused, Is.LessThan(served / (world is SessionWorld.Calm or SessionWorld.StickySessions ? 100 : 10)));
+        if (limitsRefusals)
+        {
+            Assert.That(refused, Is.LessThan(served / (world is SessionWorld.Calm or SessionWorld.StickySessions ? 100 : 10)));
+        }
     }
 }

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Tests.Maps;
 /// One random run of <see cref="SessionExplorerTests"/>. Faults overlap, but one instance that is up to date always stays. Each request goes to a random
 /// instance that has become ready, also if it is paused or has left the cluster.
 /// </summary>
-internal sealed class SessionRun : IDisposable
+internal sealed partial class SessionRun : IDisposable
 {
     private static readonly MapExpiry Expiry = new() { Sliding = TimeSpan.FromSeconds(45) };
 
@@ -37,7 +37,7 @@ internal sealed class SessionRun : IDisposable
         _world = world;
         _random = new Random(seed);
         _cluster = new VirtualCluster(seed);
-        (_latency, _size, _hasWrongClocks) = (0.0002 * Math.Pow(100, _random.NextDouble()), _random.Next(2, 5), _random.Next(2) == 0);
+        (_latency, _size, _hasWrongClocks) = (0.0002 * Math.Pow(100, _random.NextDouble()), _random.Next(3) == 0 ? _random.Next(5, 8) : _random.Next(2, 5), _random.Next(2) == 0);
         _registry = world == SessionWorld.CutsWithRegistry ? new VirtualRegistry(_cluster) : null;
         _cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromSeconds(_latency)) };
     }
@@ -50,6 +50,7 @@ internal sealed class SessionRun : IDisposable
         Pause,
         BreakLink,
         JumpClock,
+        LoseRegistry,
 
         /// <summary>The fault of the network that the world has.</summary>
         Cut,
@@ -78,6 +79,14 @@ internal sealed class SessionRun : IDisposable
             _ = _cluster.Simulator.Start(() => VisitAsync(visitor));
         }
 
+        // With sticky sessions, one key is used on one side only.
+        for (int i = 0; i < 3 && _world != SessionWorld.StickySessions; i++)
+        {
+            var tab = new Visitor(SharedKey, writes: true);
+            _visitors.Add(tab);
+            _ = _cluster.Simulator.Start(() => VisitAsync(tab));
+        }
+
         Array.ForEach(former[_random.Next(former.Length + 1)..], instance => Plan(3 * _random.NextDouble(), () => Stop(instance)));
         Step[] steps = [Step.Roll, Step.Cut, .. _random.GetItems(Enum.GetValues<Step>(), _random.Next(1, 8))];
         for (int count = _random.Next(5, 20); count > 0; count--)
@@ -93,6 +102,8 @@ internal sealed class SessionRun : IDisposable
         Advance(3);
         Require(Served > served && Refused == refused, $"requests are refused although all is well, the last at {_refusal}");
         Halt();
+        Require(Serving.DistinctBy(instance => instance.Map!.GetValueOrDefault(SharedKey)).Count() == 1, "concurrent writes have left different values");
+        _cluster.Run(async () => await Serving[0].Map!.RemoveAsync(SharedKey));
         Array.ForEach(Serving, instance => Require(instance.Map!.Count == Serving[0].Map!.Count, "the copies differ"));
         Advance(Expiry.Sliding!.Value.TotalSeconds + 2);
         Array.ForEach(Serving, instance => Require(instance.Map!.Count == 0, "entries have not expired"));
@@ -151,6 +162,9 @@ internal sealed class SessionRun : IDisposable
                     return Task.CompletedTask;
                 });
                 Advance(2);
+                break;
+            case Step.LoseRegistry when _registry is not null:
+                LoseRegistry();
                 break;
             case Step.JumpClock:
                 SetClock(one.Node);
@@ -328,7 +342,7 @@ internal sealed class SessionRun : IDisposable
             bool wasPaused = instance.IsPaused;
             try
             {
-                await RequestAsync(visitor, instance);
+                await (visitor.Key == SharedKey ? RequestSharedAsync(instance) : RequestAsync(visitor, instance));
                 Served++;
             }
             catch (Exception exception) when (exception is MapBehindException or ObjectDisposedException)

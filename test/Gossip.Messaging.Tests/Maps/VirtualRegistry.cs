@@ -3,12 +3,14 @@ using Gossip.Simulation;
 
 namespace Gossip.Messaging.Tests.Maps;
 
-/// <summary>A registry that every node of a simulation reaches. An entry lasts for 15 s after its node has paused, left or ended.</summary>
+/// <summary>A registry of a simulation. An entry lasts for 15 s after its node has paused, left, ended or lost the registry.</summary>
 internal sealed class VirtualRegistry(VirtualCluster cluster)
 {
     private readonly List<Entry> _entries = [];
 
-    private IEnumerable<Entry> Alive => _entries.Where(entry => !(cluster.Elapsed - entry.Stopped >= TimeSpan.FromSeconds(15)));
+    private IEnumerable<Entry> Alive => _entries.Where(entry => !(cluster.Elapsed - entry.Stopped >= TimeSpan.FromSeconds(15) || Now - entry.CutOff >= TimeSpan.FromSeconds(15)));
+
+    private TimeSpan Now => cluster.Elapsed;
 
     /// <summary>Returns the view of a node that is about to start.</summary>
     public Entry Add()
@@ -26,9 +28,12 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
         /// <summary>Since when it has not been renewed.</summary>
         public TimeSpan? Stopped { get; set; }
 
+        /// <summary>Since when its node has not reached the registry.</summary>
+        public TimeSpan? CutOff { get; set; }
+
         public bool IsWatched => true;
 
-        public bool IsListed => Stopped is null;
+        public bool IsListed => Stopped is null && !(registry.Now - CutOff >= TimeSpan.FromSeconds(12.5));
 
         public string? NotReadyReason => IsAdmitted ? null : "Other instances are registered, and this one reaches none.";
 
@@ -36,7 +41,7 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
             || (Node is not null && (!elders.Intersect(registry.Alive).Any() || elders.Any(other => Reaches(other) && other.IsAdmitted)));
 
         public bool MayBeRunning(string name) =>
-            !IsListed || registry.Alive.Any(other => other != this && (other.Node?.Name == name || (other.IsAdmitted && !Reaches(other))));
+            !IsListed || CutOff is not null || registry.Alive.Any(other => other != this && (other.Node?.Name == name || (other.IsAdmitted && !Reaches(other))));
 
         public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
             new([.. registry.Alive.Where(other => other != this && other.Node is not null && other.Stopped is null).Select(other => $"{other.Node!.EndPoint}")]);

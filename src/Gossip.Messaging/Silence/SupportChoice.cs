@@ -4,22 +4,23 @@ namespace Gossip.Messaging.Silence;
 /// Chooses the instances that this one backs. Each has to confirm the writes of the others, so all must reach each other. If two lose each other while a
 /// third reaches both, the third decides which one goes on.
 /// </summary>
-internal static class Backing
+internal static class SupportChoice
 {
     /// <param name="voters">The other instances.</param>
-    /// <param name="backsAll">Whether all are backed that are reached.</param>
-    public static void Choose(List<Voter> voters, bool backsAll)
+    /// <param name="isEligible">Whether one can be backed.</param>
+    /// <param name="backsAll">Whether all are backed that are eligible.</param>
+    public static void Choose(List<Voter> voters, Func<Voter, bool> isEligible, bool backsAll)
     {
-        if (voters.TrueForAll(voter => voter.IsBacked == voter.IsReached && (backsAll || !voter.IsBacked || voters.TrueForAll(other => !other.IsBacked || Agree(voter, other)))))
+        if (voters.TrueForAll(voter => voter.IsBacked == isEligible(voter) && (backsAll || !voter.IsBacked || voters.TrueForAll(other => !other.IsBacked || Agree(voter, other)))))
         {
             return;
         }
 
         List<Voter> chosen = [];
-        foreach (Voter voter in voters.Where(voter => voter.IsReached)
+        foreach (Voter voter in voters.Where(isEligible)
             .OrderByDescending(voter => voter.IsBacked)
             .ThenByDescending(voter => voter.Said.Others.Values.Count(other => other.Regard.HasFlag(Regard.Reached)))
-            .ThenBy(voter => (voter.Peer.Birth, voter.Peer.Instance)))
+            .ThenBy(voter => (voter.Said.Birth, voter.Instance)))
         {
             if (backsAll || chosen.TrueForAll(other => Agree(voter, other)))
             {
@@ -34,5 +35,5 @@ internal static class Backing
     private static bool Agree(Voter one, Voter other) =>
         one == other || (one.IsBacked && other.IsBacked ? Reaches(one, other) || Reaches(other, one) : Reaches(one, other) && Reaches(other, one));
 
-    private static bool Reaches(Voter one, Voter other) => one.Said.Has(other.Peer.Instance, Regard.Reached);
+    private static bool Reaches(Voter one, Voter other) => one.Said.Has(other.Instance, Regard.Reached);
 }

@@ -5,11 +5,14 @@ namespace Gossip.Messaging.Silence;
 
 /// <summary>What an instance tells the others of its part in a <see cref="Quorum"/>, whenever that changes.</summary>
 /// <param name="State">What it says of itself.</param>
-/// <param name="Birth">Its <see cref="Links.Peer.Birth"/>.</param>
+/// <param name="Birth">When it started, by its own time of day, which gives all members the same order.</param>
 /// <param name="Capacity">How many bytes it can hold; 0 if that does not matter.</param>
 /// <param name="Others">What it says of the others.</param>
-internal sealed record Standing(OwnState State, long Birth, long Capacity, IReadOnlyDictionary<ulong, (long Birth, Regard Regard)> Others)
+internal sealed record Status(OwnState State, long Birth, long Capacity, IReadOnlyDictionary<ulong, (long Birth, Regard Regard)> Others)
 {
+    /// <summary>Added to the birth of an instance that has left the cluster, so that it counts as the youngest.</summary>
+    public const long Draining = 1L << 62;
+
     private const int HeaderLength = 1 + (2 * sizeof(long));
     private const int EntryLength = sizeof(ulong) + sizeof(long) + 1;
 
@@ -19,7 +22,7 @@ internal sealed record Standing(OwnState State, long Birth, long Capacity, IRead
     public int Length => HeaderLength + (Others.Count * EntryLength);
 
     /// <exception cref="WireException">The bytes are malformed.</exception>
-    public static Standing Read(ReadOnlySpan<byte> bytes)
+    public static Status Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length is < HeaderLength or > HeaderLength + (MostOthers * EntryLength) || (bytes.Length - HeaderLength) % EntryLength != 0)
         {
@@ -32,7 +35,7 @@ internal sealed record Standing(OwnState State, long Birth, long Capacity, IRead
             others[BinaryPrimitives.ReadUInt64LittleEndian(rest)] = (BinaryPrimitives.ReadInt64LittleEndian(rest[sizeof(ulong)..]), (Regard)rest[EntryLength - 1]);
         }
 
-        return new Standing(
+        return new Status(
             (OwnState)bytes[0], BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[(1 + sizeof(long))..]), others);
     }
 
@@ -93,6 +96,6 @@ internal enum Regard : byte
     /// <summary>The other may hold such a lease, so a write has to wait for it.</summary>
     Awaited = 8,
 
-    /// <inheritdoc cref="Voter.IsExcused"/>
+    /// <summary>The other is paused, and <see cref="VoterState.Excused"/>.</summary>
     Excused = 16,
 }

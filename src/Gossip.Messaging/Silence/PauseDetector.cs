@@ -7,7 +7,7 @@ namespace Gossip.Messaging.Silence;
 /// Pings a silent peer on new connections. If its machine accepts them and nothing answers, its process is paused. If it answers, a fault of the network
 /// is over, and the two need not wait until TCP or the membership try again.
 /// </summary>
-internal sealed class Knocker(MessengerContext context, Mesh mesh, Leases leases)
+internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases leases)
 {
     /// <summary>A process that ignores a ping for this long knows afterwards that it was paused.</summary>
     private const long Timeout = 3 * Contact.Lease / 4;
@@ -15,7 +15,7 @@ internal sealed class Knocker(MessengerContext context, Mesh mesh, Leases leases
     /// <summary>Knocks once. Called under the lock of <see cref="Leases"/>.</summary>
     public void Start(Peer peer, RunningClock clock)
     {
-        peer.Contact.IsKnockedAt = true;
+        peer.Contact.IsProbed = true;
         (bool mayBeExcused, long heard, int pauses) = (peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses);
         context.Errands.Start("looking into the silence of a peer", async stopping =>
         {
@@ -36,7 +36,7 @@ internal sealed class Knocker(MessengerContext context, Mesh mesh, Leases leases
                 {
                     isPaused &= peer.Contact.Heard == heard && clock.Pauses == pauses && (peer.Connection?.LastHeard ?? 0) == peer.Contact.LastArrival;
                     peer.Contact.Paused ??= isPaused ? clock.Now - Timeout : null;
-                    peer.Contact.IsKnockedAt = false;
+                    peer.Contact.IsProbed = false;
                     return isPaused;
                 });
             }
@@ -68,7 +68,7 @@ internal sealed class Knocker(MessengerContext context, Mesh mesh, Leases leases
     {
         leases.Change(clock =>
         {
-            peer.Contact.Hear(clock.Awake);
+            peer.Contact.Hear(clock);
             return false;
         });
         if (connection is null)

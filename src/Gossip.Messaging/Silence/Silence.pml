@@ -1,0 +1,375 @@
+/*
+ * The rule for silence, for the model checker Spin. Steps, states and conditions have the names that they have in the code of this
+ * folder. docs/architecture.md says what the model leaves out, and docs/measurements/exploration.md how to run it.
+ *
+ * Instances are numbered by age, and a set of them is a bit mask. Time is only an order: a lease never ends for its giver before it ends for its holder, and
+ * both come long before an instance gives up. Every other step can take any time. A status arrives immediately, unless its link is cut.
+ *
+ * Parameters: N instances, of which NEWCOMERS start later; at most FAULTS faults of some KINDS; REGISTRY; WITHOUT, a condition to remove; and
+ * PROMPT, which demands that service returns without giving up, also while instances stay paused.
+ */
+
+/* The conditions of the rule. Removing any one gives a counter-example. */
+#define ReadNeedsMajority 1
+#define OldestBreaksTie 2
+#define SupportNeedsComparison 3
+#define ServingNeedsComparison 4
+#define WriteNeedsMajority 5
+#define WriteReachesAwaited 6
+#define WriteReachesAwaitedOfVoters 7
+#define WriteReachesAllAfterStop 8
+#define CountVoting 9
+#define CountBacked 10
+#define CountNamed 11
+#define CountStrangers 12
+#define NewCountsAll 13
+#define NewHasNoVote 14
+#define NewWaitsForServing 15
+#define ExcuseStopped 16
+#define ExcuseOnlySupporters 17
+#define ExcuseByWitness 18
+#define PauseSuspends 19
+#define SupportRestoresVote 20
+#define DismissEnded 21
+#define DismissByWitness 22
+#define DismissAfterLease 23
+#define LastOneServes 24
+#define LastOneNeedsSight 25
+#define GiveUpSilent 26
+#define GiveUpNeedsExpiredEntry 27
+#define GiveUpNeedsAllListed 28
+#define UnlistedSuspends 29
+#define UnlistedCountsAgain 30
+#define LongPauseSuspends 31
+#define AnyWitnessEndsSilence 32
+#define ListenToMissing 33
+#define LastOneNeedsAllEnded 34
+#define DrainNeedsSupport 35
+#define CountExcusedOfOthers 36
+#define ExcuseOnlyWhileServing 37
+#define WaitingEndsExcuses 38
+#define BackExcusedOnlyIfSupporting 39
+#define Rule(condition) (WITHOUT != condition)
+#define If(condition, set) ((condition) -> (set) : 0)
+
+/* Without -DFAULTS, all parameters but N come from the environment, so that one compilation serves many checks. */
+#ifndef FAULTS
+hidden int NEWCOMERS, FAULTS, KINDS, REGISTRY, PROMPT, WITHOUT;
+#define Read(parameter) parameter = atoi(getenv(#parameter));
+#define ReadParameters c_code { Read(NEWCOMERS) Read(FAULTS) Read(KINDS) Read(REGISTRY) Read(PROMPT) Read(WITHOUT) }
+#else
+#define ReadParameters skip
+#endif
+
+/* KINDS is a sum of these. */
+#define Cuts 1
+#define Pauses 2
+#define Crashes 4
+#define Goodbyes 8
+#define SlowWrites 16
+#define RegistryFaults 32
+
+#define All ((1 << N) - 1)
+#define One(i) (1 << (i))
+#define In(i, set) (((set) >> (i)) & 1)
+#define Within(part, set) (((part) & ~(set)) == 0)
+#define Size(set) (In(0, set) + In(1, set) + In(2, set) + In(3, set))
+#define First(set) ((set) & -(set))
+#define Add(set, more) set = set | (more)
+#define Remove(set, less) set = set & ~(less)
+#define Each(i) for (i : 0 .. N - 1)
+#define When(condition, action) if :: (condition) -> action :: else fi
+
+/* What an instance has last heard from another. */
+typedef Status { byte counted, excused, awaited }
+
+/* What an instance knows. Each field is a set of instances. */
+typedef Instance {
+    byte met;
+    byte Counted, Excused, Dismissed, GivenUp; /* VoterState; the rest of those that it has met are Uncounted */
+    byte supporters;                           /* it holds their leases */
+    byte awaited;                              /* they may hold its lease */
+    byte caughtUp;                             /* it has compared with them since it began CatchingUp */
+    byte mayHaveGoneOn;                        /* it is Suspended while there are any */
+    byte Paused, Ended, EndedInSight;          /* Presence */
+    byte silent;                               /* not heard of for nearly the patience */
+    byte saidVoting, saidSure, saidDraining;
+    byte counts;                               /* those of which it needs a majority */
+    Status said[N]
+}
+
+Instance at[N];
+byte CatchingUp, Serving;         /* ServiceState; the rest are Waiting */
+byte New, Voting;                 /* VoteState; the rest are Suspended */
+byte running, paused, ended, unlisted, cutFromRegistry;
+byte cut[N];                      /* the instances to which each cannot send */
+byte heldAtStop[N];               /* the instances that still hold a lease from before each stopped: Seat.HasJustStopped */
+byte copies;                      /* the instances that have the last write that returned; none once all ready ones of them have ended */
+byte undisturbed;                 /* for PROMPT: those that have served, and never stopped */
+byte faults;
+bool hasLoggedGivingUp, haveFaultsEnded;
+byte receivers;                   /* the instances that have acknowledged the write that is under way */
+byte slowWriter;                  /* the instance of a write that returns later */
+hidden byte a, b, inTouch, missing, both, named, excused, overdue, longEnded, isMajority, isConfirmed;
+hidden int before, isChanged;
+
+#define Sends(i, j) (In(i, running) && In(j, running) && !In(j, cut[i]))
+#define IsUncut(i, j) (!In(j, cut[i]) && !In(i, cut[j]))
+#define IsLinked(i, j) (In(i, running) && In(j, running) && IsUncut(i, j))
+#define Any(test, i, j) (test(0, i, j) || test(1, i, j) || test(2, i, j) || (N > 3 && test((N - 1), i, j)))
+#define Out(i) (at[i].Dismissed | at[i].GivenUp)
+#define HasLeaseOut(j) In(j, at[0].supporters | at[1].supporters | at[2].supporters | at[N - 1].supporters)
+
+/* ---- The rule ---- */
+
+#define MoveTo(i, State, set) both = (set); Remove(at[i].Counted, both); Remove(at[i].Excused, both); Remove(at[i].GivenUp, both); Add(at[i].State, both)
+
+/* More than half, or half with the oldest. An instance that drains counts as the youngest. */
+inline Tally(i) {
+    both = inTouch | missing;
+    When(both & ~at[i].saidDraining, Remove(both, at[i].saidDraining));
+    isMajority = !missing || Size(inTouch) > Size(missing) || (Size(inTouch) == Size(missing) && ((First(both) & inTouch) || !Rule(OldestBreaksTie)))
+}
+
+inline Hear(i, j) {
+    Add(at[i].saidDraining, at[j].saidDraining & One(j) & (Rule(DrainNeedsSupport) -> at[i].supporters : All));
+    Add(at[i].met, One(j)); Remove(heldAtStop[j], One(i)); Remove(at[i].Paused, One(j));
+    MoveTo(i, Counted, If(Rule(CountVoting), Voting & One(j)));
+    at[i].saidVoting = at[i].saidVoting & ~One(j) | Voting & One(j);
+    at[i].saidSure = at[i].saidSure & ~One(j) | Serving & One(j);
+    at[i].said[j].counted = at[j].Counted & ~One(i); at[i].said[j].excused = at[j].Excused & ~at[j].Ended & ~One(i); at[i].said[j].awaited = at[j].awaited
+}
+
+/* The overdue ones may have given this instance up. */
+inline Suspend(i) {
+    overdue = overdue & ~at[i].Ended & (Rule(UnlistedCountsAgain) -> All : at[i].Counted);
+    MoveTo(i, Counted, overdue);
+    Add(at[i].mayHaveGoneOn, overdue)
+}
+
+/* Takes in what the others have last said of each other. */
+#define Named(i, j) (at[i].said[j].counted | If(Rule(CountExcusedOfOthers), at[i].said[j].excused))
+inline Listen(i) {
+    named = 0; excused = 0; longEnded = 0;
+    Each(b) { Add(longEnded, If(!heldAtStop[b] || !Rule(DismissAfterLease), at[i].Ended & One(b))) }
+    Each(b) {
+        Add(named, If(!In(b, Out(i)) && (In(b, at[i].supporters) || Rule(ListenToMissing)), Named(i, b)));
+        if
+        :: In(b, at[i].supporters) ->
+            MoveTo(i, Counted, If(!In(i, Serving) && Rule(WaitingEndsExcuses), at[i].Excused & Named(i, b) & ~at[i].Ended));
+            Add(excused, If(In(b, at[i].saidSure) && Rule(ExcuseByWitness) && (In(i, New) || at[i].mayHaveGoneOn), at[i].said[b].excused & ~at[i].supporters));
+            Add(excused, If(In(b, at[i].saidSure) && Rule(DismissByWitness), longEnded & ~at[i].said[b].counted))
+        :: else
+        fi
+    }
+    Add(at[i].Counted, If(Rule(CountNamed), named & at[i].met & ~at[i].Excused & ~Out(i)));
+    at[i].counts = (at[i].Counted | If(In(i, New) && Rule(NewCountsAll), at[i].met & ~at[i].Excused & ~Out(i)) | If(Rule(CountStrangers), named & ~at[i].met)) & ~excused
+}
+
+/* A newcomer waits for a link with every member. The membership drops one only long after its leases have ended. */
+#define IsUnmet(k, i, j) (k != i && !In(k, at[i].met | ended) && ((at[k].awaited | at[k].supporters) & at[i].met & If(In(k, running), All) || HasLeaseOut(k)))
+#define ServesWithout(k, i, j) (In(k, at[i].counts & at[i].saidSure & ~at[i].supporters) && IsLinked(i, k) && Rule(NewWaitsForServing))
+
+inline Decide(i) {
+    Remove(at[i].mayHaveGoneOn, If(Rule(SupportRestoresVote), at[i].supporters) | Out(i));
+    overdue = If(In(i, unlisted) && Rule(UnlistedSuspends), at[i].silent); Suspend(i);
+    Listen(i);
+    Voting = Voting & ~One(i) | If(!(In(i, New) && Rule(NewHasNoVote)) && !at[i].mayHaveGoneOn, One(i));
+    inTouch = at[i].counts & at[i].supporters & at[i].saidVoting | Voting & One(i);
+    missing = at[i].counts & ~at[i].supporters;
+    Tally(i);
+    Add(missing, If(Rule(LastOneNeedsAllEnded), at[i].met & ~Out(i) & ~at[i].supporters));
+    isMajority = isMajority || Rule(LastOneServes) && Within(missing, (Rule(LastOneNeedsSight) -> at[i].EndedInSight : at[i].Ended));
+    isMajority = (isMajority || !Rule(ReadNeedsMajority)) && !(In(i, New) && (Any(IsUnmet, i, 0) || Any(ServesWithout, i, 0)));
+    if
+    :: isMajority && !In(i, Serving) && !Within(at[i].supporters, at[i].caughtUp) && Rule(ServingNeedsComparison) -> Add(CatchingUp, One(i))
+    :: else -> Remove(CatchingUp, One(i)); at[i].caughtUp = 0
+    fi;
+    if
+    :: isMajority && !In(i, CatchingUp) ->
+        Add(Serving, One(i)); Add(undisturbed, If(PROMPT, New & One(i))); Remove(New, One(i));
+        MoveTo(i, Dismissed, If(Rule(DismissEnded), longEnded))
+    :: else -> Remove(Serving, One(i))
+    fi
+}
+
+/* Whether a write returns that the receivers have. */
+#define Covers(i, j) Within(at[i].said[j].awaited & ~at[i].Ended, receivers)
+inline Confirms(i) {
+    isConfirmed = true; inTouch = Voting & One(i); missing = at[i].counts;
+    Each(b) {
+        When(In(b, (at[i].Excused | at[i].Ended) & ~Out(i)) && heldAtStop[b] && !Within((at[i].counts | at[i].met) & ~Out(i) & ~One(b) & ~at[i].Ended, receivers) && Rule(WriteReachesAllAfterStop), isConfirmed = false);
+        When(In(b, at[i].counts & receivers) && (Covers(i, b) || !Rule(WriteReachesAwaitedOfVoters)), Remove(missing, One(b)); Add(inTouch, at[i].saidVoting & One(b)))
+    }
+    Tally(i);
+    isConfirmed = isConfirmed && (isMajority || !Rule(WriteNeedsMajority))
+}
+
+/* ---- What is checked ---- */
+
+#define NoOldRead (Within(Serving, copies) || hasLoggedGivingUp || copies == 0 || slowWriter)
+#define NoTwoSides (Within(Serving, receivers) || (hasLoggedGivingUp && !REGISTRY))
+ltl ServiceReturns { [] (haveFaultsEnded -> <> [] (Serving == running && (PROMPT || Voting == running))) }
+
+/* ---- The world ---- */
+
+#define IsWitness(k, i, j) (k != i && k != j && IsLinked(i, k) && IsLinked(k, j) && (Rule(AnyWitnessEndsSilence) || In(k, at[i].supporters)))
+#define IsHeardOf(i, j) (IsLinked(i, j) || Any(IsWitness, i, j))
+#define Summary(i) (at[i].Counted | at[i].Excused << 4 | at[i].mayHaveGoneOn << 8 | Voting << 12 | Serving << 16 | New << 20 | (at[i].awaited | at[i].Dismissed) << 24)
+
+/* After each step, the instances decide and tell each other, until nothing changes. */
+inline Update() {
+    do
+    :: isChanged = false;
+        Each(a) {
+            if
+            :: In(a, running) ->
+                before = Summary(a);
+                Each(b) {
+                    Remove(at[a].awaited, If(!In(a, at[b].supporters), One(b)));
+                    When(In(b, at[a].silent) && IsHeardOf(a, b), Remove(at[a].silent, One(b)); Remove(at[a].GivenUp, One(b)));
+                    if
+                    :: a != b && Sends(b, a) && (IsUncut(a, b) || In(b, at[a].supporters | at[a].awaited)) -> Hear(a, b)
+                    :: else -> When(!In(b, at[a].supporters), ForgetUnused(a, b))
+                    fi
+                }
+                Decide(a);
+                assert(NoOldRead || !In(a, Serving & ~copies));
+                isChanged = isChanged || before != Summary(a)
+            :: else
+            fi
+        }
+        When(!isChanged, break)
+    od;
+    skip
+}
+
+/* No step reads these any more. Clearing them makes fewer states. */
+inline ForgetUnused(i, j) {
+    Remove(heldAtStop[j], One(i));
+    Remove(at[i].saidVoting, One(j)); Remove(at[i].saidSure, One(j)); Remove(at[i].caughtUp, One(j));
+    When(!HasLeaseOut(j), at[i].said[j].awaited = 0)
+}
+
+inline Stop(i) {
+    Each(b) { Add(heldAtStop[i], If(In(i, at[b].supporters), One(b))); Remove(heldAtStop[b], One(i)) }
+    Remove(running, One(i)); Remove(Serving, One(i)); Remove(CatchingUp, One(i)); Remove(undisturbed, One(i));
+    at[i].supporters = 0; at[i].caughtUp = 0; at[i].counts = 0; at[i].saidVoting = 0; at[i].saidSure = 0
+}
+
+inline End(i) {
+    Stop(i); Add(ended, One(i)); Remove(paused, One(i)); Remove(Voting, One(i));
+    copies = If(copies & ~One(i) & ~New, copies & ~One(i));
+    at[i].Counted = 0; at[i].Excused = 0; at[i].Dismissed = 0; at[i].GivenUp = 0; at[i].awaited = 0; at[i].mayHaveGoneOn = 0;
+    at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0;
+    Each(b) { at[i].said[b].counted = 0; at[i].said[b].excused = 0; at[i].said[b].awaited = 0 }
+    skip
+}
+
+/* Voter.Observe: i learns that j has stopped. */
+#define Observe(i, j, Presence) \
+    MoveTo(i, Excused, If(Rule(ExcuseStopped) && (In(i, Serving) || !Rule(ExcuseOnlyWhileServing)) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)), One(j) & ~Out(i))); \
+    Remove(at[i].supporters, One(j)); Add(at[i].Presence, One(j))
+
+#define Step(name, guard) :: d_step { (guard) -> printf(name, i, j);
+#define MayFail(kind) (faults < FAULTS && !haveFaultsEnded && (KINDS & kind) && (!PROMPT || In(i, undisturbed) && !New && i < N - NEWCOMERS))
+#define Runs (i != j && In(i, running))
+#define Own (i == j && In(i, running))
+#define IsRival(k, i, j) (k != i && In(k, at[j].awaited) && IsLinked(j, k) && !IsUncut(i, k))
+#define MayBack(j, i) (!Any(IsRival, i, j) && (!In(i, at[j].Excused & ~at[j].supporters) || !In(j, Serving) || !Rule(BackExcusedOnlyIfSupporting)))
+#define IsUnknown(k, i, j) (k != i && !In(k, New | at[i].met))
+#define IsStale(k, i, j) (In(k, at[i].supporters) && !IsLinked(i, k))
+#define HoldsStale(k, i, j) (IsStale(0, k, 0) || IsStale(1, k, 0) || IsStale(2, k, 0) || IsStale((N - 1), k, 0))
+#define IsListedApart(k, i, j) (k != i && k != j && !In(k, unlisted | ended | New) && !IsLinked(i, k))
+#define IsSeed(k, i, j) (In(k, running & ~New) && IsUncut(i, k))
+#define HasLostSight(k, i, j) (at[k].Ended != at[k].EndedInSight)
+#define HasCut(k, i, j) cut[k]
+#define MayReceive(k) :: k < N && !In(k, receivers) && IsLinked(i, k % N) -> Add(receivers, One(k))
+#define IsUnreached(k, i, j) (In(k, at[i].awaited) && !IsLinked(i, k))
+
+/* The steps of instance i that concern instance j. With i == j, those that concern only itself. */
+proctype Steps(byte i, j) {
+end:
+    do
+    :: atomic {
+        if
+        /* j backs i, and i compares with j. Of two rivals that do not reach each other, j backs either: SupportChoice. */
+        Step("CatchUp %d with %d\n", i != j && IsLinked(i, j) && (In(j, at[i].supporters) -> In(i, CatchingUp) && !In(j, at[i].caughtUp) : MayBack(j, i)))
+            Add(at[j].awaited, One(i)); MoveTo(j, Counted, If(Rule(CountBacked), One(i)));
+            Add(copies, If(In(j, copies) && (In(i, CatchingUp) || Rule(SupportNeedsComparison)), One(i)));
+            Add(at[i].supporters, One(j)); Add(at[i].caughtUp, If(In(i, CatchingUp), One(j))) }
+        Step("Lapse: the lease of %d from %d ends\n", !PROMPT && In(j, at[i].supporters) && (!IsLinked(i, j) || Any(IsRival, i, j)))
+            Remove(at[i].supporters, One(j)); Remove(at[i].caughtUp, One(j)) }
+        Step("Observe: %d finds %d Paused\n", Runs && In(j, paused & at[i].met & ~at[i].Paused) && IsUncut(i, j) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)))
+            Observe(i, j, Paused) }
+        Step("Observe: %d finds %d EndedInSight\n", Runs && In(j, ended & at[i].met & ~at[i].Ended) && IsUncut(i, j) && (In(j, at[i].supporters) || !Any(IsUnknown, i, j)))
+            Observe(i, j, Ended); Add(at[i].EndedInSight, One(j)) }
+        Step("Observe: %d finds %d Ended\n", !(PROMPT && haveFaultsEnded) && Runs && In(j, ended & at[i].met & ~at[i].Ended & ~at[i].supporters) && IsUncut(i, j))
+            Observe(i, j, Ended) }
+        Step("%d and %d are long silent\n", REGISTRY && Runs && In(j, at[i].met & ~at[i].silent & ~Out(i) & ~at[i].awaited) && !IsHeardOf(i, j) && !Any(HoldsStale, i, j))
+            Add(at[i].silent, One(j)); Add(at[j].silent, If(!In(j, ended) && !IsHeardOf(j, i), One(i) & at[j].met)) }
+        Step("GiveUp: %d on %d\n", Rule(GiveUpSilent) && Runs && In(j, at[i].met & ~Out(i) & ~at[i].awaited) && !PROMPT && !IsHeardOf(i, j) && !Any(HoldsStale, i, j) && (!REGISTRY && (MayFail(Cuts) || haveFaultsEnded) || REGISTRY && In(j, at[i].silent) &&
+                !In(i, unlisted) &&
+                (In(j, unlisted | ended) || !Rule(GiveUpNeedsExpiredEntry)) &&
+                (!Any(IsListedApart, i, j) || !Rule(GiveUpNeedsAllListed))))
+            MoveTo(i, GivenUp, One(j)); Add(at[i].silent, One(j)); hasLoggedGivingUp = true; copies = 0; faults = faults + (!REGISTRY && !haveFaultsEnded) }
+
+        /* Faults, and their ends. */
+        Step("Cut from %d to %d\n", MayFail(Cuts) && i != j && IsLinked(i, j)) faults++; Add(cut[i], One(j)) }
+        Step("Cut between %d and %d\n", MayFail(Cuts) && i < j && IsUncut(i, j)) faults++; Add(cut[i], One(j)); Add(cut[j], One(i)) }
+        Step("Cut around %d (%d)\n", MayFail(Cuts) && i == j && !In(i, ended)) faults++; Each(b) { Add(cut[b], One(i)) }; cut[i] = All & ~One(i) }
+        Step("Heal %d and %d\n", i < j && !IsUncut(i, j)) Remove(cut[i], One(j)); Remove(cut[j], One(i)) }
+        Step("Pause %d (%d)\n", MayFail(Pauses) && Own) faults++; Stop(i); Add(paused, One(i)) }
+        Step("Entry of paused %d expires (%d)\n", REGISTRY && i == j && In(i, paused & ~unlisted) && !HasLeaseOut(i)) Add(unlisted, One(i)) }
+        Step("Resume %d (%d)\n", i == j && In(i, paused) && !haveFaultsEnded)
+            Remove(paused, One(i)); Add(running, One(i));
+            Add(at[i].mayHaveGoneOn, If(Rule(PauseSuspends), at[i].awaited));
+            overdue = If(In(i, unlisted) && Rule(LongPauseSuspends), at[i].met); Suspend(i);
+            Remove(unlisted, One(i) & ~cutFromRegistry); Remove(Voting, If(at[i].mayHaveGoneOn, One(i))) }
+        Step("Crash %d (%d)\n", MayFail(Crashes) && i == j && In(i, running | paused)) faults++; End(i) }
+        Step("Drain %d (%d)\n", MayFail(Goodbyes) && Own && !In(i, at[i].saidDraining)) faults++; Add(at[i].saidDraining, One(i)) }
+        Step("Goodbye %d (%d)\n", Own && In(i, at[i].saidDraining) && !haveFaultsEnded)
+            Each(a) { When(a != i && IsLinked(a, i), Observe(a, i, Ended); Add(at[a].EndedInSight, One(i))) }; End(i) }
+        Step("Registry fails for %d and %d\n", REGISTRY && MayFail(RegistryFaults) && i <= j && Within(One(i) | One(j), running & ~unlisted))
+            faults++; Add(cutFromRegistry, One(i) | One(j)); Add(unlisted, cutFromRegistry) }
+        Step("Registry returns for %d (%d)\n", Own && In(i, cutFromRegistry)) Remove(cutFromRegistry, One(i)); Remove(unlisted, One(i)) }
+        Step("Start %d (%d)\n", i == j && !In(i, running | paused | ended) && Any(IsSeed, i, j) && !haveFaultsEnded) Add(running, One(i)) }
+        Step("Faults end (%d %d)\n", i + j == 0 && !haveFaultsEnded && !slowWriter && (PROMPT -> undisturbed || !paused && !Any(HasLostSight, i, j) : !paused && !(unlisted & running) && !Any(HasCut, i, j)))
+            haveFaultsEnded = true; faults = 0; copies = 0; hasLoggedGivingUp = true }
+
+        Step("Slow write at %d reaches %d\n", MayFail(SlowWrites) && i != j && In(i, Serving) && IsLinked(i, j) && !slowWriter && !hasLoggedGivingUp)
+            faults++; slowWriter = One(i); receivers = One(i) | One(j); copies = receivers }
+        Step("Slow write at %d tries to return (%d)\n", Own && In(i, Serving & slowWriter) && Within(at[i].awaited, receivers))
+            Confirms(i); When(isConfirmed, slowWriter = 0; receivers = 0) }
+
+        /* A write reaches those that its instance awaits, and any others. */
+        :: Own && In(i, Serving) && !haveFaultsEnded && !slowWriter && (!Rule(WriteReachesAwaited) || !Any(IsUnreached, i, j) && !Within(running | paused, at[i].awaited | One(i))) ->
+            receivers = One(i) | If(Rule(WriteReachesAwaited), at[i].awaited);
+            do MayReceive(0) MayReceive(1) MayReceive(2) MayReceive(3) :: break od;
+            skip;
+            d_step {
+                Confirms(i);
+                When(isConfirmed, printf("Write at %d returns, with copies %d\n", i, receivers); assert(NoTwoSides); copies = If(!hasLoggedGivingUp, receivers));
+                receivers = 0
+            }
+        fi;
+        d_step { Update() }
+    }
+    od
+}
+
+init {
+    byte pair;
+    atomic {
+        ReadParameters;
+        d_step {
+            running = All >> NEWCOMERS; New = All & ~running; Voting = running; Serving = running; copies = running; undisturbed = If(PROMPT, running);
+            Each(a) {
+                both = If(In(a, running), running & ~One(a));
+                at[a].Counted = both; at[a].supporters = both; at[a].awaited = both; at[a].saidVoting = both
+            }
+            Update()
+        }
+        for (pair : 0 .. N * N - 1) { run Steps(pair / N, pair % N) }
+    }
+}
