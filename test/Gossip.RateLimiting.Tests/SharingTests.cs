@@ -129,6 +129,25 @@ public sealed class SharingTests
     }
 
     [Test]
+    public void An_owner_that_the_sessions_have_found_silent_costs_no_wait()
+    {
+        using var instances = new VirtualInstances(2);
+        instances.Serving.ForEach(instance => instance.Messenger.Map<int>("sessions", new Messaging.ReplicatedMapOptions { ConfirmWrites = true }));
+        instances.Advance(5);
+        using (instances.Cluster.Network.Divide([instances[0].Node.Transport]))
+        {
+            instances.Advance(1);
+            TimeSpan began = instances.Cluster.Elapsed;
+
+            Assert.That(instances.Send(120, to: [instances[1]]), Is.EqualTo(15), "its share, although it has no majority");
+            Assert.That(instances.Cluster.Elapsed, Is.EqualTo(began));
+        }
+
+        instances.Advance(5);
+        Assert.That(instances.Send(120, to: [instances[1]]), Is.EqualTo(15), "the rest, from the owner");
+    }
+
+    [Test]
     public void An_owner_that_answers_again_counts_what_was_admitted_without_it_once()
     {
         using var instances = new VirtualInstances(3);

@@ -40,6 +40,9 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
     private long _reports;
     private long _decidedAlone;
 
+    /// <summary>The messenger's judgement of a member, by its name. An owner that is known to be silent is not waited for.</summary>
+    public required Func<string, bool> IsSilent { get; init; }
+
     public long DecidedAlone => Interlocked.Read(ref _decidedAlone);
 
     public async ValueTask<Decision> DecideAsync(Question question)
@@ -58,6 +61,10 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
             }
 
             _waiting.Enqueue(waiting);
+            if (_roster.Owner is { } owner && IsSilent(owner.Name))
+            {
+                StopWaiting(waiting);
+            }
         }
 
         _changes.Writer.TryWrite(true);

@@ -51,6 +51,9 @@ internal sealed class Decider : IDisposable
         _timer = time.CreateTimer(_ => CheckTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>The messenger's judgement of a member, by its name. An owner that is known to be silent is not waited for.</summary>
+    public required Func<string, bool> IsSilent { get; init; }
+
     public (int Keys, long Evicted, long DecidedAlone, bool IsOwner, int Instances) Statistics
     {
         get
@@ -78,7 +81,11 @@ internal sealed class Decider : IDisposable
             }
 
             _waiting.Enqueue(waiting = new Waiting(question, _time.GetTimestamp()));
-            if (!_isTimerSet)
+            if (IsSilent(_roster.Owner.Name))
+            {
+                FallSilent(_roster.Owner);
+            }
+            else if (!_isTimerSet)
             {
                 SetTimer(_timeout);
             }

@@ -31,8 +31,8 @@ internal sealed class Participant : IAsyncDisposable
         options.Validate();
         (_messenger, Time) = (messenger, node.TimeProvider);
         _timeToHandOver = TimeSpan.FromSeconds(Math.Max(2, options.Timeout.TotalSeconds));
-        Decider = new Decider(messenger.NodeName, options, Time, logger);
-        Holder = new Holder(messenger.NodeName, options, Time, logger);
+        Decider = new Decider(messenger.NodeName, options, Time, logger) { IsSilent = messenger.IsSilent };
+        Holder = new Holder(messenger.NodeName, options, Time, logger) { IsSilent = messenger.IsSilent };
         _listed = new InstanceList(messenger, "gossip: rate limits", Decider.Change);
         var holders = new InstanceList(messenger, "gossip: concurrency limits", Holder.Change);
         _meter = RateLimitMetrics.Create(node, Decider, Holder);
