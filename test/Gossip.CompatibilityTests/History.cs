@@ -15,6 +15,9 @@ internal static class History
     /// <summary>The release that added sessions, jobs, rate limits and the one line.</summary>
     public const string ThirdRelease = "f2e1d58ffecc28188d2accb69b8319e0936b2498";
 
+    /// <summary>Version 0.4, which added the rule for silence.</summary>
+    public const string FourthRelease = "688ca5b7a3064f478457f24e26cd5a48d0a9234f";
+
     /// <summary>Writes files of a commit into a folder. Skips the test if this copy of the repository does not have the commit.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="folder">An existing folder.</param>

@@ -129,7 +129,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
         bool hasVote = Vote == VoteState.Voting;
         foreach (Voter witness in Voters.Where(voter => !voter.IsOut))
         {
-            bool isServing = witness.Supports(now) && witness.Said.Is(OwnState.Sure);
+            bool isServing = witness.Supports(now) && witness.Said.Is(OwnState.Serving);
             foreach ((ulong instance, (long birth, Regard regard)) in witness.Said.Others)
             {
                 // [CountExcusedOfOthers]
@@ -174,7 +174,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     private long FindMajorityUntil(long now, long runsUntil)
     {
         // The others may end as soon as a newcomer is ready, and only supporters are excused. [NewWaitsForServing]
-        if (Vote == VoteState.New && Voters.Exists(voter => Counts(voter) && voter.Said.Is(OwnState.Sure) && voter.Seen.IsInTouch(now) && !voter.Supports(now)))
+        if (Vote == VoteState.New && Voters.Exists(voter => Counts(voter) && voter.Said.Is(OwnState.Serving) && voter.Seen.IsInTouch(now) && !voter.Supports(now)))
         {
             return 0;
         }

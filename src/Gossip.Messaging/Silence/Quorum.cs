@@ -18,7 +18,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private readonly Dictionary<Voter, Peer> _peers = [];
 
     /// <summary>The instances that were given up while this one was not sure.</summary>
-    private readonly List<string> _givenUp = [];
+    private readonly HashSet<Peer> _givenUp = [];
     private volatile Verdict _verdict = new() { Doubt = "This instance has not started." };
     private ReadOnlyMemory<byte> _told;
     private long? _wasSure;
@@ -90,7 +90,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     {
         if (_verdict.Doubt is not null && Includes(peer))
         {
-            _givenUp.Add(peer.Member.Name);
+            _givenUp.Add(peer);
         }
     }
 
@@ -116,8 +116,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         if (isSure)
         {
             _wasSure = now;
-            leases.TellGoneOn(what, _givenUp);
-            _givenUp.Clear();
+            TellGoneOn();
         }
 
         _verdict = (sharesData ? Describe(now) : new Verdict()) with
@@ -133,6 +132,15 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         TellChange(now, isSure);
     }
 
+    private void TellGoneOn()
+    {
+        if (_givenUp.Count > 0)
+        {
+            leases.TellGoneOn(what, [.. _givenUp.Where(peer => peer.Contact.IsGivenUp).Select(peer => peer.Member.Name).Order(StringComparer.Ordinal)]);
+            _givenUp.Clear();
+        }
+    }
+
     private void Observe(RunningClock clock)
     {
         long now = clock.Now;
@@ -145,7 +153,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 peer.Contact.HearOf(clock);
             }
 
-            voter.Observe(peer.Contact.Observe(peer.End, now), now, takesPart: _isStarted && _withdrawal is null, _rule.ServedUntil);
+            voter.Observe(peer.Contact.Observe(peer.End, now), now, takesPart: _isStarted && _withdrawal is null);
         }
     }
 
@@ -203,7 +211,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     private void TellChange(long now, bool isSure)
     {
-        OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0) | (isSure ? OwnState.Sure : 0)
+        OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0) | (isSure ? OwnState.Serving : 0)
             | (_withdrawal is null ? 0 : OwnState.Withdrawn);
         Dictionary<ulong, (long, Regard)> others = [];
         foreach (Voter voter in _rule.Voters.Where(voter => voter.RegardAt(now) != Regard.None))

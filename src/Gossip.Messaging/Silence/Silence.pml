@@ -46,9 +46,8 @@
 #define LastOneNeedsAllEnded 34
 #define DrainNeedsSupport 35
 #define CountExcusedOfOthers 36
-#define ExcuseOnlyWhileServing 37
-#define WaitingEndsExcuses 38
-#define BackExcusedOnlyIfSupporting 39
+#define WaitingEndsExcuses 37
+#define BackExcusedOnlyIfSupporting 38
 #define Rule(condition) (WITHOUT != condition)
 #define If(condition, set) ((condition) -> (set) : 0)
 
@@ -268,7 +267,7 @@ inline End(i) {
 
 /* Voter.Observe: i learns that j has stopped. */
 #define Observe(i, j, Presence) \
-    MoveTo(i, Excused, If(Rule(ExcuseStopped) && (In(i, Serving) || !Rule(ExcuseOnlyWhileServing)) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)), One(j) & ~Out(i))); \
+    MoveTo(i, Excused, If(Rule(ExcuseStopped) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)), One(j) & ~Out(i))); \
     Remove(at[i].supporters, One(j)); Add(at[i].Presence, One(j))
 
 #define Step(name, guard) :: d_step { (guard) -> printf(name, i, j);
@@ -277,7 +276,8 @@ inline End(i) {
 #define Own (i == j && In(i, running))
 #define IsRival(k, i, j) (k != i && In(k, at[j].awaited) && IsLinked(j, k) && !IsUncut(i, k))
 #define MayBack(j, i) (!Any(IsRival, i, j) && (!In(i, at[j].Excused & ~at[j].supporters) || !In(j, Serving) || !Rule(BackExcusedOnlyIfSupporting)))
-#define IsUnknown(k, i, j) (k != i && !In(k, New | at[i].met))
+/* An instance that has started without a link to i shows that i has long been out of sight. */
+#define IsUnknown(k, i, j) (k != i && In(k, (running | paused | ended) & ~at[i].met))
 #define IsStale(k, i, j) (In(k, at[i].supporters) && !IsLinked(i, k))
 #define HoldsStale(k, i, j) (IsStale(0, k, 0) || IsStale(1, k, 0) || IsStale(2, k, 0) || IsStale((N - 1), k, 0))
 #define IsListedApart(k, i, j) (k != i && k != j && !In(k, unlisted | ended | New) && !IsLinked(i, k))
@@ -333,7 +333,7 @@ end:
         Step("Registry fails for %d and %d\n", REGISTRY && MayFail(RegistryFaults) && i <= j && Within(One(i) | One(j), running & ~unlisted))
             faults++; Add(cutFromRegistry, One(i) | One(j)); Add(unlisted, cutFromRegistry) }
         Step("Registry returns for %d (%d)\n", Own && In(i, cutFromRegistry)) Remove(cutFromRegistry, One(i)); Remove(unlisted, One(i)) }
-        Step("Start %d (%d)\n", i == j && !In(i, running | paused | ended) && Any(IsSeed, i, j) && !haveFaultsEnded) Add(running, One(i)) }
+        Step("Start %d (%d)\n", i == j && (running | paused | ended) == One(i) - 1 && Any(IsSeed, i, j) && !haveFaultsEnded) Add(running, One(i)) }
         Step("Faults end (%d %d)\n", i + j == 0 && !haveFaultsEnded && !slowWriter && (PROMPT -> undisturbed || !paused && !Any(HasLostSight, i, j) : !paused && !(unlisted & running) && !Any(HasCut, i, j)))
             haveFaultsEnded = true; faults = 0; copies = 0; hasLoggedGivingUp = true }
 

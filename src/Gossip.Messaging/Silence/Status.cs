@@ -71,8 +71,8 @@ internal enum OwnState : byte
     /// <summary>Its vote counts: it is not new, and no other can have gone on without counting it.</summary>
     Voting = 2,
 
-    /// <summary>It serves.</summary>
-    Sure = 4,
+    /// <inheritdoc cref="ServiceState.Serving"/>
+    Serving = 4,
 
     /// <summary>It will never serve again.</summary>
     Withdrawn = 8,

@@ -6,7 +6,7 @@ internal struct Tally
     private (int Count, (long Birth, ulong Instance) Oldest) _for;
     private (int Count, (long Birth, ulong Instance) Oldest) _against;
 
-    /// <summary>[OldestBreaksTie]</summary>
+    /// <summary>If none is missing there is no other side, so no vote is needed. [OldestBreaksTie]</summary>
     public readonly bool IsMajority =>
         _against.Count == 0 || _for.Count > _against.Count || (_for.Count == _against.Count && _for.Oldest.CompareTo(_against.Oldest) < 0);
 

@@ -101,17 +101,16 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <param name="seen">What is known of that now.</param>
     /// <param name="now">The time.</param>
     /// <param name="takesPart">Whether this instance has started, and has not withdrawn.</param>
-    /// <param name="servedUntil">The end of this instance's latest time of service.</param>
-    public void Observe(Observation seen, long now, bool takesPart, long servedUntil)
+    public void Observe(Observation seen, long now, bool takesPart)
     {
         bool wasRunning = Seen.Presence == Presence.MayBeRunning;
         Seen = Said.Is(OwnState.Withdrawn) ? seen with { Presence = Presence.EndedInSight, StoppedAt = now } : seen;
         FollowLeases(now, takesPart);
         if (wasRunning && Seen.Presence != Presence.MayBeRunning)
         {
-            // [ExcuseStopped] [ExcuseOnlySupporters] [ExcuseOnlyWhileServing]
+            // [ExcuseStopped] [ExcuseOnlySupporters]
             _stoppedAt = Seen.StoppedAt;
-            State = !IsOut && _stoppedAt < Math.Min(SupportsUntil, servedUntil) ? VoterState.Excused : State;
+            State = !IsOut && _stoppedAt < SupportsUntil ? VoterState.Excused : State;
         }
 
         State = State switch

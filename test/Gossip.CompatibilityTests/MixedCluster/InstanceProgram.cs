@@ -11,6 +11,9 @@ internal enum Code
     /// <summary>Commit f2e1d58, the first with sessions.</summary>
     WithSessions,
 
+    /// <summary>Commit 688ca5b7, the first whose sessions need a majority.</summary>
+    WithMajority,
+
     /// <summary>This tree.</summary>
     Present,
 }
@@ -25,12 +28,13 @@ internal static class InstanceProgram
 
     private static readonly Lazy<Task<string>> s_released = new(() => BuildReleasedAsync(History.SecondRelease));
     private static readonly Lazy<Task<string>> s_withSessions = new(() => BuildReleasedAsync(History.ThirdRelease));
+    private static readonly Lazy<Task<string>> s_withMajority = new(() => BuildReleasedAsync(History.FourthRelease));
 
     /// <summary>Returns the path of the assembly. Builds the released code if artifacts/ does not have it yet.</summary>
     public static async Task<string> PathAsync(Code code)
     {
         // Always first, so that no process starts for a test that is skipped, and none runs during the build.
-        string released = await (code == Code.WithSessions ? s_withSessions : s_released).Value;
+        string released = await (code == Code.WithSessions ? s_withSessions : code == Code.WithMajority ? s_withMajority : s_released).Value;
         string output = Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory);
         return code != Code.Present ? released : Path.Combine(Repository.Root, Project, output, "Instance.dll");
     }

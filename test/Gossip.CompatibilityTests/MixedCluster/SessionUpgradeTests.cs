@@ -23,12 +23,13 @@ internal sealed class SessionUpgradeTests
 
     /// <summary>As in Kubernetes, the next instance starts while the last one drains.</summary>
     [Test]
-    public async Task A_rolling_deployment_from_the_first_release_with_sessions_loses_none()
+    public async Task A_rolling_deployment_from_a_release_with_sessions_loses_none([Values(Code.WithSessions, Code.WithMajority)] Code release)
     {
+        _serving = [];
         await InstanceProgram.PathAsync(Code.Present);
         for (int i = 0; i < 3; i++)
         {
-            _serving = [.. _serving, await _cluster.StartAsync($"old-{i}", Code.WithSessions, _serving)];
+            _serving = [.. _serving, await _cluster.StartAsync($"old-{i}", release, _serving)];
         }
 
         Assert.That(await _serving[0].PostAsync<int>("/session/idle"), Is.EqualTo(1));

@@ -30,6 +30,11 @@ public sealed class SessionExplorerTests
     [Category("Long")]
     public void No_visitor_reads_a_wrong_count_in_more_runs([ValueSource(nameof(Worlds))] SessionWorld world) => Explore(world, first: 100, runs: 10);
 
+    [TestCase(SessionWorld.CutsWithRegistry, 105)]
+    [TestCase(SessionWorld.CutsWithRegistry, 108)]
+    [Category("Long")]
+    public void A_seed_that_once_failed_passes(SessionWorld world, int seed) => Explore(world, seed, runs: 1, limitsRefusals: false);
+
     /// <summary>How many requests are refused depends on the faults that a seed draws, so only a series has a limit for that.</summary>
     [Test]
     [Category("Long")]

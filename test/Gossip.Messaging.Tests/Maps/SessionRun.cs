@@ -148,7 +148,7 @@ internal sealed partial class SessionRun : IDisposable
                 {
                     Tell(one, "goes on");
                     one.IsPaused = false;
-                    one.Entry?.Stopped = one.HasEnded || one.HasLeft ? one.Entry.Stopped : null;
+                    one.Entry?.Stopped = one.HasEnded ? one.Entry.Stopped : null;
                     one.Node.Resume();
                 });
                 break;
@@ -252,6 +252,7 @@ internal sealed partial class SessionRun : IDisposable
         SetClock(node);
         var options = new MessengerOptions { Registry = entry, ServeWhenCutOff = _world is SessionWorld.StickySessions or SessionWorld.CutsWithoutRule };
         Messenger messenger = _cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster, options)));
+        entry?.Messenger = messenger;
         var instance = new Instance(node, messenger, hasMap ? messenger.Map<long>("sessions", new ReplicatedMapOptions { ConfirmWrites = true }) : null) { Entry = entry };
         _instances.Add(instance);
         Tell(instance, hasMap ? "starts" : "starts without the map");
@@ -284,7 +285,6 @@ internal sealed partial class SessionRun : IDisposable
         {
             Tell(instance, "leaves");
             instance.HasLeft = true;
-            instance.Entry?.Stopped = _cluster.Elapsed;
             Start(() => instance.Node.Cluster.LeaveAsync());
             Plan(RandomTime(5), () => End(instance));
         }
@@ -296,6 +296,7 @@ internal sealed partial class SessionRun : IDisposable
         if (MayGo(instance))
         {
             Tell(instance, "stops");
+            instance.Entry?.Stopped ??= _cluster.Elapsed;
             instance.HasEnded = true;
             Start(async () =>
             {

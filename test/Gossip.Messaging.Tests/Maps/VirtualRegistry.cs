@@ -3,7 +3,7 @@ using Gossip.Simulation;
 
 namespace Gossip.Messaging.Tests.Maps;
 
-/// <summary>A registry of a simulation. An entry lasts for 15 s after its node has paused, left, ended or lost the registry.</summary>
+/// <summary>A registry of a simulation. An entry lasts for 15 s after its node has paused, ended or lost the registry.</summary>
 internal sealed class VirtualRegistry(VirtualCluster cluster)
 {
     private readonly List<Entry> _entries = [];
@@ -24,6 +24,9 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
         private bool _isAdmitted;
 
         public VirtualNode? Node { get; set; }
+
+        /// <summary>Knows the instances that drain. They are no members, and keep their entries.</summary>
+        public Messenger? Messenger { get; set; }
 
         /// <summary>Since when it has not been renewed.</summary>
         public TimeSpan? Stopped { get; set; }
@@ -46,6 +49,7 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
         public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
             new([.. registry.Alive.Where(other => other != this && other.Node is not null && other.Stopped is null).Select(other => $"{other.Node!.EndPoint}")]);
 
-        private bool Reaches(Entry other) => other.Node is not null && Node!.Sees(other.Node);
+        private bool Reaches(Entry other) =>
+            other.Node is not null && (Node!.Sees(other.Node) || Messenger?.GetLinkedMembers().Any(member => member.Name == other.Node.Name) == true);
     }
 }

@@ -133,7 +133,7 @@ public sealed class MajorityRuleTests
             foreach (ulong other in others)
             {
                 var said = new Status(
-                    OwnState.Started | OwnState.Voting | OwnState.Sure,
+                    OwnState.Started | OwnState.Voting | OwnState.Serving,
                     (long)other,
                     Capacity: 0,
                     others.Append(Self).Except([other]).ToDictionary(named => named, named => ((long)named, Regard.Counted | Regard.Reached | Regard.Backed)));
@@ -181,7 +181,7 @@ public sealed class MajorityRuleTests
 
         public void Decide()
         {
-            Rule.Voters.ForEach(voter => voter.Observe(Seen[voter.Instance], Now, takesPart: true, Rule.ServedUntil));
+            Rule.Voters.ForEach(voter => voter.Observe(Seen[voter.Instance], Now, takesPart: true));
             Rule.Decide(Now, Now + Contact.Lease, IsListed, mayServe: true);
         }
     }
