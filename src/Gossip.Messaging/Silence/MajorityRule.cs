@@ -68,6 +68,12 @@ internal sealed class MajorityRule(bool goesOnAlone)
             Voters.FindAll(voter => !voter.IsOut && voter.Seen.Silence > Contact.Overdue).ForEach(voter => voter.Suspend()); // [UnlistedSuspends]
         }
 
+        if (Voters.Exists(voter => voter.State == VoterState.Excused && voter.HasJustStopped(now)))
+        {
+            // Its last status may be lost, and may have named a newcomer. [StopCountsAll]
+            Voters.FindAll(voter => voter.Said.Is(OwnState.Started)).ForEach(voter => voter.CountNamed());
+        }
+
         Listen(now, wasServing);
         long until = mayServe ? FindMajorityUntil(now, runsUntil) : 0;
         Service = until <= now ? ServiceState.Waiting : wasServing ? ServiceState.Serving : CatchUp(now); // [ReadNeedsMajority]
@@ -86,7 +92,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
         }
     }
 
-    /// <summary>Whether a voter is among those of which a majority is needed. [NewCountsAll]</summary>
+    /// <summary>Whether a voter is among those of which a majority is needed. When all start together none has a vote, so a new instance counts all.</summary>
     public bool Counts(Voter voter) =>
         (voter.State == VoterState.Counted || (voter.State == VoterState.Uncounted && Vote == VoteState.New)) && !_excusedByWitness.Contains(voter.Instance);
 

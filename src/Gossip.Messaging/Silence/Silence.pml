@@ -22,7 +22,7 @@
 #define CountBacked 10
 #define CountNamed 11
 #define CountStrangers 12
-#define NewCountsAll 13
+#define StopCountsAll 13
 #define NewHasNoVote 14
 #define NewWaitsForServing 15
 #define ExcuseStopped 16
@@ -162,7 +162,7 @@ inline Listen(i) {
         fi
     }
     Add(at[i].Counted, If(Rule(CountNamed), named & at[i].met & ~at[i].Excused & ~Out(i)));
-    at[i].counts = (at[i].Counted | If(In(i, New) && Rule(NewCountsAll), at[i].met & ~at[i].Excused & ~Out(i)) | If(Rule(CountStrangers), named & ~at[i].met)) & ~excused
+    at[i].counts = (at[i].Counted | If(In(i, New), at[i].met & ~at[i].Excused & ~Out(i)) | If(Rule(CountStrangers), named & ~at[i].met)) & ~excused
 }
 
 /* A newcomer waits for a link with every member. The membership drops one only long after its leases have ended. */
@@ -268,7 +268,8 @@ inline End(i) {
 /* Voter.Observe: i learns that j has stopped. */
 #define Observe(i, j, Presence) \
     MoveTo(i, Excused, If(Rule(ExcuseStopped) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)), One(j) & ~Out(i))); \
-    Remove(at[i].supporters, One(j)); Add(at[i].Presence, One(j))
+    Remove(at[i].supporters, One(j)); Add(at[i].Presence, One(j)); \
+    Add(at[i].Counted, If(In(j, at[i].Excused) && Rule(StopCountsAll), at[i].met & ~at[i].Excused & ~Out(i)))
 
 #define Step(name, guard) :: d_step { (guard) -> printf(name, i, j);
 #define MayFail(kind) (faults < FAULTS && !haveFaultsEnded && (KINDS & kind) && (!PROMPT || In(i, undisturbed) && !New && i < N - NEWCOMERS))
@@ -333,7 +334,7 @@ end:
         Step("Registry fails for %d and %d\n", REGISTRY && MayFail(RegistryFaults) && i <= j && Within(One(i) | One(j), running & ~unlisted))
             faults++; Add(cutFromRegistry, One(i) | One(j)); Add(unlisted, cutFromRegistry) }
         Step("Registry returns for %d (%d)\n", Own && In(i, cutFromRegistry)) Remove(cutFromRegistry, One(i)); Remove(unlisted, One(i)) }
-        Step("Start %d (%d)\n", i == j && (running | paused | ended) == One(i) - 1 && Any(IsSeed, i, j) && !haveFaultsEnded) Add(running, One(i)) }
+        Step("Start %d (%d)\n", i == j && !In(i, running | paused | ended) && Any(IsSeed, i, j) && !haveFaultsEnded) Add(running, One(i)) }
         Step("Faults end (%d %d)\n", i + j == 0 && !haveFaultsEnded && !slowWriter && (PROMPT -> undisturbed || !paused && !Any(HasLostSight, i, j) : !paused && !(unlisted & running) && !Any(HasCut, i, j)))
             haveFaultsEnded = true; faults = 0; copies = 0; hasLoggedGivingUp = true }
 

@@ -56,10 +56,16 @@ internal sealed partial class MemberFinder
                 }
             }
         }
-        finally
+        catch (Exception exception)
         {
-            await Task.WhenAll(looks);
+            if (!cancellationToken.IsCancellationRequested)
+            {
+                node.Diagnostics.PartFailed("looking for seeds", exception);
+            }
         }
+
+        // Looks end only by success or cancellation, and WhenAny does not throw for the latter.
+        await Task.WhenAny([Task.WhenAll(looks)]);
     }
 
     private async Task LookAsync(CancellationToken cancellationToken)

@@ -55,11 +55,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         finally
         {
             ending.Cancel();
-            await watching.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-            if (watching.Exception is { } failure)
-            {
-                node.Diagnostics.PartFailed("looking for seeds", failure.GetBaseException());
-            }
+            await watching;
         }
     }
 

@@ -121,6 +121,16 @@ public sealed class MajorityRuleTests
         Assert.That((group[1].State, group.Rule.Service), Is.EqualTo((VoterState.GivenUp, ServiceState.Serving)));
     }
 
+    [Test]
+    public void A_new_instance_waits_for_another_new_one_that_it_has_met()
+    {
+        var rule = new MajorityRule(goesOnAlone: false) { Self = (5, 5) };
+        rule.Add(new Voter(6, 5, new Status(OwnState.None, 6, 0, new Dictionary<ulong, (long, Regard)>()), sharesData: true));
+        rule.Decide(TimeSpan.TicksPerDay, TimeSpan.TicksPerDay + Contact.Beat, isListed: true, mayServe: true);
+
+        Assert.That(rule.Service, Is.EqualTo(ServiceState.Waiting));
+    }
+
     /// <summary>Begins with all serving.</summary>
     private sealed class Group
     {

@@ -24,7 +24,7 @@ public sealed partial class ModelTests
         ("FAULTS=2 KINDS=14", "ExcuseOnlySupporters"),
         ("FAULTS=2 KINDS=14 NEWCOMERS=1", "CountNamed ListenToMissing DrainNeedsSupport CountExcusedOfOthers"),
         ("FAULTS=2 KINDS=5 NEWCOMERS=1", "LastOneNeedsSight LastOneNeedsAllEnded"),
-        ("FAULTS=2 KINDS=5 NEWCOMERS=2", "NewCountsAll"),
+        ("FAULTS=2 KINDS=5 NEWCOMERS=2", "StopCountsAll"),
         ("FAULTS=2 KINDS=33 REGISTRY=1", "GiveUpNeedsExpiredEntry UnlistedSuspends AnyWitnessEndsSilence"),
         ("FAULTS=2 KINDS=7 REGISTRY=1 NEWCOMERS=1", "GiveUpNeedsAllListed LongPauseSuspends"),
         ("FAULTS=3 KINDS=33 REGISTRY=1", "UnlistedCountsAgain"),
