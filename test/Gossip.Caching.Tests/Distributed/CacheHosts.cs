@@ -34,11 +34,20 @@ internal sealed class CacheHosts : IAsyncDisposable
         services.AddGossipDistributedCache(options => options.CatchUpTimeout = Patience.Limit);
     }
 
-    public Task<IHost> StartAsync(Action<IServiceCollection>? configure = null, string? application = null) => StartAsync(Fixture.Build(services =>
+    public Task<IHost> StartAsync(Action<IServiceCollection>? configure = null, string? application = null)
     {
-        Add(services, application);
-        configure?.Invoke(services);
-    }));
+        // The first instance of an application waits until the cluster is 3 s old, and this clock hardly runs.
+        if (application is not null)
+        {
+            Time.Shift(TimeSpan.FromSeconds(3));
+        }
+
+        return StartAsync(Fixture.Build(services =>
+        {
+            Add(services, application);
+            configure?.Invoke(services);
+        }));
+    }
 
     /// <summary>Starts a host whose services have been given to <see cref="Add"/>.</summary>
     public async Task<IHost> StartAsync(IHost host)
