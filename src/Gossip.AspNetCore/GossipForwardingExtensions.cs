@@ -10,6 +10,7 @@ public static class GossipForwardingExtensions
     /// <summary>
     /// Says that a header carries the id of something that lives in one instance, such as <c>Mcp-Session-Id</c>. In responses, the header gets a mark
     /// of the instance. A request that returns it is served by that instance, and the application sees the id without the mark.
+    /// Once that instance has ended, one successor serves the id, so ids must be unique among all instances.
     /// </summary>
     /// <param name="builder">The result of <c>builder.AddGossip()</c>.</param>
     /// <param name="name">The name of the header.</param>
@@ -21,6 +22,7 @@ public static class GossipForwardingExtensions
     /// Says that a parameter of the query carries the id of something that lives in one instance. Give clients the id with
     /// <see cref="AspNetCore.Http.GossipHttpContextExtensions.MarkWithInstance"/>. A request that returns it is served by that instance, and the
     /// application sees the id without the mark.
+    /// Once that instance has ended, one successor serves the id, so ids must be unique among all instances.
     /// </summary>
     /// <param name="builder">The result of <c>builder.AddGossip()</c>.</param>
     /// <param name="name">The name of the parameter.</param>

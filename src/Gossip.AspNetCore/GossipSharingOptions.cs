@@ -14,7 +14,7 @@ public sealed class GossipSharingOptions
 
     /// <summary>
     /// Whether a request is passed on to the instance that has its SignalR connection, its Blazor circuit, or the session that it names. If it is off,
-    /// those need sticky sessions.
+    /// those need sticky sessions, and Blazor pages do not move to another instance.
     /// </summary>
     public bool Connections { get; set; } = true;
 

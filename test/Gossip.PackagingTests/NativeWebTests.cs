@@ -75,7 +75,7 @@ public sealed class NativeWebTests
 
         // The compiler says this without a warning.
         Assert.That(output, Does.Not.Contain("will always throw"));
-        Assert.That(output.Split('\n').Where(line => line.Contains("warning", StringComparison.Ordinal)), Has.None.Contains("'Gossip").And.None.Contains("Yarp"));
+        Assert.That(output.Split('\n').Where(line => line.Contains("warning", StringComparison.Ordinal)), Has.None.Contains("'Gossip"));
 
         await using WebInstance first = Start();
         await first.WaitUntilReadyAsync();

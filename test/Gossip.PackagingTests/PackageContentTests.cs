@@ -91,7 +91,7 @@ public sealed class PackageContentTests
     [TestCase(
         "Gossip.AspNetCore",
         "Cronos DistributedLock.Core Gossip.Caching.Distributed Gossip.Caching.Hybrid Gossip.Caching.Output Gossip.Dashboard Gossip.DataProtection Gossip.Jobs "
-        + "Gossip.RateLimiting Gossip.SignalR Microsoft.Extensions.Caching.Hybrid Yarp.ReverseProxy")]
+        + "Gossip.RateLimiting Gossip.SignalR Microsoft.Extensions.Caching.Hybrid")]
     [TestCase("Gossip.Jobs", "Cronos DistributedLock.Core Gossip.Messaging")]
     [TestCase("Gossip.ServiceDiscovery", "Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
     public async Task A_library_package_has_only_the_expected_dependencies(string id, string known)

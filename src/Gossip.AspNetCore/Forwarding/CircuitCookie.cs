@@ -24,6 +24,10 @@ internal static class CircuitCookie
             ? InstanceMark.Read(request.Cookies[NameFor(request)])
             : null;
 
+    /// <summary>Whether a request begins a connection of Blazor. Only the cookie shows that for a hub at another path.</summary>
+    public static bool Negotiates(HttpRequest request) => request.Path.Value is { } path && path.EndsWith("/negotiate", StringComparison.Ordinal)
+        && (path.EndsWith("/_blazor/negotiate", StringComparison.Ordinal) || Read(request) is not null);
+
     /// <summary>Browsers share cookies between the ports of a host, which may be different sites. Unlike the host, no proxy changes the origin.</summary>
     private static string NameFor(HttpRequest request) =>
         $"{NameStart}{XxHash32.HashToUInt32(MemoryMarshal.AsBytes(request.Headers.Origin.ToString().AsSpan())):x8}";

@@ -1,15 +1,15 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
 
 namespace Gossip.AspNetCore.Forwarding;
 
 /// <summary>
-/// What the web server knows of a request beside its method, headers and body. It travels in a header, in Base64, as a list of texts to which later
-/// versions can add. Only <see cref="InboundRequests"/> reads it, and the sender replaces any that a client has written.
+/// What the web server knows of a request beside its ordinary headers and its body. It travels in a header, in Base64, as <see cref="Texts"/>. Only
+/// <see cref="InboundRequests"/> reads it, and never one that a client has written.
 /// </summary>
 internal static class Envelope
 {
@@ -18,51 +18,69 @@ internal static class Envelope
     public static string Write(HttpContext context)
     {
         (HttpRequest request, ConnectionInfo connection) = (context.Request, context.Connection);
-        string?[] fields =
+        return Convert.ToBase64String(Texts.Write(
         [
             request.Protocol, request.Scheme, request.Headers.Host, request.PathBase.Value, request.Path.Value, request.QueryString.Value,
             context.Features.Get<IHttpRequestFeature>()?.RawTarget,
-            connection.Id, connection.RemoteIpAddress?.ToString(), Text(connection.RemotePort), connection.LocalIpAddress?.ToString(), Text(connection.LocalPort),
-            connection.ClientCertificate is { } certificate ? Convert.ToBase64String(certificate.RawDataMemory.Span) : null,
-            Text(context.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize),
-            context.Features.Get<IHttpBodyControlFeature>() is { AllowSynchronousIO: true } ? "1" : null,
+            connection.Id, connection.RemoteIpAddress?.ToString(), Texts.Of(connection.RemotePort), connection.LocalIpAddress?.ToString(), Texts.Of(connection.LocalPort),
+            context.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate ? Convert.ToBase64String(certificate.RawDataMemory.Span) : null,
+            Texts.Of(context.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize),
+            Texts.Of(context.Features.Get<IHttpBodyControlFeature>() is { AllowSynchronousIO: true }),
             context.TraceIdentifier, Activity.Current?.Id,
-        ];
-        using var bytes = new MemoryStream();
-        using var writer = new BinaryWriter(bytes);
-        Array.ForEach(fields, field => writer.Write(field ?? ""));
-        return Convert.ToBase64String(bytes.GetBuffer(), 0, (int)bytes.Length);
+
+            // 0.4 neither writes nor reads the rest.
+            Activity.Current?.TraceStateString, .. Texts.Of(Activity.Current?.Baggage ?? []),
+            request.Method, .. Describe(request.Headers.Where(header => !RequestHead.CanCarry(header))),
+            .. TlsFeatures.Describe(context.Features), .. EntryFeatures.Describe(context.Features),
+        ]));
     }
 
     /// <summary>Makes a request look as it did where it arrived.</summary>
-    /// <returns>The id of its activity there; empty if it had none.</returns>
-    public static string Open(HttpContext context)
+    /// <returns>Its activity there, if it had one.</returns>
+    public static Trace? Open(HttpContext context, EntryFeatures entry)
     {
         (HttpRequest request, ConnectionInfo connection) = (context.Request, context.Connection);
-        using var reader = new BinaryReader(new MemoryStream(Convert.FromBase64String(request.Headers[Header].ToString())));
+        using var texts = new Texts(Convert.FromBase64String(request.Headers[Header].ToString()));
         request.Headers.Remove(Header);
-        (request.Protocol, request.Scheme, request.Headers.Host) = (Next(), Next(), Next());
-        (request.PathBase, request.Path, request.QueryString) = (new PathString(Next()), new PathString(Next()), new QueryString(Next()));
-        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = Next();
-        connection.Id = Next();
-        (connection.RemoteIpAddress, connection.RemotePort) = (NextAddress(), (int)(NextNumber() ?? 0));
-        (connection.LocalIpAddress, connection.LocalPort) = (NextAddress(), (int)(NextNumber() ?? 0));
-        if (Next() is [_, ..] certificate)
+        (request.Protocol, request.Scheme, request.Headers.Host) = (texts.Next(), texts.Next(), texts.Next());
+        (request.PathBase, request.Path, request.QueryString) = (new PathString(texts.Next()), new PathString(texts.Next()), new QueryString(texts.Next()));
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = texts.Next();
+        connection.Id = texts.Next();
+        (connection.RemoteIpAddress, connection.RemotePort) = (NextAddress(), (int)(texts.NextNumber() ?? 0));
+        (connection.LocalIpAddress, connection.LocalPort) = (NextAddress(), (int)(texts.NextNumber() ?? 0));
+        X509Certificate2? certificate = texts.Next() is [_, ..] encoded ? X509CertificateLoader.LoadCertificate(Convert.FromBase64String(encoded)) : null;
+        if (certificate is not null || request.IsHttps)
         {
-            connection.ClientCertificate = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(certificate));
+            connection.ClientCertificate = certificate;
         }
 
-        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = NextNumber();
-        context.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = Next().Length > 0;
-        context.TraceIdentifier = Next();
-        return Next();
+        context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = texts.NextNumber();
+        context.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = texts.NextFlag();
+        context.TraceIdentifier = texts.Next();
+        var trace = new Trace(texts.Next(), "", []);
+        if (texts.HasMore)
+        {
+            trace = new Trace(trace.Id, texts.Next(), texts.NextPairs());
+            request.Method = HttpMethods.GetCanonicalizedValue(texts.Next());
+            Array.ForEach(RequestHead.OwnHeaders, name => request.Headers.Remove(name));
+            AddHeaders(texts, request.Headers);
+            TlsFeatures.Install(texts, context.Features);
+            entry.Install(texts);
+        }
 
-        string Next() => reader.ReadString();
+        return trace.Id.Length > 0 ? trace : null;
 
-        long? NextNumber() => Next() is [_, ..] text ? long.Parse(text, CultureInfo.InvariantCulture) : null;
-
-        IPAddress? NextAddress() => Next() is [_, ..] text ? IPAddress.Parse(text) : null;
+        IPAddress? NextAddress() => texts.Next() is [_, ..] text ? IPAddress.Parse(text) : null;
     }
 
-    private static string? Text(long? number) => number?.ToString(CultureInfo.InvariantCulture);
+    public static string?[] Describe(IEnumerable<KeyValuePair<string, StringValues>> headers) =>
+        Texts.Of(headers.SelectMany(header => header.Value, (header, value) => KeyValuePair.Create(header.Key, value)));
+
+    public static void AddHeaders(Texts texts, IHeaderDictionary headers) => texts.NextPairs().ForEach(header => AddHeader(headers, header.Name, header.Value));
+
+    /// <summary>Unlike the framework's <c>Append</c>, this keeps an empty value.</summary>
+    public static void AddHeader(IHeaderDictionary headers, string name, string value) => headers[name] = StringValues.Concat(headers[name], value);
+
+    /// <summary>What an activity hands down to its children.</summary>
+    public sealed record Trace(string Id, string State, List<(string Name, string Value)> Baggage);
 }

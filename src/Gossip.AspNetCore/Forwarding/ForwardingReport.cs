@@ -13,6 +13,7 @@ internal sealed partial class ForwardingReport : IDisposable
     private readonly Meter _meter;
     private readonly Counter<long> _requests;
     private long _loggedAt;
+    private long _breakLoggedAt;
 
     public ForwardingReport(IServiceProvider services)
     {
@@ -22,24 +23,52 @@ internal sealed partial class ForwardingReport : IDisposable
         _requests = _meter.CreateCounter<long>("gossip.forwarding.requests", "{request}", "Requests that named another instance.");
     }
 
-    public void Forwarded() => Count("forwarded");
+    public void Forwarded(bool isToSuccessor) => Count(isToSuccessor ? "unknown" : "forwarded");
 
-    public void Unknown() => Count("unknown");
+    /// <param name="obstacle">Why the named instance did not get the request; <see langword="null"/> if no such instance runs.</param>
+    public void ServedHere(string? obstacle)
+    {
+        if (obstacle is null)
+        {
+            Count("unknown");
+        }
+        else
+        {
+            Unreachable(obstacle);
+        }
+    }
 
     public void Unreachable(string reason)
     {
         Count("unreachable");
-        long last = Volatile.Read(ref _loggedAt), now = _node.TimeProvider.GetTimestamp();
-        if ((last == 0 || _node.TimeProvider.GetElapsedTime(last, now) >= _node.Limits.LogInterval) && Interlocked.CompareExchange(ref _loggedAt, now, last) == last)
+        if (IsDue(ref _loggedAt))
         {
             NotPassedOn(reason);
         }
     }
 
+    public void Broken(string reason)
+    {
+        Count("broken");
+        if (IsDue(ref _breakLoggedAt))
+        {
+            NotAnswered(reason);
+        }
+    }
+
     public void Dispose() => _meter.Dispose();
+
+    private bool IsDue(ref long loggedAt)
+    {
+        long last = Volatile.Read(ref loggedAt), now = _node.TimeProvider.GetTimestamp();
+        return (last == 0 || _node.TimeProvider.GetElapsedTime(last, now) >= _node.Limits.LogInterval) && Interlocked.CompareExchange(ref loggedAt, now, last) == last;
+    }
 
     private void Count(string outcome) => _requests.Add(1, KeyValuePair.Create<string, object?>("gossip.outcome", outcome));
 
     [LoggerMessage(10, LogLevel.Warning, "A request could not be passed on, so its client has to connect again. {Reason}")]
     private partial void NotPassedOn(string reason);
+
+    [LoggerMessage(11, LogLevel.Warning, "A request that was passed on got no complete response. It may have run, so it is not repeated. {Reason}")]
+    private partial void NotAnswered(string reason);
 }

@@ -1,3 +1,4 @@
+using Gossip.AspNetCore.Circuits;
 using Gossip.Hosting;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -29,10 +30,20 @@ internal sealed record ForwardingSetup(IdCarrier[] Carriers, string? Obstacle)
             services.AddSingleton<ForwardingHost>();
             services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<ForwardingHost>()));
             services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(provider => provider.GetRequiredService<ForwardingHost>()));
+
+            // Right before the web server, so that requests from other instances also end before the application's services stop.
+            int server = services.TakeWhile(service => service.ServiceType != typeof(IHostedService) || service.Origin().Name != "GenericWebHostService").Count();
+            services.Insert(server, ServiceDescriptor.Singleton<IHostedService, ForwardingHost.InboundStop>());
             if (hasHubs)
             {
-                services.AddSingleton<MatcherPolicy, NegotiationMarker>();
+                services.AddSingleton<MatcherPolicy, NegotiationMarker>().AddSingleton<UnmarkedConnections>();
+                services.OpenWithMessenger((provider, _) => provider.GetRequiredService<UnmarkedConnections>().Open());
             }
+        }
+
+        if (hasHubs && !options.Alone && options.Share.Connections)
+        {
+            CircuitSetup.Add(services);
         }
     }
 

@@ -14,6 +14,11 @@ internal sealed record IdCarrier(string Name, bool IsHeader)
         : request.QueryString.Value is { } query && FindMark(query) is > 0 and var start ? InstanceMark.Read(query.AsSpan(start))
         : null;
 
+    /// <summary>Returns the id after the mark that <see cref="Read"/> has found.</summary>
+    public string ReadId(HttpRequest request) => IsHeader
+        ? request.Headers[Name].ToString()[InstanceMark.Length..]
+        : Uri.UnescapeDataString(request.QueryString.Value![(FindMark(request.QueryString.Value!) + InstanceMark.Length)..].Split('&')[0]);
+
     /// <summary>Takes out the mark that <see cref="Read"/> has found, and changes nothing else.</summary>
     public void RemoveMark(HttpRequest request)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -11,7 +12,7 @@ namespace Gossip.AspNetCore.Forwarding;
 /// Runs the application's middleware for a request that another instance has passed on. The host of that instance logs and measures the request,
 /// so this one only continues its trace and its scope in the log.
 /// </summary>
-internal sealed class InboundRequests(IServiceProvider services, RequestDelegate serve, CancellationToken drained) : IHttpApplication<HttpContext>
+internal sealed class InboundRequests(IServiceProvider services, Router router) : IHttpApplication<HttpContext>
 {
     private const string ActivityName = "Gossip.Forwarded";
 
@@ -25,15 +26,51 @@ internal sealed class InboundRequests(IServiceProvider services, RequestDelegate
 
     public async Task ProcessRequestAsync(HttpContext context)
     {
-        string parent = Envelope.Open(context);
-        using Activity? activity = parent.Length == 0 ? null
-            : _activities?.StartActivity(ActivityName, ActivityKind.Internal, parent) ?? new Activity(ActivityName).SetParentId(parent).Start();
-        using IDisposable? scope = Scope(_logger, (context.Request.PathBase + context.Request.Path).ToString(), context.TraceIdentifier);
-        using (ListeningRequests.EndWhen(context, drained))
+        InboundConnection connection = ConnectionOf(context);
+        var entry = new EntryFeatures(context, connection);
+        Envelope.Trace? trace = Envelope.Open(context, entry);
+        if (connection.HasNotes && !await router.AcceptsAsync(context))
         {
-            await serve(context);
+            connection.Tell(Note.Closed);
+            return;
         }
+
+        if (context.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody)
+        {
+            connection.Tell(Note.Accepted);
+        }
+
+        using Activity? activity = trace is null ? null : Continue(trace);
+        context.Features.Set<IHttpActivityFeature>(activity is null ? null : new ActivityFeature { Activity = activity });
+        using IDisposable? scope = Scope(_logger, (context.Request.PathBase + context.Request.Path).ToString(), context.TraceIdentifier);
+        await router.ServeInboundAsync(context, connection);
+        entry.Complete();
     }
 
-    public void DisposeContext(HttpContext context, Exception? exception) => _contexts.Dispose(context);
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+        ConnectionOf(context).Tell(Note.Ended);
+        _contexts.Dispose(context);
+    }
+
+    private static InboundConnection ConnectionOf(HttpContext context) => (InboundConnection)context.Features.GetRequiredFeature<IMemoryPoolFeature>();
+
+    private Activity Continue(Envelope.Trace trace)
+    {
+        Activity activity = _activities?.CreateActivity(ActivityName, ActivityKind.Internal, trace.Id) ?? new Activity(ActivityName).SetParentId(trace.Id);
+        activity.TraceStateString ??= trace.State.Length > 0 ? trace.State : null;
+
+        // An activity lists the latest item first.
+        foreach ((string name, string value) in Enumerable.Reverse(trace.Baggage))
+        {
+            activity.AddBaggage(name, value);
+        }
+
+        return activity.Start();
+    }
+
+    private sealed class ActivityFeature : IHttpActivityFeature
+    {
+        public required Activity Activity { get; set; }
+    }
 }

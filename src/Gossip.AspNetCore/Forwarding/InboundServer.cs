@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -19,17 +20,22 @@ internal sealed class InboundServer : IConnectionListenerFactory, IConnectionLis
     private const int LongestHeaders = 1 << 20;
 
     private readonly StreamAcceptor _streams;
+    private readonly bool _hasNotes;
+    private readonly TimeProvider _time;
     private readonly Task<KestrelServer?> _started;
     private Stream? _first;
 
-    public InboundServer(StreamAcceptor streams, IServiceProvider services, Func<InboundRequests> application)
+    public InboundServer(Messenger messenger, bool hasNotes, TimeProvider time, IServiceProvider services, Func<InboundRequests> application)
     {
-        _streams = streams;
+        (_streams, _hasNotes, _time) = (messenger.ListenForStreams(StreamName(hasNotes)), hasNotes, time);
         _started = StartAsync(services, application);
     }
 
     /// <summary>Kestrel needs one. Nothing listens there.</summary>
     public EndPoint EndPoint { get; } = new UriEndPoint(new Uri("gossip://instances"));
+
+    /// <summary>Returns the name of the messenger's streams. 0.4 knows only those without a <see cref="Note"/>.</summary>
+    public static string StreamName(bool hasNotes) => hasNotes ? "gossip: http with notes" : "gossip: http";
 
     /// <summary>Takes no more requests, and waits for those that run until the token is cancelled. May be called again.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
@@ -44,7 +50,7 @@ internal sealed class InboundServer : IConnectionListenerFactory, IConnectionLis
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) => new(this);
 
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
-        (Interlocked.Exchange(ref _first, null) ?? await _streams.AcceptAsync(cancellationToken)) is { } stream ? new InboundConnection(stream) : null;
+        (Interlocked.Exchange(ref _first, null) ?? await _streams.AcceptAsync(cancellationToken)) is { } stream ? new InboundConnection(stream, _hasNotes, _time) : null;
 
     public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => DisposeAsync();
 
@@ -61,13 +67,17 @@ internal sealed class InboundServer : IConnectionListenerFactory, IConnectionLis
             return null;
         }
 
+        KestrelServerOptions? own = services.GetService<IServer>()?.GetType().Assembly == typeof(KestrelServer).Assembly
+            ? services.GetRequiredService<IOptions<KestrelServerOptions>>().Value
+            : null;
         var options = new KestrelServerOptions
         {
             ApplicationServices = services,
-            AddServerHeader = false,
-            ResponseHeaderEncodingSelector = _ => Encoding.UTF8,
-            Limits = { MaxRequestHeadersTotalSize = LongestHeaders, MaxRequestHeaderCount = int.MaxValue, MinRequestBodyDataRate = null, MinResponseDataRate = null },
+            AddServerHeader = own?.AddServerHeader ?? false,
+            ResponseHeaderEncodingSelector = name => own is not null && own.ResponseHeaderEncodingSelector(name) is null ? null : Encoding.UTF8,
+            Limits = { MaxRequestHeadersTotalSize = LongestHeaders, MaxRequestHeaderCount = int.MaxValue, MinResponseDataRate = null },
         };
+        options.Limits.MinRequestBodyDataRate = own?.Limits.MinRequestBodyDataRate;
         options.Listen(EndPoint, listener => listener.Protocols = HttpProtocols.Http1);
         var server = new KestrelServer(Options.Create(options), this, services.GetRequiredService<ILoggerFactory>());
         await server.StartAsync(application(), CancellationToken.None);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Gossip.AspNetCore.Circuits;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.Routing;
@@ -12,15 +13,15 @@ namespace Gossip.AspNetCore.Forwarding;
 /// Marks the token in SignalR's answer to a negotiation. Routing calls this only for those endpoints, and it wraps the endpoint itself, so the
 /// answer is not yet compressed.
 /// </summary>
-internal sealed class NegotiationMarker(ForwardingHost host) : MatcherPolicy, IEndpointSelectorPolicy
+internal sealed class NegotiationMarker(ForwardingHost host, UnmarkedConnections unmarked) : MatcherPolicy, IEndpointSelectorPolicy
 {
-    private const string BlazorHub = "Microsoft.AspNetCore.Components.Server.ComponentHub";
-
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _wrapped = [];
 
     public override int Order => int.MaxValue;
 
     private static ReadOnlySpan<byte> BeforeToken => "\"connectionToken\":\""u8;
+
+    private static ReadOnlySpan<byte> BeforeId => "\"connectionId\":\""u8;
 
     public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) => endpoints.Any(Negotiates);
 
@@ -43,7 +44,7 @@ internal sealed class NegotiationMarker(ForwardingHost host) : MatcherPolicy, IE
     private RouteEndpoint Wrap(Endpoint endpoint)
     {
         var route = (RouteEndpoint)endpoint;
-        bool isBlazor = route.Metadata.GetMetadata<HubMetadata>()?.HubType.FullName == BlazorHub;
+        bool isBlazor = route.Metadata.GetMetadata<HubMetadata>()?.HubType.FullName == CircuitSetup.HubName;
         return new RouteEndpoint(
             context => host.OwnMark is { } mark ? NegotiateAsync(context, route.RequestDelegate!, mark, isBlazor) : route.RequestDelegate!(context),
             route.RoutePattern,
@@ -52,7 +53,7 @@ internal sealed class NegotiationMarker(ForwardingHost host) : MatcherPolicy, IE
             route.DisplayName);
     }
 
-    private static async Task NegotiateAsync(HttpContext context, RequestDelegate negotiate, string mark, bool isBlazor)
+    private async Task NegotiateAsync(HttpContext context, RequestDelegate negotiate, string mark, bool isBlazor)
     {
         HttpResponse response = context.Response;
         Stream body = response.Body;
@@ -77,6 +78,10 @@ internal sealed class NegotiationMarker(ForwardingHost host) : MatcherPolicy, IE
             {
                 CircuitCookie.Set(context, mark);
             }
+        }
+        else if (answer.AsSpan().IndexOf(BeforeId) is >= 0 and var start)
+        {
+            await unmarked.AddAsync(Encoding.UTF8.GetString(answer.AsSpan(start + BeforeId.Length)).Split('"')[0], context.RequestAborted);
         }
 
         await (answer.Length > 0 ? body.WriteAsync(answer) : default);

@@ -1,157 +1,173 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
-using System.Net;
-using System.Text;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Net.Http.Headers;
-using Yarp.ReverseProxy.Forwarder;
 
 namespace Gossip.AspNetCore.Forwarding;
 
 /// <summary>
-/// Passes requests on with YARP, over the messenger's streams. With HTTP/1.1 a stream carries one request at a time, so each client has its own
-/// flow control. Nothing is created before the first request.
+/// Passes requests on over the messenger's streams, and keeps idle streams until the other side closes them. A stream carries one request at a time,
+/// so each client has its own flow control.
 /// </summary>
-internal sealed class OutboundRequests(Messenger messenger, ForwardingReport report, CancellationToken drained) : IDisposable
+internal sealed class OutboundRequests(Messenger messenger, ForwardingReport report, ListeningRequests listening) : IAsyncDisposable
 {
-    private readonly Lazy<Client> _client = new(() => new Client(messenger));
+    private const int MostIdle = 1024;
 
-    /// <returns>Whether the request was dealt with. If not, the instance cannot be reached, and the request is untouched.</returns>
-    public async Task<bool> TryForwardAsync(HttpContext context, ulong instance)
+    private readonly Lock _gate = new();
+    private readonly List<OutboundStream> _idle = [];
+    private bool _isDisposed;
+
+    /// <returns>
+    /// <see langword="null"/> if the request was dealt with. Otherwise the reason why not: it is then certain that the instance has not begun the
+    /// request, and the request is untouched.
+    /// </returns>
+    public async Task<string?> TryForwardAsync(HttpContext context, ulong instance, bool isSuccessor = false)
     {
-        string envelope = Envelope.Write(context);
-
-        // The other instance applies the limit, because only there can the endpoint change it.
-        IHttpMaxRequestBodySizeFeature? size = context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } feature ? feature : null;
-        long? limit = size?.MaxRequestBodySize;
-        size?.MaxRequestBodySize = null;
-        using (ListeningRequests.EndWhen(context, drained))
+        // The other side may just be closing an idle stream.
+        if (TakeIdle(instance) is { } idle && await TrySendAsync(context, idle, isSuccessor))
         {
-            await _client.Value.SendAsync(context, instance, envelope);
+            return null;
         }
 
-        if (context.GetForwarderErrorFeature()?.Exception?.InnerException is NoStreamException unreachable && !context.Response.HasStarted)
+        OutboundStream stream;
+        try
         {
-            report.Unreachable(unreachable.Message);
-            context.Features.Set<IForwarderErrorFeature>(null);
-            context.Response.StatusCode = StatusCodes.Status200OK;
-            size?.MaxRequestBodySize = limit;
+            stream = await OpenAsync(instance, context.RequestAborted);
+        }
+        catch (Exception exception) when (exception is IOException or ObjectDisposedException)
+        {
+            return exception.Message;
+        }
+
+        return await TrySendAsync(context, stream, isSuccessor) ? null : $"The instance {instance:x16} does not take it now.";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        OutboundStream[] idle;
+        lock (_gate)
+        {
+            (_isDisposed, idle) = (true, [.. _idle]);
+        }
+
+        Array.ForEach(idle, stream => stream.Dispose());
+        await Task.WhenAll(idle.Select(stream => stream.Watch));
+    }
+
+    private async Task<OutboundStream> OpenAsync(ulong instance, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new(instance, await messenger.OpenStreamAsync(instance, InboundServer.StreamName(hasNotes: true), cancellationToken), hasNotes: true);
+        }
+        catch (IOException)
+        {
+            // If the first attempt failed only by chance, the next one succeeds, and this stream is not needed.
+            Stream plain = await messenger.OpenStreamAsync(instance, InboundServer.StreamName(hasNotes: false), cancellationToken);
+            try
+            {
+                Stream stream = await messenger.OpenStreamAsync(instance, InboundServer.StreamName(hasNotes: true), CancellationToken.None);
+                await plain.DisposeAsync();
+                return new(instance, stream, hasNotes: true);
+            }
+            catch (IOException)
+            {
+                return new(instance, plain, hasNotes: false);
+            }
+        }
+    }
+
+    private async Task<bool> TrySendAsync(HttpContext context, OutboundStream stream, bool isSuccessor)
+    {
+        var head = new RequestHead(context);
+        await using var body = new RequestBody(context, head, stream);
+        var request = new OutboundRequest(context, head, body, stream);
+        CancellationToken aborted = context.RequestAborted;
+        bool isReusable = false;
+        try
+        {
+            await using CancellationTokenRegistration closing = aborted.UnsafeRegister(static stream => ((OutboundStream)stream!).Dispose(), stream);
+            isReusable = await listening.PassOnAsync(context, request.RunAsync);
+        }
+        catch (IOException) when (request.IsRefused)
+        {
             return false;
         }
+        catch (IOException exception)
+        {
+            if (!request.IsAnswered && !aborted.IsCancellationRequested)
+            {
+                Fail(context, body.ClientFailure);
+                if (body.ClientFailure is null)
+                {
+                    report.Broken(exception.Message);
+                    return true;
+                }
+            }
+        }
+        finally
+        {
+            if (!isReusable || aborted.IsCancellationRequested || !TryKeep(stream))
+            {
+                stream.Dispose();
+            }
+        }
 
-        report.Forwarded();
+        report.Forwarded(isSuccessor);
         return true;
     }
 
-    public void Dispose()
+    private static void Fail(HttpContext context, Exception? ofClient)
     {
-        if (_client.IsValueCreated)
+        if (context.Response.HasStarted || ofClient is not (null or BadHttpRequestException))
         {
-            _client.Value.Dispose();
+            context.Abort();
+            return;
+        }
+
+        context.Response.Clear();
+        context.Response.StatusCode = (ofClient as BadHttpRequestException)?.StatusCode ?? StatusCodes.Status502BadGateway;
+        if (ofClient is not null && HttpProtocol.IsHttp11(context.Request.Protocol))
+        {
+            context.Response.Headers.Connection = "close";
         }
     }
 
-    /// <summary>YARP has services of its own here. The application's stay as they are, and no log gets a request a second time, with its tokens.</summary>
-    [SuppressMessage("Usage", "CA2262", Justification = "The length is meant in KiB.")]
-    private sealed class Client : IDisposable
+    private OutboundStream? TakeIdle(ulong instance)
     {
-        /// <summary>In KiB. No browser accepts more.</summary>
-        private const int LongestResponseHeaders = 256;
-
-        /// <summary>The endpoint decides how long a request may be silent.</summary>
-        private static readonly ForwarderRequestConfig Config = new()
+        lock (_gate)
         {
-            Version = HttpVersion.Version11,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            ActivityTimeout = Timeout.InfiniteTimeSpan,
-        };
-
-        private readonly ServiceProvider _services;
-        private readonly IHttpForwarder _forwarder;
-        private readonly HttpMessageInvoker _invoker;
-
-        public Client(Messenger messenger)
-        {
-            _services = new ServiceCollection().AddSingleton(typeof(ILogger<>), typeof(NullLogger<>)).AddHttpForwarder().BuildServiceProvider();
-            _forwarder = _services.GetRequiredService<IHttpForwarder>();
-            _invoker = new HttpMessageInvoker(new SocketsHttpHandler
-            {
-                UseProxy = false,
-                UseCookies = false,
-                AllowAutoRedirect = false,
-                ActivityHeadersPropagator = null,
-                MaxResponseHeadersLength = LongestResponseHeaders,
-                RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
-                ResponseHeaderEncodingSelector = (_, _) => Encoding.UTF8,
-                ConnectCallback = (connection, cancellationToken) => ConnectAsync(messenger, connection.DnsEndPoint.Host, cancellationToken),
-            });
-        }
-
-        /// <summary>The host only keeps the pools of connections apart. It is never resolved.</summary>
-        public async ValueTask SendAsync(HttpContext context, ulong instance, string envelope)
-        {
-            string address = $"http://i{instance:x16}/";
-            await _forwarder.SendAsync(context, address, _invoker, Config, new Transformer(address, envelope));
-        }
-
-        public void Dispose()
-        {
-            _invoker.Dispose();
-            _services.Dispose();
-        }
-
-        private static async ValueTask<Stream> ConnectAsync(Messenger messenger, string host, CancellationToken cancellationToken)
-        {
-            try
-            {
-                ulong instance = ulong.Parse(host.AsSpan(1), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
-                return await messenger.OpenStreamAsync(instance, ForwardingHost.StreamName, cancellationToken);
-            }
-            catch (Exception exception) when (exception is IOException or ObjectDisposedException)
-            {
-                throw new NoStreamException(exception);
-            }
+            return _idle.FindLast(stream => stream.Instance == instance) is { } found && _idle.Remove(found) ? found : null;
         }
     }
 
-    /// <summary>Copies the headers in both directions, and adds no forwarded headers. The target is in the envelope, so it is not escaped again.</summary>
-    private sealed class Transformer(string address, string envelope) : HttpTransformer
+    private bool TryKeep(OutboundStream stream)
     {
-        public override async ValueTask TransformRequestAsync(
-            HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
+        lock (_gate)
         {
-            await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
-            proxyRequest.RequestUri = new Uri(address);
-            proxyRequest.Headers.Remove(HeaderNames.Host);
-            proxyRequest.Headers.Remove(Envelope.Header);
-            proxyRequest.Headers.TryAddWithoutValidation(Envelope.Header, envelope);
-        }
-
-        public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
-        {
-            bool hasBody = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
-
-            // YARP leaves this one out, because it takes itself for another site.
-            if (proxyResponse?.Headers.NonValidated.TryGetValues(HeaderNames.StrictTransportSecurity, out var policy) == true)
+            if (_isDisposed || _idle.Count >= MostIdle)
             {
-                httpContext.Response.Headers.StrictTransportSecurity = policy.ToString();
+                return false;
             }
 
-            // A client waits for the headers of an event stream, whose first event may take long.
-            if (proxyResponse?.Content.Headers.ContentType?.MediaType == "text/event-stream")
-            {
-                await httpContext.Response.Body.FlushAsync(cancellationToken);
-            }
-
-            return hasBody;
+            _idle.Add(stream);
+            stream.Watch = WatchAsync(stream);
+            return true;
         }
     }
 
-    /// <summary>No stream could be opened, so nothing of the request was sent.</summary>
-    private sealed class NoStreamException(Exception cause) : Exception(cause.Message, cause);
+    /// <summary>Whatever arrives on an idle stream is its end. If a request has taken the stream meanwhile, its own read finds the same.</summary>
+    private async Task WatchAsync(OutboundStream stream)
+    {
+        Task reading = stream.Stream.ReadAsync(Memory<byte>.Empty).AsTask();
+        await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        bool wasIdle;
+        lock (_gate)
+        {
+            wasIdle = _idle.Remove(stream);
+        }
+
+        if (wasIdle || reading.IsFaulted)
+        {
+            stream.Dispose();
+        }
+    }
 }

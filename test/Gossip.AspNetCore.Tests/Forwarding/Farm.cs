@@ -68,12 +68,16 @@ internal sealed class Farm : IAsyncDisposable
 
     /// <summary>Connects a client that negotiates with one instance, and sends all other requests to another.</summary>
     public async Task<HubConnection> ConnectAsync(
-        WebApplication owner, WebApplication entry, HttpTransportType transport = HttpTransportType.WebSockets, Action<HttpConnectionOptions>? configure = null)
+        WebApplication owner,
+        WebApplication entry,
+        HttpTransportType transport = HttpTransportType.WebSockets,
+        Action<HttpConnectionOptions>? configure = null,
+        string? negotiation = null)
     {
         HubConnection client = new HubConnectionBuilder()
             .WithUrl(entry.At("/talk"), transport, options =>
             {
-                options.HttpMessageHandlerFactory = _ => new Negotiator(owner.At("/").Port);
+                options.HttpMessageHandlerFactory = _ => new Negotiator(owner.At("/").Port, negotiation);
                 configure?.Invoke(options);
             })
             .Build();
@@ -93,16 +97,18 @@ internal sealed class Farm : IAsyncDisposable
     {
         public string Where() => cluster.LocalMember.Name;
 
+        public string Id() => Context.ConnectionId;
+
         public string Echo(string text) => $"{Where()}: {text}";
     }
 
-    private sealed class Negotiator(int port) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
+    private sealed class Negotiator(int port, string? query) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             if (request.RequestUri!.AbsolutePath.EndsWith("/negotiate", StringComparison.Ordinal))
             {
-                request.RequestUri = new UriBuilder(request.RequestUri) { Port = port }.Uri;
+                request.RequestUri = new UriBuilder(request.RequestUri) { Port = port, Query = query ?? request.RequestUri.Query }.Uri;
             }
 
             return base.SendAsync(request, cancellationToken);

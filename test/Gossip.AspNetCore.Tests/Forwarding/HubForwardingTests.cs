@@ -37,6 +37,19 @@ public sealed class HubForwardingTests
     }
 
     [Test]
+    public async Task A_client_connects_with_any_version_and_knows_the_id_that_the_hub_has([ValueSource(nameof(Transports))] HttpTransportType transport)
+    {
+        await using var farm = new Farm();
+        (WebApplication owner, WebApplication entry) = await farm.StartPairAsync();
+
+        foreach (string query in new[] { "", "negotiateVersion=0", "negotiateVersion=2" })
+        {
+            HubConnection client = await farm.ConnectAsync(owner, entry, transport, negotiation: query);
+            Assert.That((await client.InvokeAsync<string>("Where"), await client.InvokeAsync<string>("Id")), Is.EqualTo(("owner", client.ConnectionId)), query);
+        }
+    }
+
+    [Test]
     public async Task A_stateful_reconnect_through_another_instance_keeps_the_connection()
     {
         await using var farm = new Farm();

@@ -11,7 +11,7 @@ internal static class McpSample
     {
         #region mcp
         builder.AddGossip().ForwardByHeader("Mcp-Session-Id");
-        builder.Services.AddMcpServer().WithHttpTransport();
+        builder.Services.AddMcpServer().WithHttpTransport(options => options.Stateless = false);
         #endregion
     }
 }

@@ -1,0 +1,122 @@
+using System.Collections.Concurrent;
+using Gossip.Messaging;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Gossip.AspNetCore.Circuits;
+
+/// <summary>Has Blazor save a circuit when its browser turns up at another instance, and all circuits when this instance stops.</summary>
+internal sealed partial class CircuitMover(
+    Messenger messenger, CircuitStore store, DisconnectedCircuits disconnected, IOptionsMonitor<GossipOptions> node, ILoggerFactory loggers) : IHostedLifecycleService
+{
+    private const string InStore = "stored";
+    private const string Elsewhere = "closed";
+
+    /// <summary>How long saving may take. It runs code of the application.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<string, LiveCircuit> _circuits = [];
+    private readonly Request<string, string> _save = messenger.Request<string, string>("gossip: save circuit", MessageScope.Application);
+    private readonly TimeProvider _time = node.CurrentValue.TimeProvider;
+    private readonly ILogger _logger = loggers.CreateLogger("Gossip.AspNetCore");
+
+    public LiveCircuit Create() => new(disconnected, Forget);
+
+    public LiveCircuit? Find(string secret) => _circuits.GetValueOrDefault(CircuitStore.NameOf(secret));
+
+    public void Add(LiveCircuit circuit)
+    {
+        _circuits[CircuitStore.NameOf(circuit.Secret!)] = circuit;
+        if (circuit.Closed.IsCompleted)
+        {
+            Forget(circuit);
+        }
+    }
+
+    /// <summary>Completes when Blazor can read a circuit's state here, or when no instance that answers has it.</summary>
+    public async Task FetchAsync(string name, CancellationToken cancellationToken)
+    {
+        if (store.Contains(name))
+        {
+            return;
+        }
+
+        using var deadline = new CancellationTokenSource(Patience, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        string? doubt = null;
+        try
+        {
+            await foreach (Answer<string> answer in _save.AskAllAsync(name, either.Token))
+            {
+                doubt ??= answer.Failure?.Message;
+                if (answer is { IsAnswered: true, Value: InStore or Elsewhere })
+                {
+                    await (answer.Value == InStore ? store.WaitForAsync(name, either.Token) : Task.CompletedTask);
+                    return;
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            doubt = cancellationToken.IsCancellationRequested ? null : $"It has not arrived within {Patience.TotalSeconds} s.";
+        }
+
+        if (doubt is not null && !store.Contains(name))
+        {
+            NotFetched(doubt);
+        }
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        // The answers end with the messenger.
+        _ = _save.Answer(async (name, _, cancelled) =>
+        {
+            LiveCircuit? circuit = _circuits.GetValueOrDefault(name);
+            await (circuit?.SaveAsync().WaitAsync(cancelled) ?? Task.CompletedTask);
+            return store.Contains(name) ? InStore : circuit is null ? "" : Elsewhere;
+        });
+        return Task.CompletedTask;
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Begins before the drain, which a platform may cut short, and does not delay the goodbye. <see cref="StopAsync"/> waits.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        SaveAll();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The messenger stops later, and then delivers the states.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        Task[] saving = SaveAll();
+        await Task.WhenAll(saving).WaitAsync(Patience, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (saving.Count(save => !save.IsCompleted) is > 0 and var count)
+        {
+            NotSaved(count);
+        }
+    }
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private Task[] SaveAll() => [.. _circuits.Values.Select(circuit => circuit.SaveAsync())];
+
+    private void Forget(LiveCircuit circuit)
+    {
+        if (circuit.Secret is { } secret)
+        {
+            _circuits.TryRemove(KeyValuePair.Create(CircuitStore.NameOf(secret), circuit));
+        }
+    }
+
+    [LoggerMessage(12, LogLevel.Warning, "Blazor has not saved {Count} circuits in time for the stop, so their pages will reload. Look for a component that blocks, or increase the host's ShutdownTimeout")]
+    private partial void NotSaved(int count);
+
+    [LoggerMessage(13, LogLevel.Warning, "The state of a Blazor page could not be fetched from the other instances, so the page may reload. {Reason}")]
+    private partial void NotFetched(string reason);
+}

@@ -1,0 +1,60 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Components.Server;
+using Microsoft.AspNetCore.Components.Server.Circuits;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Gossip.AspNetCore.Circuits;
+
+/// <summary>Lets the pages of a Blazor Server application resume on another instance.</summary>
+internal static class CircuitSetup
+{
+    public const string HubName = "Microsoft.AspNetCore.Components.Server.ComponentHub";
+
+    public static void Add(IServiceCollection services)
+    {
+        // Blazor Server needs JSON by reflection. Where that is off, trimming removes all of this folder.
+        if (JsonSerializer.IsReflectionEnabledByDefault && services.Select(service => service.ServiceType).FirstOrDefault(ConfiguresHub) is { } hubSetup)
+        {
+            Add(services, hubSetup);
+        }
+    }
+
+    private static void Add(IServiceCollection services, Type hubSetup)
+    {
+        Type? registry = services.Select(service => service.ServiceType).FirstOrDefault(type => type.FullName == DisconnectedCircuits.RegistryName);
+        services.AddSingleton(provider => new DisconnectedCircuits(registry, provider));
+        services.AddSingleton<CircuitStore>().AddSingleton<CircuitMover>().AddSingleton<CircuitFilter>();
+        services.AddHostedService(provider => provider.GetRequiredService<CircuitMover>());
+        services.OpenWithMessenger((provider, _) => provider.GetRequiredService<CircuitStore>().Open());
+        services.AddScoped<CircuitHandler>(provider => provider.GetRequiredService<CircuitFilter>().CreateHandler());
+
+        // The hub's type is internal, but the interface is contravariant. Other hubs get no filter.
+        services.AddSingleton(hubSetup, provider => new ConfigureOptions<HubOptions>(hub => hub.AddFilter(provider.GetRequiredService<CircuitFilter>())));
+
+        // After the application's own choice, and before Blazor falls back on any registered HybridCache.
+        ServiceDescriptor? cache = services.Find(typeof(HybridCache));
+        services.Insert(0, ServiceDescriptor.Singleton<IPostConfigureOptions<CircuitOptions>>(provider => new PostConfigureOptions<CircuitOptions>(Options.DefaultName, options =>
+        {
+            if (options.HybridPersistenceCache is null && (cache is null ? options.PersistedCircuitInMemoryMaxRetained > 0 : IsLocal(cache, provider)))
+            {
+                options.HybridPersistenceCache = provider.GetRequiredService<CircuitStore>();
+            }
+        })));
+    }
+
+    private static bool ConfiguresHub(Type service) =>
+        service.GenericTypeArguments is [{ GenericTypeArguments: [{ FullName: HubName }] }] && service.GetGenericTypeDefinition() == typeof(IConfigureOptions<>);
+
+    /// <summary>Whether it is the framework's cache, and keeps its values in this process only.</summary>
+    private static bool IsLocal(ServiceDescriptor cache, IServiceProvider provider)
+    {
+        HybridCacheOptions options = provider.GetRequiredService<IOptions<HybridCacheOptions>>().Value;
+        return (cache.IsFromAssemblyOf(typeof(GossipHybridCacheExtensions)) || GossipHybridCacheExtensions.CanConnect(cache))
+            && (options.DefaultEntryOptions?.Flags?.HasFlag(HybridCacheEntryFlags.DisableDistributedCacheWrite) == true
+                || (options.DistributedCacheServiceKey is null && provider.GetService<IDistributedCache>() is null or MemoryDistributedCache));
+    }
+}
