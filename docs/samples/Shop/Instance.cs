@@ -23,6 +23,9 @@ internal static class Instance
         builder.Services.AddSignalR();
         builder.Services.AddOutputCache();
 
+        // The delivery form moves to another instance when its own stops.
+        builder.Services.AddRazorComponents().AddInteractiveServerComponents();
+
         // The front finds this instance as http://shop.
         gossip.PublishService("shop");
 
@@ -50,6 +53,8 @@ internal static class Instance
         app.UseSession();
         app.MapCart();
         app.MapHub<ShopHub>("/hub");
+        app.UseAntiforgery();
+        app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
         await app.RunAsync();
     }
 
@@ -58,8 +63,8 @@ internal static class Instance
     {
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
-            await Task.Yield();
-            await Console.In.ReadLineAsync(stoppingToken);
+            // A read of the console cannot be cancelled.
+            await Task.Run(Console.In.ReadLine, stoppingToken).WaitAsync(stoppingToken);
             host.StopApplication();
         }
     }

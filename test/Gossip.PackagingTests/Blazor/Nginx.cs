@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Gossip.PackagingTests.Blazor;
 
-/// <summary>An nginx that gives each request to the next instance, with the settings that any WebSocket needs and no others.</summary>
+/// <summary>An nginx that gives each request to the next instance, configured as docs/deploy.md says.</summary>
 internal sealed class Nginx : IAsyncDisposable
 {
     private readonly string _folder = TemporaryFolder.Create("nginx");
@@ -24,20 +24,7 @@ internal sealed class Nginx : IAsyncDisposable
             http {
               access_log off;
               {{string.Concat(((string[])["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]).Select(kind => $"{kind}_temp_path {kind}; "))}}
-              map $http_upgrade $connection_upgrade { default upgrade; '' close; }
-              upstream store { {{string.Concat(instances.Select(instance => $"server {instance.Address.Authority}; "))}} }
-              server {
-                listen {{Address.Authority}};
-                location = /generation { return 200 "{{++_generation}}"; }
-                location / {
-                  proxy_pass http://store;
-                  proxy_http_version 1.1;
-                  proxy_buffering off;
-                  proxy_set_header Host $http_host;
-                  proxy_set_header Upgrade $http_upgrade;
-                  proxy_set_header Connection $connection_upgrade;
-                }
-              }
+              {{Recipe(instances)}}
             }
             """);
         await (_master?.SignalAsync("HUP") ?? Task.CompletedTask);
@@ -76,6 +63,16 @@ internal sealed class Nginx : IAsyncDisposable
 
         await (_master?.DisposeAsync() ?? default);
     }
+
+    private string Recipe(IEnumerable<WebInstance> instances) => string.Join('\n', new DocumentationPage("docs/deploy.md").Blocks
+        .Single(block => block.Text.Contains("proxy_pass", StringComparison.Ordinal)).Text.Split('\n')
+        .SelectMany(line => line.Trim().Split(' ') switch
+        {
+            ["server", "10.0.0.1:8080", var settings] => instances.Select(instance => $"server {instance.Address.Authority} {settings}"),
+            ["server", not "{", ..] => [],
+            ["listen", ..] => [$"listen {Address.Authority};", $$"""location = /generation { return 200 "{{++_generation}}"; }"""],
+            _ => [line],
+        }));
 
     private async Task<string?> GenerationAsync()
     {

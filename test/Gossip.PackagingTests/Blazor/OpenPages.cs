@@ -34,6 +34,16 @@ internal sealed class OpenPages(Chromium counter, Chromium chat)
     /// <summary>Waits until the page has a circuit in another process.</summary>
     public Task WaitForCircuitAsync(int otherThan) => WaitForCounterAsync($"document.getElementById('circuit').textContent !== '{otherThan}'");
 
+    /// <summary>Holds back the counter's requests, so that it cannot reconnect.</summary>
+    public Task GoOfflineAsync() => ChangeFetchAsync("new Promise(go => window.goOnline = go).then(() => realFetch(address, options))");
+
+    public Task WaitUntilOfflineAsync() => counter.WaitUntilAsync("window.goOnline !== undefined", Patience.Limit);
+
+    public async Task GoOnlineAsync() => await counter.EvaluateAsync("(window.fetch = realFetch, goOnline())");
+
+    /// <summary>The counter then fares like a tab whose cookie another tab has replaced.</summary>
+    public Task LoseCookieAsync() => ChangeFetchAsync("realFetch(address, { ...options, credentials: 'omit' })");
+
     /// <summary>Says something until it comes back. A connection that has just broken loses what is sent on it.</summary>
     /// <returns>The id of the chat's connection.</returns>
     public async Task<string> ChatAsync()
@@ -44,6 +54,8 @@ internal sealed class OpenPages(Chromium counter, Chromium chat)
     }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private async Task ChangeFetchAsync(string result) => await counter.EvaluateAsync($"(window.realFetch ??= fetch, window.fetch = (address, options) => {result})");
 
     /// <summary>From then on, the page notes the states of the template's dialog for reconnecting.</summary>
     private async Task WaitForCounterAsync(string condition)

@@ -66,6 +66,10 @@ internal static class StoreApplication
         await InsertAsync(Path.Combine(source, "Program.cs"), Pages, before: "app.MapStaticAssets();");
         await InsertAsync(
             Path.Combine(source, "Components", "Pages", "Counter.razor"), """<p id="circuit">@(RendererInfo.IsInteractive ? Environment.ProcessId : "")</p>""", before: "<h1>");
+        await InsertAsync(
+            Path.Combine(source, "Components", "Pages", "Counter.razor"),
+            "[PersistentState] public int Count { get => currentCount; set => currentCount = value; }",
+            before: "private int currentCount");
         await File.WriteAllTextAsync(Path.Combine(source, "Chat.cs"), Hub);
         await File.WriteAllTextAsync(Path.Combine(source, "wwwroot", "chat.html"), ChatPage);
         File.Copy(Path.Combine(LocalFeed.Root, "docs", "samples", "Shop", "wwwroot", "signalr.min.js"), Path.Combine(source, "wwwroot", "signalr.min.js"));

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace Gossip.PackagingTests.Blazor;
 
 /// <summary>Blazor's counter and a chat in real browsers, behind an nginx without sticky sessions. docs/signalr.md has what their users see.</summary>
-[Category("Long"), RequiresPeer("/usr/sbin/nginx", Package = "nginx")]
+[Category("Long"), FixtureLifeCycle(LifeCycle.InstancePerTestCase), RequiresPeer("/usr/sbin/nginx", Package = "nginx")]
 public sealed class TakingTurnsTests
 {
     private readonly string _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
@@ -38,18 +38,16 @@ public sealed class TakingTurnsTests
         await DeployAsync(nginx, count: 1);
         await SeeAsync("kill -9 of the circuit's instance", () => KillAsync(owner), () => pages.WaitForCircuitAsync(otherThan: circuit), count: 1);
 
+        // The steps of docs/deploy.md. A reload would count from 0 again.
+        int clicks = 1;
         foreach (WebInstance old in _running.ToArray())
         {
             circuit = await pages.FindCircuitAsync();
             _running.Remove(old);
             await DeployAsync(nginx, count: 1);
-            await old.Process.SignalAsync("TERM");
-            if (old.Process.Id == circuit)
-            {
-                await SeeAsync("the stop of the circuit's instance", () => Task.CompletedTask, () => pages.WaitForCircuitAsync(otherThan: circuit), count: 1);
-            }
-
-            Assert.That(await old.Process.ExitAsync(Patience.Limit), Is.Zero);
+            await (old.Process.Id == circuit
+                ? SeeAsync("the stop of the circuit's instance", () => StopAsync(old), () => pages.WaitForCircuitAsync(otherThan: circuit), ++clicks)
+                : StopAsync(old));
             await pages.ChatAsync();
         }
 
@@ -63,6 +61,40 @@ public sealed class TakingTurnsTests
             await pages.ChatAsync();
             await TestContext.Out.WriteLineAsync($"After {what}: the counter works in {counted.TotalSeconds:0.0} s, both in {Stopwatch.GetElapsedTime(start).TotalSeconds:0.0} s");
         }
+    }
+
+    [Test]
+    public async Task A_counter_moves_without_its_cookie_and_while_its_browser_is_offline()
+    {
+        await using Chromium counter = await Chromium.StartAsync(), chat = await Chromium.StartAsync();
+        await using var nginx = new Nginx();
+        var pages = new OpenPages(counter, chat);
+        await DeployAsync(nginx, count: 1);
+        await pages.OpenAsync(nginx.Address);
+        await pages.ClickAsync();
+        await DeployAsync(nginx, count: 1);
+        (WebInstance first, WebInstance second) = (_running[0], _running[1]);
+
+        await pages.LoseCookieAsync();
+        await nginx.BalanceAsync([second]);
+        await nginx.CutAsync();
+        await pages.WaitForCircuitAsync(otherThan: first.Process.Id);
+        Assert.That(await pages.ClickAsync(), Is.EqualTo(2), "a running instance has given the circuit up");
+
+        await pages.GoOfflineAsync();
+        await nginx.BalanceAsync([first]);
+        await nginx.CutAsync();
+        await pages.WaitUntilOfflineAsync();
+        await StopAsync(second);
+        await pages.GoOnlineAsync();
+        await pages.WaitForCircuitAsync(otherThan: second.Process.Id);
+        Assert.That(await pages.ClickAsync(), Is.EqualTo(3), "a circuit that was disconnected before the stop was saved");
+    }
+
+    private static async Task StopAsync(WebInstance instance)
+    {
+        await instance.Process.SignalAsync("TERM");
+        Assert.That(await instance.Process.ExitAsync(Patience.Limit), Is.Zero);
     }
 
     /// <summary>The instance stays in the list of nginx for now.</summary>
@@ -83,6 +115,7 @@ public sealed class TakingTurnsTests
                 TemporaryFolder.Create("home"),
                 ("ASPNETCORE_ENVIRONMENT", "Production"),
                 ("GOSSIP_KEY", _key),
+                ("Gossip__DrainTime", "2s"),
                 ("Gossip__Registry", _registry),
                 ("Gossip__BindEndPoints", $"{FreePort.Next()}")));
             _running.Add(_started[^1]);

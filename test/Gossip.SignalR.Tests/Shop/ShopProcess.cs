@@ -39,6 +39,9 @@ internal sealed partial class ShopProcess : IAsyncDisposable
         process.Kill();
     }
 
+    /// <summary>Asks an instance to stop, as kill does.</summary>
+    public Task StopAsync(string instance) => ChildProcess.RunAsync(new ProcessStartInfo("sh", ["-c", $"kill {_instances[instance]}"]), Patience.Limit);
+
     public async ValueTask DisposeAsync()
     {
         _front.Kill(entireProcessTree: true);

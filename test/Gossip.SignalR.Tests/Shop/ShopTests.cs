@@ -49,6 +49,23 @@ internal sealed class ShopTests
         await bob.WaitUntilAsync("document.getElementById('offer').innerText.includes('from shop-')", Patience.Limit);
     }
 
+    [Test, Platform(Exclude = "Win", Reason = "Windows has no SIGTERM.")]
+    public async Task The_delivery_form_keeps_its_text_when_its_instance_stops()
+    {
+        await using Chromium ada = await Chromium.StartAsync();
+        await using ShopProcess shop = await ShopProcess.StartAsync();
+        await ada.OpenAsync($"{shop.Address}/delivery");
+        await ada.WaitUntilAsync("document.getElementById('server') !== null", Patience.Limit);
+        await ada.EvaluateAsync("Object.assign(document.getElementById('address'), { value: 'Main St' }).dispatchEvent(new Event('input', { bubbles: true }))");
+        await ada.WaitUntilAsync("document.getElementById('label').textContent === 'Main St'", Patience.Limit);
+        string server = await ServerAsync(ada);
+
+        await shop.StopAsync(server);
+
+        await ada.WaitUntilAsync($"document.getElementById('server').textContent !== '{server}'", Patience.Limit);
+        Assert.That(await ada.EvaluateAsync("document.getElementById('address').value"), Is.EqualTo("Main St"));
+    }
+
     [Test]
     public async Task Clients_of_other_servers_lose_no_message_when_a_server_is_killed()
     {
