@@ -61,7 +61,7 @@ internal static class Envelope
         if (texts.HasMore)
         {
             trace = new Trace(trace.Id, texts.Next(), texts.NextPairs());
-            request.Method = HttpMethods.GetCanonicalizedValue(texts.Next());
+            request.Method = texts.Next();
             Array.ForEach(RequestHead.OwnHeaders, name => request.Headers.Remove(name));
             AddHeaders(texts, request.Headers);
             TlsFeatures.Install(texts, context.Features);

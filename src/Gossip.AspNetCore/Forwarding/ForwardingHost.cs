@@ -79,6 +79,11 @@ internal sealed class ForwardingHost(ForwardingSetup setup, IServiceProvider ser
     {
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-        public Task StopAsync(CancellationToken cancellationToken) => host.StopInboundAsync(cancellationToken);
+        /// <summary>No successor may serve this instance's ids before it has stopped, so it serves them while a long request holds it up.</summary>
+        public async Task StopAsync(CancellationToken cancellationToken)
+        {
+            await (host._router?.WaitForInboundAsync(cancellationToken) ?? Task.CompletedTask);
+            await host.StopInboundAsync(cancellationToken);
+        }
     }
 }

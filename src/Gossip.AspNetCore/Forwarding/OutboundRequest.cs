@@ -53,7 +53,9 @@ internal sealed class OutboundRequest(HttpContext context, RequestHead head, Req
         }
 
         _response.StatusCode = status;
-        if (!HttpMethods.IsHead(context.Request.Method) && status is not (StatusCodes.Status204NoContent or StatusCodes.Status304NotModified) && _response.ContentLength != 0)
+
+        // Kestrel tells methods apart by their case, and HttpMethods.IsHead does not.
+        if (context.Request.Method != HttpMethods.Head && status is not (StatusCodes.Status204NoContent or StatusCodes.Status304NotModified) && _response.ContentLength != 0)
         {
             await CopyBodyAsync();
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,6 +28,7 @@ internal sealed class Router : IAsyncDisposable
     private readonly OutboundRequests _outbound;
     private readonly RollCall _rollCall;
     private readonly UnmarkedConnections? _unmarked;
+    private readonly ConcurrentDictionary<InboundConnection, Task> _inbound = [];
 
     /// <summary>Only for the application's own ids. A SignalR connection ends with its instance.</summary>
     private readonly Succession? _succession;
@@ -68,11 +70,23 @@ internal sealed class Router : IAsyncDisposable
 
     public async Task ServeInboundAsync(HttpContext context, InboundConnection connection)
     {
-        await using (_listening.EndAfterDrain(context, connection))
+        await using CancellationTokenRegistration ending = _listening.EndAfterDrain(context, connection);
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _inbound[connection] = ended.Task;
+        try
         {
             await ServeAsync(context);
         }
+        finally
+        {
+            _inbound.TryRemove(connection, out _);
+            ended.SetResult();
+        }
     }
+
+    /// <summary>Waits for the requests of other instances that run now, and not for later ones.</summary>
+    public async Task WaitForInboundAsync(CancellationToken cancellationToken) =>
+        await Task.WhenAll(_inbound.Values).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Lets other instances take over the ids that this one has taken over.</summary>
     public ValueTask HandOverAsync() => _succession?.DisposeAsync() ?? default;

@@ -31,6 +31,8 @@ public sealed partial class ComparisonTests
     /// <summary>What <see cref="HttpClient"/> cannot send. After a request's start come, in turns, a text to wait for and one to send.</summary>
     private static readonly string[][] Conversations =
     [
+        ["head /see HTTP/1.1\n\n", "\n0\n\n"],
+        ["GET /status/205 HTTP/1.1\n\n", "\n\n"],
         ["GET /see HTTP/1.0\n\n", "seen"],
         ["POST /see HTTP/1.1\nConnection: keep-alive, Hop\nHop: 1\nKeep-Alive: timeout=5\nTE: trailers\nContent-Type: odd\nTwice: a\nTwice: b, c\nName: ä\nEmpty:\nGossip-Request: x\nA(b): c\n\n", "\n0\n\n"],
         ["GET /see HTTP/1.1\nConnection: close\n\n", "\n0\n\n"],

@@ -54,6 +54,29 @@ public sealed class SuccessionTests
     }
 
     [Test]
+    public async Task An_owner_serves_its_ids_while_a_long_request_holds_up_its_stop()
+    {
+        var done = new TaskCompletionSource();
+        await using var farm = new Farm
+        {
+            Map = app => app.Map("/long", async context =>
+            {
+                await context.Response.WriteAsync("begun");
+                await done.Task;
+            }),
+        };
+        (WebApplication owner, WebApplication entry) = await farm.StartPairAsync();
+        string id = await farm.IdOfAsync(owner);
+        using HttpResponseMessage running = await farm.Http.GetAsync(entry.At($"/long?upload={id}"), HttpCompletionOption.ResponseHeadersRead);
+
+        Task stopping = new ForwardingHost.InboundStop(owner.Get<ForwardingHost>()).StopAsync(CancellationToken.None);
+
+        Assert.That(await farm.GetAsync(entry, $"/who?upload={id}"), Is.EqualTo("owner 7"));
+        done.SetResult();
+        await stopping.WaitAsync(Patience.Limit);
+    }
+
+    [Test]
     public async Task An_MCP_session_has_one_live_copy_throughout_a_rolling_deployment()
     {
         await using var apps = new Applications();
