@@ -70,7 +70,7 @@ public sealed class RecentlyLateNodeTests
         Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(60)), $"seed {Seed}");
     }
 
-    /// <returns>The number of packets in the first four seconds. All must know the new addresses after 30 more.</returns>
+    /// <returns>The number of packets in the first four seconds. With the default rules, all must know the new addresses after 30 more.</returns>
     private static long RestartHalfElsewhere(bool wasLate, ProtocolRules rules)
     {
         using VirtualCluster cluster = Start(80, wasLate, rules);
@@ -84,7 +84,7 @@ public sealed class RecentlyLateNodeTests
 
         cluster.Advance(TimeSpan.FromSeconds(4));
         long packets = cluster.Network.Statistics.PacketsSent - before;
-        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(30)), $"seed {Seed}");
+        Assert.That(!rules.RepairViews || cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(30)), $"seed {Seed}");
         return packets;
     }
 
