@@ -14,9 +14,9 @@ public sealed class JoinAnswersTests
         var answers = new JoinAnswers(compresses: true);
         (MemberSnapshot earlier, MemberSnapshot later) = (Members(50), Members(51));
 
-        ReadOnlyMemory<byte> first = await answers.GetAsync(earlier, teller: "seed");
-        ReadOnlyMemory<byte> other = await answers.GetAsync(later, teller: "seed");
-        ReadOnlyMemory<byte> second = await answers.GetAsync(earlier, teller: "seed");
+        ReadOnlyMemory<byte> first = await answers.GetAsync(earlier);
+        ReadOnlyMemory<byte> other = await answers.GetAsync(later);
+        ReadOnlyMemory<byte> second = await answers.GetAsync(earlier);
 
         Assert.That(second.Span.Overlaps(first.Span), Is.True);
         Assert.That(other.ToArray(), Is.Not.EqualTo(first.ToArray()));
@@ -28,15 +28,15 @@ public sealed class JoinAnswersTests
         var answers = new JoinAnswers(compresses);
         MemberSnapshot members = Members(count);
 
-        foreach (string? teller in new[] { null, "seed", null })
+        for (int join = 0; join < 2; join++)
         {
             var message = new ArrayBufferWriter<byte>();
-            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, teller);
+            LocalState.Write(message, members, goodbyes: [], userState: default, join: false);
             using var sent = new MemoryStream();
             var writer = new MessageStreamWriter(TimeSpan.FromMinutes(1), TimeProvider.System, StreamRole.Listener, new LayerSettings());
             await writer.SendAsync(sent, message.WrittenMemory, compresses, CancellationToken.None);
 
-            Assert.That((await answers.GetAsync(members, teller)).ToArray(), Is.EqualTo(sent.ToArray()));
+            Assert.That((await answers.GetAsync(members)).ToArray(), Is.EqualTo(sent.ToArray()));
         }
     }
 
@@ -53,7 +53,7 @@ public sealed class JoinAnswersTests
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static WeakReference AnswerOneJoin(JoinAnswers answers) => new(answers.GetAsync(Members(3), teller: null));
+    private static WeakReference AnswerOneJoin(JoinAnswers answers) => new(answers.GetAsync(Members(3)));
 
     private static MemberSnapshot Members(int count) =>
         MemberSnapshot.Of(Enumerable.Range(1, count).Select(i => new Member($"node-{i}", new IPEndPoint(IPAddress.Loopback, i))));

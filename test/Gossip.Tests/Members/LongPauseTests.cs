@@ -42,9 +42,8 @@ public sealed class LongPauseTests
         _clock.Advance(60, 60);
         Told();
 
-        int news = _pause.Heard(State("a"), _clock.GetTimestamp());
+        _pause.Heard(State("a"), _clock.GetTimestamp());
 
-        Assert.That(news, Is.EqualTo(1));
         Assert.That(Told(), Is.EqualTo(new[] { "me", "a" }));
     }
 
@@ -54,7 +53,8 @@ public sealed class LongPauseTests
         long asked = _clock.GetTimestamp();
         _clock.Advance(60, 60);
 
-        Assert.That(_pause.Heard(State("a"), asked), Is.Zero);
+        _pause.Heard(State("a"), asked);
+
         Assert.That(Told(), Is.EqualTo(new[] { "me" }));
     }
 
