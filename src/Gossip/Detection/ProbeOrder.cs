@@ -82,6 +82,7 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
 
         // The snapshot contains the members that still wait here. One that it does not contain yet is added in the next round.
         _newcomers.Clear();
+        _newcomers.TrimExcess();
         MemberSnapshot snapshot = table.Snapshot;
         for (int i = 0; i < snapshot.Count; i++)
         {

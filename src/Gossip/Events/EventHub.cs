@@ -52,6 +52,7 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
 
         bool hasChanged = _raised.Exists(IsForAll);
         _raised.Clear();
+        _raised.Capacity = Math.Min(_raised.Capacity, NewsFlood.Few); // a wave may have brought thousands
         if (hasChanged)
         {
             Changed?.Invoke();
