@@ -25,7 +25,12 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
         Peer[] later = [.. peers.All.Where(peer => peer.End is null).Except(known)];
         bool[] confirmed = [.. await first, .. await Task.WhenAll(later.Select(peer => ConfirmAsync(peer, cancellationToken)))];
 
-        ILookup<bool, string> asked = known.Concat(later).Index().ToLookup(peer => confirmed[peer.Index], peer => peer.Item.Member.Name);
+        // A process that has restarted meanwhile has not got what went to the former one.
+        Peer[] former = [.. known, .. later];
+        Peer[] restarted = [.. peers.All.Except(former).Where(peer => peer.End is null && former.Any(other => other.Member.Name == peer.Member.Name))];
+        confirmed = [.. confirmed, .. await Task.WhenAll(restarted.Select(peer => ConfirmAsync(peer, cancellationToken)))];
+
+        ILookup<bool, string> asked = former.Concat(restarted).Index().ToLookup(peer => confirmed[peer.Index], peer => peer.Item.Member.Name);
         string[] missing = [.. asked[false].Union(mesh.FindUnsettled().Intersect(unsettled).Except(asked[true]))];
         bool hasFoundNone = !mesh.HasHadMembers && context.Cluster.JoinState == JoinState.Joining;
         return missing.Length > 0 || hasFoundNone ? new FlushFailedException(missing) : null;

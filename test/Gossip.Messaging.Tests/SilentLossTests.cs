@@ -438,10 +438,12 @@ public sealed class SilentLossTests
     public void A_request_to_all_names_a_member_that_has_no_link()
     {
         using var messengers = new MessengerFixture(2);
-        messengers.Add(seed: 1);
+        var newcomer = messengers.Cluster.AddNode();
         var refusing = new LinkConditions { RefusesConnections = true };
-        messengers.Cluster.Network.SetLink(messengers.Cluster.Nodes[0].Transport, messengers.Cluster.Nodes[2].Transport, refusing);
-        messengers.Cluster.Network.SetLink(messengers.Cluster.Nodes[2].Transport, messengers.Cluster.Nodes[0].Transport, refusing);
+        messengers.Cluster.Network.SetLink(messengers.Cluster.Nodes[0].Transport, newcomer.Transport, refusing);
+        messengers.Cluster.Network.SetLink(newcomer.Transport, messengers.Cluster.Nodes[0].Transport, refusing);
+        messengers.Cluster.Run(() => newcomer.JoinAsync(messengers.Cluster.Nodes[1]));
+        messengers.Messengers.Add(messengers.StartMessenger(newcomer));
         messengers.Advance(30);
 
         List<Answer<int>> answers = [];

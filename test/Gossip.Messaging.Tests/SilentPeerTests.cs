@@ -122,6 +122,7 @@ public sealed class SilentPeerTests
     public void A_request_waits_for_a_connection_only_until_the_end_is_known(CrashKind kind, double longest)
     {
         using var messengers = new MessengerFixture(3);
+        messengers.Advance(0.1); // watches begin 50 ms after a join
         Member member = MemberOf(messengers, 2);
         messengers.Cluster.Nodes[2].Crash(kind);
         messengers.Advance(Immediately);
@@ -136,6 +137,7 @@ public sealed class SilentPeerTests
     {
         var messengers = new MessengerFixture(3);
         messengers.Messengers.ForEach(messenger => messenger.Answer<int, int>((number, _, _) => new(number)));
+        messengers.Advance(0.1); // the greetings are still under way
         messengers.Cluster.Nodes[2].Pause();
         request = messengers.Cluster.Simulator.Start(() => messengers[0].AskAsync<int, int>(MemberOf(messengers, 2), 1));
         messengers.Advance(1);
