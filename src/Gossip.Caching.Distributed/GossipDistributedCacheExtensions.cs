@@ -2,10 +2,10 @@ using Gossip;
 using Gossip.Caching.Distributed;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -59,10 +59,10 @@ public static class GossipDistributedCacheExtensions
             .PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) => options.Folder = hosting.Get(cluster).DesignTime ? null : options.Folder)
             .ValidateOnStart();
         services.AddKeyedSingleton(cluster, (provider, _) => new CacheParts(provider, cluster));
-        services.AddSingleton<IHostedService>(provider => new PartSweeper(() => provider.GetRequiredKeyedService<CacheParts>(cluster).Memory.Values, TimeOf(provider)));
-        services.AddSingleton<IHostedService>(provider => new StoreService(() => provider.GetRequiredKeyedService<CacheParts>(cluster).Store, TimeOf(provider)));
-        services.AddSingleton<IHostedService>(provider => new LossReporter(() => provider.GetRequiredKeyedService<CacheParts>(cluster), parts => parts.MemoryRecord));
-        services.AddSingleton<IHostedService>(provider => new LossReporter(() => provider.GetRequiredKeyedService<CacheParts>(cluster), parts => parts.StoreRecord));
+        HostedPart.Add(services, cluster, (provider, part) => new PartSweeper(() => PartsOf(provider).Memory.Values, TimeOf(provider)).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) => new StoreService(() => PartsOf(provider).Store, TimeOf(provider)).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) => new LossReporter(() => PartsOf(provider), parts => parts.MemoryRecord).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) => new LossReporter(() => PartsOf(provider), parts => parts.StoreRecord).AddSteps(part));
         services.OpenWithMessenger(
             (provider, _) =>
             {
@@ -70,6 +70,8 @@ public static class GossipDistributedCacheExtensions
                 provider.GetRequiredKeyedService<CacheParts>(cluster).Open();
             },
             cluster);
+
+        CacheParts PartsOf(IServiceProvider provider) => provider.GetRequiredKeyedService<CacheParts>(cluster);
 
         TimeProvider TimeOf(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider;
     }

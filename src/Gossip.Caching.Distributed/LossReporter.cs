@@ -1,7 +1,7 @@
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
-using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Caching.Distributed;
 
@@ -14,7 +14,7 @@ internal sealed record LossRecord(RegistryStorage Registry, Func<bool> IsDue, Ac
 /// <summary>Keeps a <see cref="LossRecord"/> current, and reports the one that an earlier run has left.</summary>
 /// <param name="open">Returns the parts, once the host has started.</param>
 /// <param name="choose">Returns the record; <see langword="null"/> if none is needed.</param>
-internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossRecord?> choose) : BackgroundService
+internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossRecord?> choose)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMinutes(1);
@@ -28,30 +28,40 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
     private bool? _isRecorded;
     private bool _isFailing;
 
-    public override Task StartAsync(CancellationToken cancellationToken)
+    public void AddSteps(HostedPart part)
+    {
+        part.On(HostStep.StartWork, () => Start(part));
+        part.On(HostStep.StopWork, cancellationToken => StopAsync(part, cancellationToken));
+    }
+
+    private void Start(HostedPart part)
     {
         _parts = open();
         _record = choose(_parts);
         _hasStartedEmpty = _parts.Memory.Map is { IsBehind: false } map ? map.Count == 0 : null;
-        return _record is null ? Task.CompletedTask : base.StartAsync(cancellationToken);
-    }
-
-    public override async Task StopAsync(CancellationToken cancellationToken)
-    {
-        await base.StopAsync(cancellationToken).ConfigureAwait(false);
-        if (_record is not null && !_isFailing)
+        if (_record is not null)
         {
-            using var deadline = new CancellationTokenSource(TimeToStop, _parts!.Context.Time);
-            await RecordAsync(deadline.Token).ConfigureAwait(false);
+            part.StartLoop("notes in the registry where the cache's entries are", RunAsync);
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    private async Task StopAsync(HostedPart part, CancellationToken cancellationToken)
     {
+        await part.StopLoopsAsync(cancellationToken);
+        if (_record is not null && !_isFailing)
+        {
+            using var deadline = new CancellationTokenSource(TimeToStop, _parts!.Context.Time);
+            await RecordAsync(deadline.Token);
+        }
+    }
+
+    private async Task RunAsync(CancellationToken stoppingToken)
+    {
+        await Task.Yield(); // a registry that blocks must not hold up the start
         while (!stoppingToken.IsCancellationRequested)
         {
-            await RecordAsync(stoppingToken).ConfigureAwait(false);
-            await Task.Delay(_isFailing ? AfterFailure : Interval, _parts!.Context.Time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await RecordAsync(stoppingToken);
+            await Task.Delay(_isFailing ? AfterFailure : Interval, _parts!.Context.Time, stoppingToken);
         }
     }
 
@@ -67,14 +77,14 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         try
         {
             _hasStartedEmpty ??= map.Count == 0;
-            IReadOnlyList<RegistryDocument> records = await registry.ReadAsync(cancellationToken).ConfigureAwait(false);
+            IReadOnlyList<RegistryDocument> records = await registry.ReadAsync(cancellationToken);
             if (_hasStartedEmpty == true && records.Count > 0)
             {
                 _record.Report();
             }
 
             _hasStartedEmpty = false;
-            await (!hasEntries ? RemoveAsync(records) : records.Count == 0 ? registry.AddAsync(default, cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
+            await (!hasEntries ? RemoveAsync(records) : records.Count == 0 ? registry.AddAsync(default, cancellationToken) : Task.CompletedTask);
             (_isRecorded, _isFailing) = (hasEntries, false);
         }
         catch (Exception exception)
@@ -91,7 +101,7 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         {
             foreach (RegistryDocument record in records)
             {
-                await registry.RemoveAsync(record, cancellationToken).ConfigureAwait(false);
+                await registry.RemoveAsync(record, cancellationToken);
             }
         }
     }

@@ -1,5 +1,5 @@
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
-using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Caching.Distributed;
 
@@ -9,7 +9,7 @@ namespace Gossip.Caching.Distributed;
 /// </summary>
 /// <param name="open">Returns the values, once the host has started.</param>
 /// <param name="time">The clock.</param>
-internal sealed class PartSweeper(Func<StoredValues> open, TimeProvider time) : BackgroundService
+internal sealed class PartSweeper(Func<StoredValues> open, TimeProvider time)
 {
     /// <summary>Twice as long as a write waits to be confirmed. By then the next part has come, and all have the write that replaced a value.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
@@ -19,23 +19,25 @@ internal sealed class PartSweeper(Func<StoredValues> open, TimeProvider time) : 
     /// <summary>For each write with loose parts: their number, and the timestamp at which it last rose.</summary>
     private Dictionary<Guid, (int Count, long Since)> _loose = [];
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public void AddSteps(HostedPart part)
+    {
+        part.On(HostStep.StartWork, () => part.StartLoop("removes the loose parts of large values", RunAsync));
+        part.On(HostStep.StopWork, part.StopLoopsAsync);
+    }
+
+    private async Task RunAsync(CancellationToken stoppingToken)
     {
         StoredValues values = open();
         using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             try
             {
-                await values.RemovePartsAsync(FindDue(values.FindLooseParts()), stoppingToken).ConfigureAwait(false);
+                await values.RemovePartsAsync(FindDue(values.FindLooseParts()), stoppingToken);
             }
             catch (MapBehindException)
             {
                 _loose.Clear(); // the map logs why it is behind; what is left is found again afterwards
-            }
-            catch (ObjectDisposedException)
-            {
-                return; // the host was disposed without a stop
             }
         }
     }

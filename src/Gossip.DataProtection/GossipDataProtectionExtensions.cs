@@ -1,12 +1,12 @@
 using Gossip;
 using Gossip.DataProtection;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -101,7 +101,7 @@ public static class GossipDataProtectionExtensions
         {
             GuardsReadiness = provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.AloneStatus != HealthStatus.Healthy,
         });
-        services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<KeyArchiver>(name));
+        HostedPart.Add(services, Options.DefaultName, (provider, part) => provider.GetRequiredKeyedService<KeyArchiver>(name).AddSteps(part));
         services.AddKeyedSingleton<IClusterReadiness>(Options.DefaultName, (provider, _) => provider.GetRequiredKeyedService<KeyArchiver>(name));
         services.OpenWithMessenger((provider, messenger) => provider.GetRequiredKeyedService<KeyArchiver>(name).Open(messenger));
     }

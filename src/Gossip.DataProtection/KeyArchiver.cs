@@ -1,7 +1,7 @@
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.Extensions.Hosting;
 
 namespace Gossip.DataProtection;
 
@@ -10,7 +10,7 @@ namespace Gossip.DataProtection;
 /// <param name="time">The clock.</param>
 /// <param name="log">The log.</param>
 internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys, IKeyManager Manager)?> open, TimeProvider time, KeyLog log)
-    : BackgroundService, IClusterReadiness
+    : IClusterReadiness
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(5);
@@ -54,9 +54,15 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
         }
     }
 
-    public override async Task StopAsync(CancellationToken cancellationToken)
+    public void AddSteps(HostedPart part)
     {
-        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        part.On(HostStep.StartWork, () => part.StartLoop("archives the data protection keys", RunAsync));
+        part.On(HostStep.StopWork, cancellationToken => StopAsync(part, cancellationToken));
+    }
+
+    private async Task StopAsync(HostedPart part, CancellationToken cancellationToken)
+    {
+        await part.StopLoopsAsync(cancellationToken).ConfigureAwait(false);
         using var deadline = new CancellationTokenSource(TimeToStop, time);
         try
         {
@@ -68,10 +74,11 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
         }
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => _parts is null ? Task.CompletedTask : CompareWhenDueAsync(stoppingToken);
+    private Task RunAsync(CancellationToken stoppingToken) => _parts is null ? Task.CompletedTask : CompareWhenDueAsync(stoppingToken);
 
     private async Task CompareWhenDueAsync(CancellationToken stopping)
     {
+        await Task.Yield(); // an archive that blocks must not hold up the start
         using var timer = new PeriodicTimer(Tick, time);
         do
         {

@@ -1,6 +1,7 @@
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Health;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Running;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
@@ -41,7 +42,8 @@ public static class GossipHealthChecksBuilderExtensions
                     $"The health check is for {ClusterAccessor.Describe(cluster)}, which was not added with AddGossip. The first argument of "
                     + "AddHealthChecks().AddGossip is the name of the cluster, the second is the name of the check."),
                 services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster),
-                services.GetKeyedServices<IClusterReadiness>(cluster)),
+                services.GetKeyedServices<IClusterReadiness>(cluster),
+                () => services.GetRequiredService<LoopWatch>().FindFailure(cluster)),
             failureStatus,
             tags));
     }

@@ -2,11 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Configuration;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Running;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -150,7 +150,7 @@ public static class GossipServiceCollectionExtensions
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new NameReadiness(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
         services.AddKeyedSingleton(name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredKeyedService<ClusterHost>(name)));
-        services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<ClusterHost>(name));
+        HostedPart.Add(services, name, (provider, part) => provider.GetRequiredKeyedService<ClusterHost>(name).AddSteps(part));
         RegistryHost.Add(services, name);
         AddInjectable<IClusterAccessor>(services, name, accessor => accessor);
         AddInjectable<IClusterView>(services, name, accessor => accessor);

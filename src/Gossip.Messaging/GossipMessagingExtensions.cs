@@ -1,8 +1,8 @@
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Gossip.Messaging.Hosting;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -36,7 +36,7 @@ public static class GossipMessagingExtensions
         services.AddOptions<MessengerOptions>(name).PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) =>
             options.Application = options.Application is "" ? hosting.Get(name).Application ?? "" : options.Application);
         services.AddKeyedSingleton(name, (provider, _) => new MessengerHost(name, provider));
-        services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<MessengerHost>(name));
+        HostedPart.Add(services, name, (provider, part) => provider.GetRequiredKeyedService<MessengerHost>(name).AddSteps(part));
         services.AddKeyedSingleton<IMessengerAccessor>(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name));
         services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name).Messenger);
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name));

@@ -1,5 +1,6 @@
 using Gossip;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Gossip.RateLimiting;
 using Gossip.RateLimiting.Limiters;
@@ -45,7 +46,7 @@ public static class GossipRateLimitingExtensions
             provider.GetRequiredService<ILogger<SharedRateLimits>>()));
         var request = new CurrentRequest();
         services.AddSingleton(provider => new SharedRateLimits(provider.GetRequiredService<Participant>(), request));
-        services.AddHostedService<ParticipantHost>();
+        HostedPart.Add(services, cluster, (provider, part) => new ParticipantHost(provider.GetRequiredService<Participant>()).AddSteps(part));
         services.PostConfigure<RateLimiterOptions>(options => options.GlobalLimiter = new AskedOnce(options.GlobalLimiter, request));
         return builder;
     }

@@ -1,5 +1,6 @@
 using Gossip;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.ServiceDiscovery;
 using Gossip.ServiceDiscovery.Catalog;
 using Gossip.ServiceDiscovery.Publishing;
@@ -7,7 +8,6 @@ using Gossip.ServiceDiscovery.Resolution;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.ServiceDiscovery;
@@ -45,11 +45,11 @@ public static class GossipServiceDiscoveryExtensions
         }
 
         services.AddKeyedSingleton(name, (_, _) => new ServiceCatalog());
-        services.AddSingleton<IHostedService>(provider => new CatalogFeeder(
+        HostedPart.Add(services, name, (provider, part) => new CatalogFeeder(
             (name.Length > 0 ? provider.GetKeyedService<IClusterAccessor>(name) : provider.GetService<IClusterAccessor>())
                 ?? throw new InvalidOperationException(
                     $"Service discovery needs a cluster. Also call AddGossip({(name.Length > 0 ? $"\"{name}\"" : "")})."),
-            provider.GetRequiredKeyedService<ServiceCatalog>(name)));
+            provider.GetRequiredKeyedService<ServiceCatalog>(name)).AddSteps(part));
 
         // Must come before the existing providers: the last of them assumes that DNS knows every name, and leaves nothing to later providers.
         services.Insert(0, ServiceDescriptor.Singleton<IServiceEndpointProviderFactory>(provider => new GossipEndpointProviderFactory(
@@ -150,7 +150,7 @@ public static class GossipServiceDiscoveryExtensions
                 provider.GetKeyedServices<IPublicationSource>(name),
                 provider.GetKeyedService<HealthGate>(name),
                 provider.GetRequiredService<ILoggerFactory>()));
-            builder.Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<ServicePublisher>(name));
+            HostedPart.Add(builder.Services, name, (provider, part) => provider.GetRequiredKeyedService<ServicePublisher>(name).AddSteps(part));
         }
 
         return builder;

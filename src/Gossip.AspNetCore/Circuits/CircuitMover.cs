@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -8,7 +8,7 @@ namespace Gossip.AspNetCore.Circuits;
 
 /// <summary>Has Blazor save a circuit when its browser turns up at another instance, and all circuits when this instance stops.</summary>
 internal sealed partial class CircuitMover(
-    Messenger messenger, CircuitStore store, DisconnectedCircuits disconnected, IOptionsMonitor<GossipOptions> node, ILoggerFactory loggers) : IHostedLifecycleService
+    Messenger messenger, CircuitStore store, DisconnectedCircuits disconnected, IOptionsMonitor<GossipOptions> node, ILoggerFactory loggers)
 {
     private const string InStore = "stored";
     private const string Elsewhere = "closed";
@@ -68,7 +68,16 @@ internal sealed partial class CircuitMover(
         }
     }
 
-    public Task StartingAsync(CancellationToken cancellationToken)
+    public void AddSteps(HostedPart part)
+    {
+        part.On(HostStep.OpenParts, AnswerOthers);
+
+        // Saving begins before the drain, which a platform may cut short, and does not delay the goodbye. StopAsync waits for it.
+        part.On(HostStep.PrepareToLeave, () => SaveAll());
+        part.On(HostStep.StopWork, StopAsync);
+    }
+
+    private void AnswerOthers()
     {
         // The answers end with the messenger.
         _ = _save.Answer(async (name, _, cancelled) =>
@@ -77,22 +86,10 @@ internal sealed partial class CircuitMover(
             await (circuit?.SaveAsync().WaitAsync(cancelled) ?? Task.CompletedTask);
             return store.Contains(name) ? InStore : circuit is null ? "" : Elsewhere;
         });
-        return Task.CompletedTask;
-    }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <summary>Begins before the drain, which a platform may cut short, and does not delay the goodbye. <see cref="StopAsync"/> waits.</summary>
-    public Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        SaveAll();
-        return Task.CompletedTask;
     }
 
     /// <summary>The messenger stops later, and then delivers the states.</summary>
-    public async Task StopAsync(CancellationToken cancellationToken)
+    private async Task StopAsync(CancellationToken cancellationToken)
     {
         Task[] saving = SaveAll();
         await Task.WhenAll(saving).WaitAsync(Patience, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -101,8 +98,6 @@ internal sealed partial class CircuitMover(
             NotSaved(count);
         }
     }
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private Task[] SaveAll() => [.. _circuits.Values.Select(circuit => circuit.SaveAsync())];
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Gossip.Hosting.Order;
 using Microsoft.AspNetCore.Components.Server;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.SignalR;
@@ -28,7 +29,7 @@ internal static class CircuitSetup
         Type? registry = services.Select(service => service.ServiceType).FirstOrDefault(type => type.FullName == DisconnectedCircuits.RegistryName);
         services.AddSingleton(provider => new DisconnectedCircuits(registry, provider));
         services.AddSingleton<CircuitStore>().AddSingleton<CircuitMover>().AddSingleton<CircuitFilter>();
-        services.AddHostedService(provider => provider.GetRequiredService<CircuitMover>());
+        HostedPart.Add(services, Options.DefaultName, (provider, part) => provider.GetRequiredService<CircuitMover>().AddSteps(part));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredService<CircuitStore>().Open());
         services.AddScoped<CircuitHandler>(provider => provider.GetRequiredService<CircuitFilter>().CreateHandler());
 

@@ -3,13 +3,12 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Forwarding;
 
 /// <summary>Makes the <see cref="Router"/> the first middleware, and starts and stops it with the host. Requests from other instances enter behind it.</summary>
-internal sealed class ForwardingHost(ForwardingSetup setup, IServiceProvider services) : IStartupFilter, IHostedLifecycleService, IAsyncDisposable
+internal sealed class ForwardingHost(ForwardingSetup setup, IServiceProvider services) : IStartupFilter, IAsyncDisposable
 {
     /// <summary>Never disposed: it has no timer, and a test factory may stop a host while it disposes it.</summary>
     private readonly CancellationTokenSource _drained = new();
@@ -31,22 +30,25 @@ internal sealed class ForwardingHost(ForwardingSetup setup, IServiceProvider ser
         next(app);
     };
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Called when the node has drained.</summary>
+    public Task EndListeningAsync() => _drained.CancelAsync();
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => _drained.CancelAsync();
+    /// <summary>
+    /// Ends the requests of other instances. No successor may serve this instance's ids before it has stopped, so it serves them while a
+    /// long request holds it up.
+    /// </summary>
+    public async Task EndInboundAsync(CancellationToken cancellationToken)
+    {
+        await (_router?.WaitForInboundAsync(cancellationToken) ?? Task.CompletedTask);
+        await StopInboundAsync(cancellationToken);
+    }
 
     /// <summary>The application's services have stopped by now, and with them its sessions.</summary>
-    public async Task StopAsync(CancellationToken cancellationToken)
+    public async Task HandOverAsync(CancellationToken cancellationToken)
     {
         await StopInboundAsync(cancellationToken);
         await (_router?.HandOverAsync() ?? default);
     }
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>The container calls this once for each role.</summary>
     public async ValueTask DisposeAsync()
@@ -73,17 +75,4 @@ internal sealed class ForwardingHost(ForwardingSetup setup, IServiceProvider ser
 
     /// <summary>In the reverse order, so that this instance never looks like one of 0.4.</summary>
     private Task StopInboundAsync(CancellationToken cancellationToken) => Task.WhenAll(Enumerable.Reverse(_inbound).Select(server => server.StopAsync(cancellationToken)));
-
-    /// <summary>Ends the requests of other instances right after the web server has ended its own.</summary>
-    internal sealed class InboundStop(ForwardingHost host) : IHostedService
-    {
-        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        /// <summary>No successor may serve this instance's ids before it has stopped, so it serves them while a long request holds it up.</summary>
-        public async Task StopAsync(CancellationToken cancellationToken)
-        {
-            await (host._router?.WaitForInboundAsync(cancellationToken) ?? Task.CompletedTask);
-            await host.StopInboundAsync(cancellationToken);
-        }
-    }
 }

@@ -1,5 +1,6 @@
 using Gossip.AspNetCore.Circuits;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Routing;
@@ -28,12 +29,15 @@ internal sealed record ForwardingSetup(IdCarrier[] Carriers, string? Obstacle)
         {
             // First, so that all middleware runs on the instance that serves a request, and so that this stops after the node's drain.
             services.AddSingleton<ForwardingHost>();
-            services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<ForwardingHost>()));
+            AddStep(services, 0, HostStep.EndListening, (host, _) => host.EndListeningAsync());
             services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter>(provider => provider.GetRequiredService<ForwardingHost>()));
 
             // Right before the web server, so that requests from other instances also end before the application's services stop.
             int server = services.TakeWhile(service => service.ServiceType != typeof(IHostedService) || service.Origin().Name != "GenericWebHostService").Count();
-            services.Insert(server, ServiceDescriptor.Singleton<IHostedService, ForwardingHost.InboundStop>());
+            AddStep(services, server, HostStep.StopWork, (host, token) => host.EndInboundAsync(token));
+
+            // Last, so that no service of the application delays it once all have stopped.
+            AddStep(services, services.Count, HostStep.HandOver, (host, token) => host.HandOverAsync(token));
             if (hasHubs)
             {
                 services.AddSingleton<MatcherPolicy, NegotiationMarker>().AddSingleton<UnmarkedConnections>();
@@ -65,6 +69,13 @@ internal sealed record ForwardingSetup(IdCarrier[] Carriers, string? Obstacle)
             || services.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue is { Keyring: not null, VerifyIncoming: false }
             ? "requests are passed on only in a cluster that sends and accepts nothing unencrypted."
         : null);
+
+    private static void AddStep(IServiceCollection services, int index, HostStep step, Func<ForwardingHost, CancellationToken, Task> run) =>
+        HostedPart.Insert(services, index, Options.DefaultName, (provider, part) =>
+        {
+            ForwardingHost host = provider.GetRequiredService<ForwardingHost>();
+            part.On(step, token => run(host, token));
+        });
 
     private static string? FindObstacle(IServiceCollection services, GossipWebOptions options) =>
         !options.Share.Connections ? "passing requests on is switched off. To share, set Gossip:Share:Connections to true."

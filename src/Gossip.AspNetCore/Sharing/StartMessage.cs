@@ -1,18 +1,18 @@
 using Gossip.AspNetCore.Platforms;
 using Gossip.AspNetCore.Settings;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Sharing;
 
 /// <summary>Logs once what the instances share, and what they do not.</summary>
-internal sealed partial class StartMessage(IServiceProvider services, ILoggerFactory loggers) : IHostedService
+internal sealed partial class StartMessage(IServiceProvider services, ILoggerFactory loggers)
 {
     private readonly ILogger _logger = loggers.CreateLogger("Gossip.AspNetCore");
 
@@ -24,10 +24,11 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
     public static void Add(IServiceCollection services, Application application, Func<IServiceProvider, Part[]> parts, string[] local, Func<IServiceProvider, string[]> notes)
     {
         services.AddSingleton(provider => Summarize(application, parts(provider), local, notes(provider), provider));
-        services.AddHostedService<StartMessage>();
+        HostedPart.Add(services, Options.DefaultName, (provider, part) =>
+            part.On(HostStep.StartWork, new StartMessage(provider, provider.GetRequiredService<ILoggerFactory>()).Log));
     }
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    private void Log()
     {
         if (_logger.IsEnabled(LogLevel.Information))
         {
@@ -35,11 +36,7 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
             string summary = string.Join(Environment.NewLine, services.GetRequiredService<SharingSummary>().Describe(instances));
             Started(summary);
         }
-
-        return Task.CompletedTask;
     }
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private static SharingSummary Summarize(Application application, Part[] parts, string[] local, string[] notes, IServiceProvider services) => new(
         shared: parts.Where(part => part.State == PartState.Shared).Select(part => part.Name),

@@ -43,12 +43,15 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
 
     private TimeSpan Now => time.GetElapsedTime(_created);
 
-    /// <summary>Keeps the roster and the lease current.</summary>
+    /// <summary>Keeps the roster current.</summary>
+    public Task FollowRosterAsync(CancellationToken stopping) => RepeatAsync(UpdateRosterAsync, stopping);
+
+    /// <summary>Keeps the lease current.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         try
         {
-            await Task.WhenAll(RepeatAsync(UpdateRosterAsync, stopping), RepeatAsync(RenewAsync, stopping)).ConfigureAwait(false);
+            await RepeatAsync(RenewAsync, stopping).ConfigureAwait(false);
         }
         finally
         {

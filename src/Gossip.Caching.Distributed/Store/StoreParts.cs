@@ -1,3 +1,4 @@
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 
@@ -40,7 +41,13 @@ internal sealed class StoreParts
         _messenger.RequireBeforeReady("the place of the cache's entries", _mover.LoadAsync);
     }
 
-    public Task RunAsync(CancellationToken stopping) => Task.WhenAll(_board.RunAsync(stopping), _checker.RunAsync(stopping), _mover.RunAsync(stopping));
+    public void StartLoops(HostedPart part)
+    {
+        part.StartLoop("asks the other instances how they use the store", _board.FollowRosterAsync);
+        part.StartLoop("checks that memory may answer for the store", _board.RunAsync);
+        part.StartLoop("renews the entries in the store", _checker.RunAsync);
+        part.StartLoop("moves entries between memory and the store", _mover.RunAsync);
+    }
 
     /// <summary>Gives the store the renewals that still wait.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => _checker.CheckAllAsync(cancellationToken);

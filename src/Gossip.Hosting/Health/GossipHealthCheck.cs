@@ -4,15 +4,22 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Gossip.Hosting.Health;
 
 /// <summary>Checks whether this node is a healthy member of its cluster.</summary>
-internal sealed class GossipHealthCheck(ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IClusterReadiness> parts) : IHealthCheck
+internal sealed class GossipHealthCheck(
+    ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IClusterReadiness> parts, Func<string?> findFailedLoop) : IHealthCheck
 {
     private const int MostFailuresReported = 3;
 
     /// <inheritdoc />
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(accessor is { IsRunning: true, Current: { } cluster }
-            ? Check(cluster, context)
+            ? WithFailedLoop(Check(cluster, context))
             : new HealthCheckResult(context.Registration.FailureStatus, $"The node of {accessor.Description} is not running."));
+
+    /// <summary>Only degrades: the same defect may end the loop on all instances, and they still serve.</summary>
+    private HealthCheckResult WithFailedLoop(HealthCheckResult result) => findFailedLoop() is { } failure
+        ? new HealthCheckResult(
+            result.Status == HealthStatus.Healthy ? HealthStatus.Degraded : result.Status, $"{result.Description} {failure}", data: result.Data)
+        : result;
 
     private HealthCheckResult Check(Cluster cluster, HealthCheckContext context)
     {

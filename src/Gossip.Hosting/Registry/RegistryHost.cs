@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Running;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -38,8 +39,9 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         RegistryView view = _view = services.GetRequiredKeyedService<RegistryView>(name);
         if (view.IsUsed)
         {
-            _store = new RegistrySetting(name, services).CreateStore(options);
-            _running = RunAsync(cluster, options, _store, view);
+            IRegistryStore store = _store = new RegistrySetting(name, services).CreateStore(options);
+            _running = services.GetRequiredService<LoopWatch>().RunAsync(
+                name, "renews the entry in the registry", _ => RunAsync(cluster, options, store, view), _stopping.Token);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Gossip.Hosting.Configuration;
 using Gossip.Hosting.Handlers;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Transports;
 using Microsoft.Extensions.Configuration;
@@ -16,12 +17,13 @@ namespace Gossip.Hosting.Running;
 /// Runs one node in the host. The node starts before all hosted services, and handlers start after them. The node leaves before anything else
 /// stops, so that other nodes no longer send requests to this host, and shuts down after everything else has stopped.
 /// </summary>
-internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
+internal sealed class ClusterHost : IAsyncDisposable
 {
     private readonly IServiceProvider _services;
     private readonly string _name;
     private readonly ClusterAccessor _accessor;
     private readonly RegistryHost _registry;
+    private readonly StartInterruption _interruption;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly HostingLog _log;
     private readonly Lock _gate = new();
@@ -35,8 +37,6 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     private GossipHostingOptions _hosting = new();
     private Exception? _failure;
     private volatile bool _isStopping;
-    private bool _hasBegun;
-    private bool _isHostOld;
     private bool _hasGivenUp;
     private Task? _standingIn;
     private Task? _leaving;
@@ -49,6 +49,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         _lifetime = lifetime;
         _accessor = services.GetRequiredKeyedService<ClusterAccessor>(name);
         _registry = services.GetRequiredKeyedService<RegistryHost>(name);
+        _interruption = services.GetRequiredService<StartInterruption>();
         _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category));
     }
 
@@ -60,15 +61,22 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             ClusterHost host = services.GetRequiredKeyedService<ClusterHost>(name);
             lock (host._gate)
             {
-                host._standingIn ??= host.StartClusterAsync(CancellationToken.None);
+                host._standingIn ??= WithoutContext.Run(() => host.StartClusterAsync(CancellationToken.None));
             }
         }
     }
 
-    /// <inheritdoc />
-    public Task StartingAsync(CancellationToken cancellationToken)
+    public void AddSteps(HostedPart part)
     {
-        _hasBegun = true;
+        part.RunsInOldHost = true;
+        part.On(HostStep.StartNode, StartAsync);
+        part.On(HostStep.StartHandlers, StartHandlers);
+        part.On(HostStep.LeaveAndDrain, LeaveAllAsync);
+        part.On(HostStep.StopNode, StopAsync);
+    }
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
         StartOnDemand(_services, _name);
         return _standingIn ?? StartClusterAsync(cancellationToken);
     }
@@ -80,7 +88,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             _options = _services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(_name);
             _hosting = _services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(_name);
             LogAdvice();
-            Cluster cluster = await StartNodeAsync(cancellationToken).ConfigureAwait(false);
+            Cluster cluster = await StartNodeAsync(cancellationToken);
             _supervision = SuperviseAsync(cluster);
             _accessor.Started(cluster);
             _registry.Start(cluster, _options);
@@ -93,37 +101,26 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         }
     }
 
-    /// <summary>The host of the obsolete <c>WebHostBuilder</c> calls only this method and <see cref="StopAsync"/>.</summary>
-    public async Task StartAsync(CancellationToken cancellationToken)
-    {
-        if (!_hasBegun)
-        {
-            _isHostOld = true;
-            await StartingAsync(cancellationToken).ConfigureAwait(false);
-            await StartedAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <inheritdoc />
-    public Task StartedAsync(CancellationToken cancellationToken)
+    private void StartHandlers()
     {
         if (_accessor.Current is { } cluster)
         {
+            LoopWatch watch = _services.GetRequiredService<LoopWatch>();
             IMessageLoop[] messageLoops = [.. _services.GetKeyedServices<IMessageLoop>(_name)];
             _handlers = Task.WhenAll(
             [
-                .. _services.GetKeyedServices<IEventLoop>(_name).Select(loop => loop.RunAsync(cluster, _handling.Token)),
-                MessageDistributor.RunAsync(cluster, messageLoops, _handling.Token),
+                .. _services.GetKeyedServices<IEventLoop>(_name).Select(
+                    loop => watch.RunAsync(_name, "passes events to a handler", token => loop.RunAsync(cluster, token), _handling.Token)),
+                watch.RunAsync(
+                    _name, "passes messages to handlers", token => MessageDistributor.RunAsync(cluster, messageLoops, token), _handling.Token),
             ]);
         }
-
-        return Task.CompletedTask;
     }
 
     /// <summary>
     /// Makes the nodes of all clusters leave together. The host stops services one after the other, so their drain times would add up.
     /// </summary>
-    public Task StoppingAsync(CancellationToken cancellationToken) =>
+    private Task LeaveAllAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(_services.GetKeyedServices<ClusterHost>(KeyedService.AnyKey).Select(host => host.LeaveOnceAsync(cancellationToken)));
 
     private Task LeaveOnceAsync(CancellationToken cancellationToken)
@@ -145,8 +142,11 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
 
         try
         {
-            await cluster.LeaveAsync(cancellationToken).ConfigureAwait(false);
-            await Task.Delay(_hosting.DrainTime, _options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            await cluster.LeaveAsync(cancellationToken);
+            if (!_interruption.HasHappened)
+            {
+                await Task.Delay(_hosting.DrainTime, _options.TimeProvider, cancellationToken);
+            }
         }
         catch (OperationCanceledException)
         {
@@ -155,27 +155,16 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
         catch (ObjectDisposedException)
         {
             // The node has shut down meanwhile. SuperviseAsync reports that.
-            await _supervision.ConfigureAwait(false);
+            await _supervision;
         }
     }
 
-    /// <inheritdoc />
-    public async Task StopAsync(CancellationToken cancellationToken)
-    {
-        if (_isHostOld)
-        {
-            await StoppingAsync(cancellationToken).ConfigureAwait(false);
-            await StoppedAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <inheritdoc />
-    public async Task StoppedAsync(CancellationToken cancellationToken)
+    private async Task StopAsync(CancellationToken cancellationToken)
     {
         _isStopping = true;
         try
         {
-            await EndAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+            await EndAsync().WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -193,27 +182,29 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     /// If the host was not stopped before, for example because it failed to start, the node leaves first. Otherwise a service that cannot start
     /// would look like a failed machine. Called several times, because the container knows this object under two services.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(WithoutContext.Run(DisposeOnceAsync));
+
+    private async Task DisposeOnceAsync()
     {
         if (Interlocked.Increment(ref _disposals) > 1)
         {
             return;
         }
 
-        await (_standingIn ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await (_standingIn ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         bool isStopped = _isStopping;
         _isStopping = true;
         _accessor.Abandoned();
         Task ended = isStopped ? EndAsync() : LeaveAndEndAsync();
         if (_hasGivenUp)
         {
-            return; // StoppedAsync has already waited until the shutdown timeout
+            return; // StopAsync has already waited until the shutdown timeout
         }
 
         // The node itself takes at most LeaveTimeout. A handler that ignores its token may never end.
-        if (await Task.WhenAny(ended, Task.Delay(_options.Limits.LeaveTimeout * 2, _options.TimeProvider)).ConfigureAwait(false) == ended)
+        if (await Task.WhenAny(ended, Task.Delay(_options.Limits.LeaveTimeout * 2, _options.TimeProvider)) == ended)
         {
-            await ended.ConfigureAwait(false);
+            await ended;
             _givingUp.Dispose();
         }
         else
@@ -264,7 +255,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             static source => ((CancellationTokenSource)source!).Cancel(), _givingUp);
         try
         {
-            return await Cluster.StartAsync(_options, _givingUp.Token).ConfigureAwait(false);
+            return await Cluster.StartAsync(_options, _givingUp.Token);
         }
         catch (TransportException exception) when (exception.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } cause)
         {
@@ -291,7 +282,7 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     {
         try
         {
-            await cluster.Completion.ConfigureAwait(false);
+            await cluster.Completion;
             if (!_isStopping)
             {
                 _log.EndedEarly(_accessor.Description);
@@ -312,12 +303,12 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
     private async Task LeaveAndEndAsync()
     {
         // The container creates no more handlers.
-        await _handling.CancelAsync().ConfigureAwait(false);
+        _handling.Cancel();
         if (_accessor is { Current: { } cluster, IsRunning: true })
         {
             try
             {
-                await cluster.LeaveAsync().ConfigureAwait(false);
+                await cluster.LeaveAsync();
             }
             catch (ObjectDisposedException)
             {
@@ -326,20 +317,20 @@ internal sealed class ClusterHost : IHostedLifecycleService, IAsyncDisposable
             }
         }
 
-        await EndAsync().ConfigureAwait(false);
+        await EndAsync();
     }
 
     private async Task EndAsync()
     {
-        await _handling.CancelAsync().ConfigureAwait(false);
+        _handling.Cancel();
         if (_accessor.Current is { } cluster)
         {
-            await cluster.ShutdownAsync().ConfigureAwait(false);
+            await cluster.ShutdownAsync();
         }
 
-        await _registry.StopAsync().ConfigureAwait(false);
-        await _supervision.ConfigureAwait(false);
-        await _handlers.ConfigureAwait(false);
+        await _registry.StopAsync();
+        await _supervision;
+        await _handlers;
     }
 
     /// <summary>Disposes a <see cref="ClusterHost"/> before the container disposes its <see cref="Cluster"/>.</summary>

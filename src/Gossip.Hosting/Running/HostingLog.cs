@@ -36,9 +36,15 @@ internal sealed partial class HostingLog(ILogger logger)
     [LoggerMessage(108, LogLevel.Warning, "{Doubt}")]
     public partial void SettingIsDoubtful(string doubt);
 
+    [LoggerMessage(109, LogLevel.Information, "The application was told to stop before Gossip was ready, so its services are not started")]
+    public partial void StartInterrupted();
+
     [LoggerMessage(110, LogLevel.Error, "{Handler} failed to handle {Change}")]
     public partial void EventHandlerFailed(string handler, NodeEvent change, Exception exception);
 
     [LoggerMessage(111, LogLevel.Error, "{Handler} failed to handle {Message}")]
     public partial void MessageHandlerFailed(string handler, UserMessage message, Exception exception);
+
+    [LoggerMessage(112, LogLevel.Error, "The loop that {Work} has failed in {Cluster}, and does not run again. Restart this instance")]
+    public partial void LoopFailed(string work, string cluster, Exception exception);
 }

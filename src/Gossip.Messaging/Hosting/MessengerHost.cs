@@ -1,5 +1,6 @@
 using Gossip.Hosting;
 using Gossip.Hosting.Health;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -11,7 +12,7 @@ namespace Gossip.Messaging.Hosting;
 /// Runs a messenger in the host. It starts right after the node, and the host goes on when it is ready. It stops after all other services, before
 /// the node.
 /// </summary>
-internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccessor, IClusterReadiness, IHealthWarning, IAsyncDisposable
+internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHealthWarning, IAsyncDisposable
 {
     private readonly string _name;
     private readonly IServiceProvider _services;
@@ -51,8 +52,13 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
         return _started.Task.WaitAsync(cancellationToken);
     }
 
-    /// <inheritdoc />
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    public void AddSteps(HostedPart part)
+    {
+        part.On(new PartStep(HostStep.StartMessenger, StartAsync) { Skipped = Fail });
+        part.On(HostStep.StopMessenger, async _ => await DisposeAsync());
+    }
+
+    private async Task StartAsync(CancellationToken cancellationToken)
     {
         if (IsDesignTime)
         {
@@ -69,21 +75,6 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
             throw new InvalidOperationException(reason);
         }
     }
-
-    /// <inheritdoc />
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public async Task StoppedAsync(CancellationToken cancellationToken) => await DisposeAsync();
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
@@ -162,11 +153,16 @@ internal sealed class MessengerHost : IHostedLifecycleService, IMessengerAccesso
         }
         catch (Exception exception)
         {
-            _started.TrySetException(exception);
-            // Marks the exception as observed, because the host reports it as well.
-            _ = _started.Task.Exception;
+            Fail(exception);
             throw;
         }
+    }
+
+    private void Fail(Exception reason)
+    {
+        _started.TrySetException(reason);
+        // Marks the exception as observed, because the host reports it as well.
+        _ = _started.Task.Exception;
     }
 
     /// <summary>Disposes a <see cref="MessengerHost"/> before the container disposes the node.</summary>

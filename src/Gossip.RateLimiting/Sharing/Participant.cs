@@ -54,6 +54,9 @@ internal sealed class Participant : IAsyncDisposable
 
     public TimeProvider Time { get; }
 
+    /// <summary>The loops, which run until this object is disposed.</summary>
+    public IReadOnlyList<Task> Loops => _loops;
+
     /// <summary>Hands the counts over, and leaves the list. This instance still gets decisions afterwards.</summary>
     public Task RetireAsync() => _retiring.Value;
 

@@ -1,27 +1,25 @@
-using Microsoft.Extensions.Hosting;
+using Gossip.Hosting.Order;
 
 namespace Gossip.RateLimiting.Sharing;
 
 /// <summary>
 /// Has the host create the participant before the messenger starts. Retires and ends it after the web server has drained.
 /// </summary>
-internal sealed class ParticipantHost(Participant participant) : IHostedLifecycleService
+internal sealed class ParticipantHost(Participant participant)
 {
     private bool _hasStarted;
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken)
+    public void AddSteps(HostedPart part)
     {
-        _hasStarted = true;
-        return Task.CompletedTask;
+        part.On(HostStep.StartWork, () =>
+        {
+            _hasStarted = true;
+            foreach (Task loop in participant.Loops)
+            {
+                part.StartLoop("shares rate limits", _ => loop);
+            }
+        });
+        part.On(HostStep.StopWork, _ => _hasStarted ? participant.RetireAsync() : Task.CompletedTask);
+        part.On(HostStep.CloseParts, cancellationToken => Task.WhenAll(part.StopLoopsAsync(cancellationToken), participant.DisposeAsync().AsTask()));
     }
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => _hasStarted ? participant.RetireAsync() : Task.CompletedTask;
-
-    public async Task StoppedAsync(CancellationToken cancellationToken) => await participant.DisposeAsync();
 }

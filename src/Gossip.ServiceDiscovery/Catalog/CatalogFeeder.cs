@@ -1,5 +1,5 @@
 using Gossip.Hosting;
-using Microsoft.Extensions.Hosting;
+using Gossip.Hosting.Order;
 
 namespace Gossip.ServiceDiscovery.Catalog;
 
@@ -7,10 +7,15 @@ namespace Gossip.ServiceDiscovery.Catalog;
 /// Keeps the catalog up to date with the cluster. A member that failed or left is removed immediately. A suspected member stays and
 /// is marked, because most suspected members are alive.
 /// </summary>
-internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog catalog) : BackgroundService
+internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog catalog)
 {
-    /// <inheritdoc />
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public void AddSteps(HostedPart part)
+    {
+        part.On(HostStep.StartWork, () => part.StartLoop("follows the services of the other members", RunAsync));
+        part.On(HostStep.StopWork, part.StopLoopsAsync);
+    }
+
+    private async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {

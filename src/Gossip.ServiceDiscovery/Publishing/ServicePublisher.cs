@@ -1,5 +1,5 @@
 using Gossip.Hosting;
-using Microsoft.Extensions.Hosting;
+using Gossip.Hosting.Order;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.ServiceDiscovery.Publishing;
@@ -10,24 +10,20 @@ namespace Gossip.ServiceDiscovery.Publishing;
 /// </summary>
 internal sealed class ServicePublisher(
     IServiceProvider services, IClusterAccessor accessor, IEnumerable<IPublicationSource> sources, HealthGate? health, ILoggerFactory loggers)
-    : IHostedLifecycleService, IDisposable
 {
-    private readonly CancellationTokenSource _stopping = new();
-    private Task _following = Task.CompletedTask;
     private volatile bool _isWithdrawn;
 
-    /// <inheritdoc />
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public void AddSteps(HostedPart part)
+    {
+        part.On(HostStep.Publish, cancellationToken => StartAsync(part, cancellationToken));
+        part.On(HostStep.PrepareToLeave, part.StopLoopsAsync);
+    }
 
-    /// <inheritdoc />
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public async Task StartedAsync(CancellationToken cancellationToken)
+    private async Task StartAsync(HostedPart part, CancellationToken cancellationToken)
     {
         try
         {
-            await PublishAsync(cancellationToken).ConfigureAwait(false);
+            await PublishAsync(part, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception)
         {
@@ -39,30 +35,7 @@ internal sealed class ServicePublisher(
         }
     }
 
-    /// <inheritdoc />
-    public async Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        try
-        {
-            await _following.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            return; // the host has no more time
-        }
-    }
-
-    /// <inheritdoc />
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    public void Dispose() => _stopping.Dispose();
-
-    private async Task PublishAsync(CancellationToken cancellationToken)
+    private async Task PublishAsync(HostedPart part, CancellationToken cancellationToken)
     {
         Cluster cluster = await accessor.WaitUntilStartedAsync(cancellationToken).ConfigureAwait(false);
         PublishedEndpoint[] endpoints = [.. sources.SelectMany(source => source.Resolve(services, cluster.LocalMember))];
@@ -82,22 +55,26 @@ internal sealed class ServicePublisher(
             await cluster.ChangeMetadataAsync(metadata => ServiceRecord.Write(metadata.Span, endpoints), cancellationToken).ConfigureAwait(false);
         }
 
-        _following = Task.WhenAll(FollowMetadataAsync(cluster, endpoints), health is null ? Task.CompletedTask : FollowHealthAsync(health, cluster, endpoints));
+        part.StartLoop("keeps the services published", stopping => FollowMetadataAsync(cluster, endpoints, stopping));
+        if (health is not null)
+        {
+            part.StartLoop("withdraws unhealthy services", stopping => FollowHealthAsync(health, cluster, endpoints, stopping));
+        }
     }
 
-    private async Task FollowHealthAsync(HealthGate gate, Cluster cluster, PublishedEndpoint[] endpoints)
+    private async Task FollowHealthAsync(HealthGate gate, Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
     {
         try
         {
             using var timer = new PeriodicTimer(gate.Interval);
-            while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
+            while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
             {
-                bool isWithdrawn = !await gate.IsOpenAsync(_stopping.Token).ConfigureAwait(false);
+                bool isWithdrawn = !await gate.IsOpenAsync(stopping).ConfigureAwait(false);
                 if (isWithdrawn != _isWithdrawn)
                 {
                     _isWithdrawn = isWithdrawn;
                     new DiscoveryLog(loggers).HealthChanged(gate.Failure, isWithdrawn ? "withdrawn" : "published again");
-                    await RepeatAsync(cluster, endpoints).ConfigureAwait(false);
+                    await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
                 }
             }
         }
@@ -107,15 +84,15 @@ internal sealed class ServicePublisher(
         }
     }
 
-    private async Task FollowMetadataAsync(Cluster cluster, PublishedEndpoint[] endpoints)
+    private async Task FollowMetadataAsync(Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
     {
         try
         {
-            await foreach (NodeEvent change in cluster.WatchAsync(_stopping.Token).ConfigureAwait(false))
+            await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
             {
                 if (string.Equals(change.Member.Name, cluster.LocalMember.Name, StringComparison.Ordinal) && !_isWithdrawn && !IsPublished(change.Member.Metadata))
                 {
-                    await RepeatAsync(cluster, endpoints).ConfigureAwait(false);
+                    await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
                 }
             }
         }
@@ -125,13 +102,13 @@ internal sealed class ServicePublisher(
         }
     }
 
-    private async Task RepeatAsync(Cluster cluster, PublishedEndpoint[] endpoints)
+    private async Task RepeatAsync(Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
     {
         try
         {
             await cluster.ChangeMetadataAsync(
                 metadata => _isWithdrawn ? ServiceRecord.Write(metadata.Span, []) : IsPublished(metadata) ? metadata : ServiceRecord.Write(metadata.Span, endpoints),
-                _stopping.Token).ConfigureAwait(false);
+                stopping).ConfigureAwait(false);
         }
         catch (ArgumentException exception)
         {

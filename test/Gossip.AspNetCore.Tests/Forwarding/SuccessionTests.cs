@@ -43,7 +43,7 @@ public sealed class SuccessionTests
         await using var farm = new Farm();
         WebApplication entry = await farm.StartAsync("entry"), owner = await farm.StartAsync("owner");
         string id = await farm.IdOfAsync(owner);
-        await new ForwardingHost.InboundStop(owner.Get<ForwardingHost>()).StopAsync(CancellationToken.None);
+        await owner.Get<ForwardingHost>().EndInboundAsync(CancellationToken.None);
 
         Task<string> waiting = farm.GetAsync(entry, $"/who?upload={id}");
         Assert.That(await farm.GetAsync(owner, $"/who?upload={id}"), Is.EqualTo("owner 7"));
@@ -70,7 +70,7 @@ public sealed class SuccessionTests
         string id = await farm.IdOfAsync(owner);
         using HttpResponseMessage running = await farm.Http.GetAsync(entry.At($"/long?upload={id}"), HttpCompletionOption.ResponseHeadersRead);
 
-        Task stopping = new ForwardingHost.InboundStop(owner.Get<ForwardingHost>()).StopAsync(CancellationToken.None);
+        Task stopping = owner.Get<ForwardingHost>().EndInboundAsync(CancellationToken.None);
 
         Assert.That(await farm.GetAsync(entry, $"/who?upload={id}"), Is.EqualTo("owner 7"));
         done.SetResult();

@@ -29,6 +29,9 @@ internal sealed class StoreHosts : IAsyncDisposable
 
     public bool IsDown { get; set; }
 
+    /// <summary>Adds to the services of each instance.</summary>
+    public Action<IServiceCollection>? Configure { get; init; }
+
     /// <summary>Tells for a key, and for whether it is written, if an asynchronous call fails.</summary>
     public Func<string, bool, bool>? Refuses { get; set; }
 
@@ -57,6 +60,7 @@ internal sealed class StoreHosts : IAsyncDisposable
         {
             services.AddGossip(Fixture.Quick($"instance-{_hosts.Count + 1}")).Configure(options => (options.Keyring, options.Seeds) = (new Keyring(_key), seeds)).AddMessaging();
             services.AddSingleton(new StoreClient(this)).AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<StoreClient>());
+            Configure?.Invoke(services);
             _ = role is not { } chosen ? services : services.AddGossipDistributedCache(options =>
             {
                 (options.Store, options.CatchUpTimeout, options.ListStore) = (chosen, TimeSpan.FromMinutes(1), (_, _) => Listed.ToAsyncEnumerable());

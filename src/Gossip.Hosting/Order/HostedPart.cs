@@ -1,0 +1,146 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Gossip.Hosting.Order;
+
+/// <summary>
+/// The steps and loops of one part of Gossip. Its place among the hosted services decides only how its steps lie relative to the
+/// application's. Among Gossip's own, <see cref="HostStep"/> decides. For Gossip's packages, not for applications.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class HostedPart : IHostedLifecycleService, IDisposable
+{
+    [SuppressMessage("Usage", "CA2213", Justification = "The source has no timer, and a host may be stopped again after its disposal.")]
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly List<PartStep> _steps = [];
+    private readonly HostOrder _order;
+    private readonly LoopWatch _watch;
+    private readonly StartInterruption _interruption;
+    private Task _loops = Task.CompletedTask;
+    private bool _hasBegun;
+    private bool _isHostOld;
+
+    private HostedPart(string cluster, IServiceProvider services)
+    {
+        Cluster = cluster;
+        _order = services.GetRequiredService<HostOrder>();
+        _watch = services.GetRequiredService<LoopWatch>();
+        _interruption = services.GetRequiredService<StartInterruption>();
+    }
+
+    internal string Cluster { get; }
+
+    internal IReadOnlyList<PartStep> Steps => _steps;
+
+    /// <summary>Whether all steps also run in the host of the obsolete <c>WebHostBuilder</c>, which makes only two of the calls.</summary>
+    internal bool RunsInOldHost { get; set; }
+
+    /// <summary>Adds a part after the hosted services that were added so far.</summary>
+    /// <param name="services">The services.</param>
+    /// <param name="cluster">The name with which the part's cluster was added; empty for the one without a name.</param>
+    /// <param name="addSteps">Adds the part's steps. Called when the host creates its services, before the node starts.</param>
+    public static void Add(IServiceCollection services, string cluster, Action<IServiceProvider, HostedPart> addSteps)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(cluster);
+        ArgumentNullException.ThrowIfNull(addSteps);
+        Insert(services, services.Count, cluster, addSteps);
+    }
+
+    /// <summary>Says what the part does in a step.</summary>
+    /// <param name="step">The step.</param>
+    /// <param name="run">Called at most once, with the host's token. A step of the stop also runs if the start has failed.</param>
+    public void On(HostStep step, Func<CancellationToken, Task> run)
+    {
+        ArgumentNullException.ThrowIfNull(step);
+        ArgumentNullException.ThrowIfNull(run);
+        On(new PartStep(step, run));
+    }
+
+    /// <summary>Says what the part does in a step that does not wait.</summary>
+    /// <param name="step">The step.</param>
+    /// <param name="run">Called at most once.</param>
+    public void On(HostStep step, Action run)
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        On(step, _ =>
+        {
+            run();
+            return Task.CompletedTask;
+        });
+    }
+
+    /// <summary>Starts a loop, from one of the part's steps. If the loop fails, that is logged, and degrades the health check.</summary>
+    /// <param name="work">What the loop does, for the log, such as "renews the entries in the store".</param>
+    /// <param name="run">The loop. It returns only if nothing is left to do, or when its token is cancelled.</param>
+    public void StartLoop(string work, Func<CancellationToken, Task> run)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(work);
+        ArgumentNullException.ThrowIfNull(run);
+        _loops = Task.WhenAll(_loops, _watch.RunAsync(Cluster, work, run, _stopping.Token));
+    }
+
+    /// <summary>Cancels the part's loops, and waits for them.</summary>
+    /// <param name="cancellationToken">Stops waiting, without an exception.</param>
+    /// <returns>A task that does not fail.</returns>
+    public async Task StopLoopsAsync(CancellationToken cancellationToken)
+    {
+        CancelLoops();
+        await _loops.WaitAsync(cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken)
+    {
+        _hasBegun = true;
+        return WithoutContext.Run(() => _interruption.GuardAsync(RunAsync([HostCall.Starting], cancellationToken)));
+    }
+
+    Task IHostedService.StartAsync(CancellationToken cancellationToken)
+    {
+        _isHostOld = RunsInOldHost && !_hasBegun;
+        return RunAsync(_isHostOld ? [HostCall.Starting, HostCall.Start, HostCall.Started] : [HostCall.Start], cancellationToken);
+    }
+
+    Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => RunAsync([HostCall.Started], cancellationToken);
+
+    Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken) => RunAsync([HostCall.Stopping], cancellationToken);
+
+    Task IHostedService.StopAsync(CancellationToken cancellationToken) =>
+        RunAsync(_isHostOld ? [HostCall.Stopping, HostCall.Stop, HostCall.Stopped] : [HostCall.Stop], cancellationToken);
+
+    Task IHostedLifecycleService.StoppedAsync(CancellationToken cancellationToken) => RunAsync([HostCall.Stopped], cancellationToken);
+
+    void IDisposable.Dispose() => CancelLoops();
+
+    /// <summary>Adds a part at a place among the services.</summary>
+    internal static void Insert(IServiceCollection services, int index, string cluster, Action<IServiceProvider, HostedPart> addSteps)
+    {
+        services.Insert(index, ServiceDescriptor.Singleton<IHostedService>(provider =>
+        {
+            var part = new HostedPart(cluster, provider);
+            addSteps(provider, part);
+            part._order.Add(part);
+            return part;
+        }));
+        if (!services.Any(service => service.ServiceType == typeof(HostOrder)))
+        {
+            services.AddSingleton<HostOrder>().AddSingleton<LoopWatch>().AddSingleton<StartInterruption>();
+            InterruptibleHost.Add(services);
+        }
+    }
+
+    internal void On(PartStep step) => _steps.Add(step);
+
+    internal void CancelLoops() => _stopping.Cancel();
+
+    private Task RunAsync(HostCall[] calls, CancellationToken cancellationToken) => WithoutContext.Run(async () =>
+    {
+        foreach (HostCall call in calls)
+        {
+            await _order.RunAsync(this, call, cancellationToken);
+        }
+    });
+}
