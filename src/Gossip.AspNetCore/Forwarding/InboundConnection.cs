@@ -7,18 +7,22 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Gossip.AspNetCore.Forwarding;
 
-/// <summary>A stream from another instance, as a connection for Kestrel. Each direction buffers 64 KiB, and then makes its writer wait.</summary>
+/// <summary>A stream from another instance, as a connection for Kestrel. Each direction has a bounded buffer, and then makes its writer wait.</summary>
 internal sealed class InboundConnection : DefaultConnectionContext, IMemoryPoolFeature
 {
     /// <summary>In bytes, so that a note fits into one frame of the stream.</summary>
     private const int LongestData = 16_000 - OutboundStream.NoteHeaderLength;
+
+    /// <summary>In bytes, as Kestrel's own sockets. The end of a client shows only when all that it has sent before is read.</summary>
+    private const int ReadAhead = 1 << 20;
 
     /// <summary>How long the entry has to close first. Closing with unread bytes resets a connection, which can destroy an answer such as 413.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2);
 
     private readonly Stream _stream;
     private readonly TimeProvider _time;
-    private readonly Pipe _input = new(new PipeOptions(useSynchronizationContext: false));
+    private readonly Pipe _input = new(
+        new PipeOptions(pauseWriterThreshold: ReadAhead, resumeWriterThreshold: ReadAhead / 2, useSynchronizationContext: false));
 
     /// <summary>The thread that flushes also sends, which saves waking another.</summary>
     private readonly Pipe _output = new(new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false));
@@ -89,12 +93,14 @@ internal sealed class InboundConnection : DefaultConnectionContext, IMemoryPoolF
 
     private async Task SendAsync()
     {
-        if (!await CopyAsync(HasNotes ? SendInNotesAsync() : _output.Reader.CopyToAsync(_stream)))
+        bool isSent = await CopyAsync(HasNotes ? SendInNotesAsync() : _output.Reader.CopyToAsync(_stream));
+        await _output.Reader.CompleteAsync();
+        if (!isSent)
         {
+            // The entry has closed, and its last bytes may not have been read yet.
+            await _receiving.WaitAsync(Linger, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Abort();
         }
-
-        await _output.Reader.CompleteAsync();
     }
 
     private async Task SendInNotesAsync()

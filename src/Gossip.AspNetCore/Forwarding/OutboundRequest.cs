@@ -148,11 +148,8 @@ internal sealed class OutboundRequest(HttpContext context, RequestHead head, Req
     private async Task CopyUpgradedAsync()
     {
         _awaitsTrailers = false;
-        Stream client = head.IsConnect
-            ? await context.Features.GetRequiredFeature<IHttpExtendedConnectFeature>().AcceptAsync()
-            : await context.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
+        Stream client = await body.UpgradeAsync();
         IsAnswered = true;
-        body.StartUpgraded(client);
         for (; !_isClosed; await ReceiveAsync())
         {
             if (!stream.IsEmpty)

@@ -7,7 +7,8 @@ namespace Gossip.AspNetCore.Forwarding;
 /// Passes requests on over the messenger's streams, and keeps idle streams until the other side closes them. A stream carries one request at a time,
 /// so each client has its own flow control.
 /// </summary>
-internal sealed class OutboundRequests(Messenger messenger, ForwardingReport report, ListeningRequests listening) : IAsyncDisposable
+internal sealed class OutboundRequests(Messenger messenger, ForwardingReport report, ListeningRequests listening, TimeProvider time)
+    : IAsyncDisposable
 {
     private const int MostIdle = 1024;
 
@@ -78,13 +79,13 @@ internal sealed class OutboundRequests(Messenger messenger, ForwardingReport rep
     private async Task<bool> TrySendAsync(HttpContext context, OutboundStream stream, bool isSuccessor)
     {
         var head = new RequestHead(context);
-        await using var body = new RequestBody(context, head, stream);
+        await using var body = new RequestBody(context, head, stream, time);
         var request = new OutboundRequest(context, head, body, stream);
         CancellationToken aborted = context.RequestAborted;
         bool isReusable = false;
         try
         {
-            await using CancellationTokenRegistration closing = aborted.UnsafeRegister(static stream => ((OutboundStream)stream!).Dispose(), stream);
+            await using CancellationTokenRegistration closing = aborted.UnsafeRegister(static body => ((RequestBody)body!).Abort(), body);
             isReusable = await listening.PassOnAsync(context, request.RunAsync);
         }
         catch (IOException) when (request.IsRefused)

@@ -8,14 +8,18 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace Gossip.AspNetCore.Forwarding;
 
 /// <summary>Sends what a client sends after its headers, while the response may already be coming back.</summary>
-internal sealed class RequestBody(HttpContext context, RequestHead head, OutboundStream stream) : IAsyncDisposable
+internal sealed class RequestBody(HttpContext context, RequestHead head, OutboundStream stream, TimeProvider time) : IAsyncDisposable
 {
     /// <summary>In bytes, so that a chunk fits into one frame of the stream.</summary>
     private const int LongestPiece = 15_980;
 
+    /// <summary>How long the other instance has to take the last bytes of an upgraded connection, after its client has gone.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(5);
+
     private readonly CancellationTokenSource _unwanted = new();
     private Task? _sending;
     private volatile bool _isSent = !head.HasBody;
+    private volatile bool _isUpgraded;
 
     /// <summary>Whether all of the body is on the stream, so that another request can follow.</summary>
     public bool IsSent => _isSent;
@@ -26,7 +30,25 @@ internal sealed class RequestBody(HttpContext context, RequestHead head, Outboun
     /// <summary>Until this is called, the request is untouched, and can still be served elsewhere.</summary>
     public void Start() => _sending ??= head.HasBody ? SendAsync() : null;
 
-    public void StartUpgraded(Stream client) => _sending = SendUpgradedAsync(client);
+    /// <summary>Accepts the client's upgrade, and sends all that follows it.</summary>
+    public async Task<Stream> UpgradeAsync()
+    {
+        _isUpgraded = true;
+        Stream client = head.IsConnect
+            ? await context.Features.GetRequiredFeature<IHttpExtendedConnectFeature>().AcceptAsync()
+            : await context.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
+        _sending = SendUpgradedAsync(client);
+        return client;
+    }
+
+    /// <summary>Tells the other instance that the client has gone. An upgraded connection does so after its last bytes, which may still wait here.</summary>
+    public void Abort()
+    {
+        if (!_isUpgraded)
+        {
+            stream.Dispose();
+        }
+    }
 
     /// <summary>Stops sending. Unless all <see cref="IsSent"/>, close the stream first.</summary>
     public async ValueTask DisposeAsync()
@@ -113,6 +135,9 @@ internal sealed class RequestBody(HttpContext context, RequestHead head, Outboun
     private async Task SendUpgradedAsync(Stream client)
     {
         await Task.Yield();
+        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        await using CancellationTokenRegistration closing = late.Token.Register(stream.Dispose);
+        await using CancellationTokenRegistration lingering = context.RequestAborted.Register(() => late.CancelAfter(Linger));
 
         // Either side may end an upgraded connection in any way. Closing the stream tells the other.
         await client.CopyToAsync(stream.Stream, LongestPiece, _unwanted.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

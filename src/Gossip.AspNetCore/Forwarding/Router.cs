@@ -41,7 +41,7 @@ internal sealed class Router : IAsyncDisposable
         _unmarked = services.GetService<UnmarkedConnections>();
         _report = new ForwardingReport(services);
         _listening = new ListeningRequests(_unmarked, time, drained);
-        _outbound = new OutboundRequests(_messenger, _report, _listening);
+        _outbound = new OutboundRequests(_messenger, _report, _listening, time);
         _rollCall = new RollCall(_messenger, services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().CurrentValue.Application, () => IsStopping);
         _succession = carriers.Any(IsOfApplication) ? new Succession(_messenger, _rollCall, time) : null;
         Mark = InstanceMark.Of(_messenger.InstanceId);
