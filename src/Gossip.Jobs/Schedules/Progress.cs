@@ -10,7 +10,9 @@ namespace Gossip.Jobs.Schedules;
 /// <param name="LastRun">The latest run.</param>
 /// <param name="Repeats">How often the due time of the latest run has begun again.</param>
 /// <param name="Changed">When this schedule has replaced another, if that is known.</param>
-internal sealed record Progress(string Schedule, DateTimeOffset Reached, JobRun? LastRun, int Repeats = 0, DateTimeOffset? Changed = null);
+/// <param name="Ran">Where due times have run. Earlier versions do not keep this.</param>
+internal sealed record Progress(
+    string Schedule, DateTimeOffset Reached, JobRun? LastRun, int Repeats = 0, DateTimeOffset? Changed = null, Stretch[]? Ran = null);
 
 /// <summary>Shares the progress of a job, as JSON in a replicated map. Texts do not depend on the application's serializer.</summary>
 internal sealed partial class SharedProgress(Messenger messenger, string job)

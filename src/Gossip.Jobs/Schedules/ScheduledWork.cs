@@ -16,7 +16,7 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
     /// <summary>A process that is later than this may have been paused, while another instance took over.</summary>
     private static readonly TimeSpan Late = TimeSpan.FromSeconds(1);
 
-    /// <summary>Progress that is further ahead was written with a wrong clock, and would silence the job.</summary>
+    /// <summary>Progress that is further ahead of the clock would silence the job. One of the two is wrong.</summary>
     private static readonly TimeSpan FurthestAhead = TimeSpan.FromDays(1);
 
     private readonly SharedProgress _shared = new(context.Messenger, context.Name);
@@ -86,9 +86,11 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
     {
         (Progress? progress, DateTimeOffset now) = (_shared.Read(), Now);
         DateTimeOffset beginning = progress is null ? _starts.FindFirst() : now;
+        Stretch[]? ran = progress?.Ran;
         if (progress?.Reached - now > FurthestAhead)
         {
             context.Log.ClockWasAhead(context.Name, progress!.Reached);
+            ran ??= progress.LastRun is { } last ? [new(last.DueTime, last.DueTime)] : null;
             progress = null;
         }
 
@@ -99,7 +101,7 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
                 ReportLeftOut(progress, now);
             }
 
-            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0, now);
+            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0, now, ran);
             await _shared.WriteAsync(progress);
         }
 
@@ -174,7 +176,22 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
             await _shared.WriteAsync(progress);
         }
 
-        return due > now ? null : await AnnounceAsync(due, progress with { Reached = due, Repeats = 0 }, aborting);
+        if (due > now)
+        {
+            return null;
+        }
+
+        progress = progress with { Reached = due, Repeats = 0 };
+        if (Stretch.Contain(progress.Ran, due))
+        {
+            context.Log.HasRunBefore(context.Name, due);
+            await _shared.WriteAsync(progress);
+            return null;
+        }
+
+        // A clock that leaps a year ahead can cause the runs of that whole year. They must not silence the job after its correction.
+        bool isBacklog = now - due > FurthestAhead && schedule.After(due) <= now;
+        return await AnnounceAsync(due, isBacklog ? progress : progress with { Ran = Stretch.Add(progress.Ran, due, schedule) }, aborting);
     }
 
     private async Task<JobRun?> AnnounceAsync(DateTimeOffset due, Progress progress, CancellationToken aborting)

@@ -81,6 +81,55 @@ public sealed class ScheduleTests
         Assert.That(application.Logged(306).Count(), Is.EqualTo(1));
     }
 
+    [Test]
+    public void A_clock_that_was_two_days_behind_repeats_nothing_when_it_is_corrected()
+    {
+        using var application = new Application(services => services.AddScheduledJob<Report>("1,9 0 * * *"));
+        application.With(instances: 1).AdvanceTo(1, 30);
+
+        application.Holder.Node.JumpClock(TimeSpan.FromDays(-2));
+        application.AdvanceTo(3, 0);
+        application.Holder.Node.JumpClock(TimeSpan.FromDays(2));
+        application.AdvanceTo(9, 30);
+
+        Assert.That(application.Minutes, Is.EqualTo(new[] { 1, 9 }));
+        Assert.That(application.Logged(316), Has.One.Contains("has already run"));
+    }
+
+    [Test]
+    public void A_clock_that_is_set_back_into_earlier_days_repeats_none_of_their_runs()
+    {
+        using var application = new Application(services => services.AddScheduledJob<Report>("5 0 * * *"));
+        application.With(instances: 1).AdvanceTo(6, 0);
+        for (int day = 1; day <= 3; day++)
+        {
+            application.Holder.Node.JumpClock(TimeSpan.FromDays(1));
+            application.Advance(61);
+        }
+
+        application.Holder.Node.JumpClock(TimeSpan.FromDays(-2) - TimeSpan.FromMinutes(7));
+        application.Advance(5 * 60);
+
+        Assert.That(application.Minutes, Is.EqualTo(Enumerable.Range(0, 4).Select(day => 5 + (day * 24 * 60))));
+        Assert.That(application.Logged(316).Count(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public void A_clock_that_leaps_ahead_and_back_does_not_silence_the_job([Values] CatchUp catchUp)
+    {
+        using var application = new Application(services =>
+            services.AddScheduledJob<Report>("1,6 0 * * *", configure: job => job.CatchUp = catchUp));
+        application.With(instances: 1).AdvanceTo(1, 30);
+        application.Holder.Node.JumpClock(TimeSpan.FromDays(30));
+        application.AdvanceTo(3, 0);
+        application.Runs.Clear();
+
+        application.Holder.Node.JumpClock(TimeSpan.FromDays(-30));
+        application.AdvanceTo(6, 30);
+
+        Assert.That(application.Minutes, Is.EqualTo(new[] { 6 }));
+    }
+
     [TestCase(CatchUp.Latest, null, new[] { 1, 4, 5 })]
     [TestCase(CatchUp.All, null, new[] { 1, 2, 3, 4, 5 })]
     [TestCase(CatchUp.All, 100, new[] { 1, 3, 4, 5 })]
