@@ -1,3 +1,4 @@
+using Gossip.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 
@@ -9,13 +10,21 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
 {
     public const string Section = "Gossip:DistributedCache";
 
-    private const string Size = "a size such as 500000, 64KiB, 100MB or 1GiB";
-    private const string Time = "a time such as 00:00:02, 2s or 500ms";
     private const string Roles = "Behind, Shared or None";
     private const long LeastMemory = 1 << 20;
 
     private static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromMinutes(1);
+
+    private static readonly SettingsReader<GossipDistributedCacheOptions> Reader = new SettingsReader<GossipDistributedCacheOptions>(
+        "an option of the distributed cache")
+        .Size(nameof(GossipDistributedCacheOptions.MaximumMemory), (options, value) => options.MaximumMemory = value)
+        .Size(nameof(GossipDistributedCacheOptions.MaximumValueLength), (options, value) => options.MaximumValueLength = value)
+        .Text(nameof(GossipDistributedCacheOptions.Folder), (options, value) => options.Folder = value)
+        .Time(nameof(GossipDistributedCacheOptions.SaveTime), (options, value) => options.SaveTime = value)
+        .Choice<CacheStoreRole>(nameof(GossipDistributedCacheOptions.Store), Roles, (options, value) => options.Store = value)
+        .Flag(nameof(GossipDistributedCacheOptions.OwnsStore), (options, value) => options.OwnsStore = value)
+        .Time(nameof(GossipDistributedCacheOptions.CatchUpTimeout), (options, value) => options.CatchUpTimeout = value);
 
     public void Configure(GossipDistributedCacheOptions options) => Read(options);
 
@@ -51,65 +60,6 @@ internal sealed class CacheOptionsSetup(IConfiguration? configuration = null)
     }
 
     /// <returns>A sentence for each setting that cannot be read. Its option does not change.</returns>
-    private List<string> Read(GossipDistributedCacheOptions options)
-    {
-        List<string> faults = [];
-        IConfigurationSection? section = configuration?.GetSection(Section);
-        if (!string.IsNullOrEmpty(section?.Value))
-        {
-            faults.Add($"{Section} is '{section.Value}', allowed is a section with options such as {nameof(options.MaximumMemory)}");
-        }
-
-        foreach (IConfigurationSection setting in section?.GetChildren() ?? [])
-        {
-            string text = SettingText.Clean(setting.Value ?? "");
-            if (Is(nameof(options.MaximumMemory)))
-            {
-                options.MaximumMemory = SettingText.TryParseSize(text, out long size) ? size : Refuse(Size, options.MaximumMemory);
-            }
-            else if (Is(nameof(options.MaximumValueLength)))
-            {
-                options.MaximumValueLength = SettingText.TryParseSize(text, out long size) ? size : Refuse(Size, options.MaximumValueLength);
-            }
-            else if (Is(nameof(options.CatchUpTimeout)))
-            {
-                options.CatchUpTimeout = SettingText.TryParseTime(text, out TimeSpan time) ? time : Refuse(Time, options.CatchUpTimeout);
-            }
-            else if (Is(nameof(options.SaveTime)))
-            {
-                options.SaveTime = SettingText.TryParseTime(text, out TimeSpan time) ? time : Refuse(Time, options.SaveTime);
-            }
-            else if (Is(nameof(options.OwnsStore)))
-            {
-                options.OwnsStore = bool.TryParse(text, out bool owns) ? owns : Refuse("true or false", options.OwnsStore);
-            }
-            else if (Is(nameof(options.Folder)))
-            {
-                options.Folder = setting.GetChildren().Any() ? Refuse("a path", options.Folder) : text;
-            }
-            else if (Is(nameof(options.Store)))
-            {
-                options.Store = setting.Value is "" ? CacheStoreRole.None
-                    : text.All(char.IsAsciiLetter) && Enum.TryParse(text, ignoreCase: true, out CacheStoreRole role) ? role
-                    : Refuse(Roles, options.Store);
-            }
-            else
-            {
-                faults.Add(
-                    $"{setting.Path} is not an option of the distributed cache, allowed are {nameof(options.MaximumMemory)}, "
-                    + $"{nameof(options.MaximumValueLength)}, {nameof(options.Folder)}, {nameof(options.SaveTime)}, {nameof(options.Store)}, "
-                    + $"{nameof(options.OwnsStore)} and {nameof(options.CatchUpTimeout)}");
-            }
-
-            bool Is(string option) => setting.Key.Equals(option, StringComparison.OrdinalIgnoreCase);
-
-            T Refuse<T>(string allowed, T unchanged)
-            {
-                faults.Add($"{setting.Path} is {(setting.Value is null ? "null or a section" : $"'{text}'")}, allowed is {allowed}");
-                return unchanged;
-            }
-        }
-
-        return faults;
-    }
+    private List<string> Read(GossipDistributedCacheOptions options) =>
+        configuration is null ? [] : [.. Reader.Read(configuration.GetSection(Section), options)];
 }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Gossip.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 
@@ -9,40 +9,14 @@ internal sealed class RateLimitConfiguration(IConfiguration? configuration = nul
 {
     private const string Section = "Gossip:RateLimiting";
 
+    private static readonly SettingsReader<SharedRateLimitOptions> Reader = new SettingsReader<SharedRateLimitOptions>("an option of the rate limits")
+        .Time(nameof(SharedRateLimitOptions.Timeout), (options, value) => options.Timeout = value)
+        .Number(nameof(SharedRateLimitOptions.MaximumKeys), (options, value) => options.MaximumKeys = value);
+
     /// <exception cref="OptionsValidationException">A setting is unknown or cannot be read. The message names each.</exception>
     public void Configure(SharedRateLimitOptions options)
     {
-        List<string> faults = [];
-        IConfigurationSection? section = configuration?.GetSection(Section);
-        if (!string.IsNullOrEmpty(section?.Value))
-        {
-            faults.Add($"{Section} is '{section.Value}', allowed is a section with options such as {nameof(options.Timeout)}");
-        }
-
-        foreach (IConfigurationSection setting in section?.GetChildren() ?? [])
-        {
-            string text = SettingText.Clean(setting.Value ?? "");
-            if (setting.Key.Equals(nameof(options.Timeout), StringComparison.OrdinalIgnoreCase))
-            {
-                options.Timeout = SettingText.TryParseTime(text, out TimeSpan time) ? time : Refuse("a time such as 75ms or 00:00:01", options.Timeout);
-            }
-            else if (setting.Key.Equals(nameof(options.MaximumKeys), StringComparison.OrdinalIgnoreCase))
-            {
-                options.MaximumKeys = int.TryParse(text, CultureInfo.InvariantCulture, out int keys) ? keys : Refuse("a whole number", options.MaximumKeys);
-            }
-            else
-            {
-                faults.Add($"{setting.Path} is not an option of the rate limits, allowed are {nameof(options.Timeout)} and {nameof(options.MaximumKeys)}");
-            }
-
-            T Refuse<T>(string allowed, T unchanged)
-            {
-                faults.Add($"{setting.Path} is '{text}', allowed is {allowed}");
-                return unchanged;
-            }
-        }
-
-        if (faults.Count > 0)
+        if (configuration is not null && Reader.Read(configuration.GetSection(Section), options) is [_, ..] faults)
         {
             throw new OptionsValidationException(Options.DefaultName, typeof(SharedRateLimitOptions), faults);
         }

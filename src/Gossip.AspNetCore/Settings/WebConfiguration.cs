@@ -1,3 +1,5 @@
+using Gossip.Hosting;
+using Gossip.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;
 
 namespace Gossip.AspNetCore.Settings;
@@ -5,16 +7,14 @@ namespace Gossip.AspNetCore.Settings;
 /// <summary>Reads <see cref="GossipWebOptions"/> without reflection.</summary>
 internal static class WebConfiguration
 {
-    private static readonly Dictionary<string, Action<GossipSharingOptions, bool>> Parts = new(StringComparer.OrdinalIgnoreCase)
-    {
-        [nameof(GossipSharingOptions.LoginKeys)] = (share, value) => share.LoginKeys = value,
-        [nameof(GossipSharingOptions.Sessions)] = (share, value) => share.Sessions = value,
-        [nameof(GossipSharingOptions.SignalR)] = (share, value) => share.SignalR = value,
-        [nameof(GossipSharingOptions.HybridCache)] = (share, value) => share.HybridCache = value,
-        [nameof(GossipSharingOptions.OutputCache)] = (share, value) => share.OutputCache = value,
-        [nameof(GossipSharingOptions.RateLimits)] = (share, value) => share.RateLimits = value,
-        [nameof(GossipSharingOptions.Connections)] = (share, value) => share.Connections = value,
-    };
+    private static readonly SettingsReader<GossipSharingOptions> Parts = new SettingsReader<GossipSharingOptions>("a part that can be shared")
+        .Flag(nameof(GossipSharingOptions.LoginKeys), (share, value) => share.LoginKeys = value)
+        .Flag(nameof(GossipSharingOptions.Sessions), (share, value) => share.Sessions = value)
+        .Flag(nameof(GossipSharingOptions.SignalR), (share, value) => share.SignalR = value)
+        .Flag(nameof(GossipSharingOptions.HybridCache), (share, value) => share.HybridCache = value)
+        .Flag(nameof(GossipSharingOptions.OutputCache), (share, value) => share.OutputCache = value)
+        .Flag(nameof(GossipSharingOptions.RateLimits), (share, value) => share.RateLimits = value)
+        .Flag(nameof(GossipSharingOptions.Connections), (share, value) => share.Connections = value);
 
     /// <param name="section">The section of the cluster.</param>
     /// <param name="faults">The list to which a sentence is added for each setting that cannot be read.</param>
@@ -30,24 +30,7 @@ internal static class WebConfiguration
             InstanceTags = Flag(section.GetSection(nameof(GossipWebOptions.InstanceTags)), faults) ?? true,
         };
         _ = WarmsUp(section, faults);
-        IConfigurationSection share = section.GetSection(nameof(options.Share));
-        if (!string.IsNullOrEmpty(share.Value))
-        {
-            faults.Add($"{share.Path} is '{share.Value}', allowed is a section, as in {share.Path}:{nameof(options.Share.Sessions)}=false");
-        }
-
-        foreach (IConfigurationSection part in share.GetChildren())
-        {
-            if (Parts.TryGetValue(part.Key, out Action<GossipSharingOptions, bool>? assign))
-            {
-                assign(options.Share, Flag(part, faults) ?? true);
-            }
-            else
-            {
-                faults.Add($"{part.Path} is not a part that can be shared, allowed are {string.Join(", ", Parts.Keys)}");
-            }
-        }
-
+        faults.AddRange(Parts.Read(section.GetSection(nameof(options.Share)), options.Share));
         return options;
     }
 
@@ -56,16 +39,8 @@ internal static class WebConfiguration
 
     private static bool? Flag(IConfigurationSection setting, List<string> faults)
     {
-        if (SettingText.TryParseFlag(SettingText.Clean(setting.Value ?? ""), out bool value))
-        {
-            return value;
-        }
-
-        if (setting.Exists())
-        {
-            faults.Add($"{setting.Path} is {(setting.Value is { } text ? $"'{SettingText.Show(text)}'" : "a section")}, allowed is true or false");
-        }
-
-        return null;
+        bool? flag = null;
+        new SectionReader(setting, sources: null, faults).Flag(value => flag = value);
+        return flag;
     }
 }

@@ -32,7 +32,7 @@ internal static class FormerKeys
         [nameof(GossipOptions.AdvertiseHost)] = new(nameof(GossipOptions.AdvertiseEndPoint), (options, reader) =>
             reader.Value<string>(Host, "the name of a host, with or without a port", value => options.AdvertiseHost = value)),
         [nameof(GossipOptions.EnableStreamPings)] = new(nameof(GossipOptions.AllowStreamPing), (options, reader) =>
-            reader.Value<bool>(SettingText.TryParseFlag, "true or false", value => options.EnableStreamPings = value)),
+            reader.Flag(value => options.EnableStreamPings = value)),
         [nameof(GossipOptions.JoinRetryDelay)] = new(Successor: null, (options, reader) =>
             reader.Time(value => options.JoinRetryDelay = value)),
         [nameof(GossipOptions.PeerSaveInterval)] = new(Successor: null, (options, reader) =>

@@ -22,12 +22,12 @@ internal static class HostingConfiguration
         [nameof(GossipHostingOptions.Application)] = (options, reader) =>
             reader.Value<string>(Parsers.Text, "a text", value => options.Application = value),
         [nameof(GossipHostingOptions.LabelFromClusterName)] = (options, reader) =>
-            reader.Value<bool>(SettingText.TryParseFlag, "true or false", value => options.LabelFromClusterName = value),
+            reader.Flag(value => options.LabelFromClusterName = value),
         [nameof(GossipHostingOptions.Keys)] = (options, reader) => reader.Secrets(value => options.Keys = [.. value]),
         [nameof(GossipHostingOptions.SeedFile)] = (options, reader) => reader.Path(value => options.SeedFile = value),
         [nameof(GossipHostingOptions.PeerFile)] = (options, reader) => reader.Path(value => options.PeerFile = value),
         [nameof(GossipHostingOptions.DesignTime)] = (options, reader) =>
-            reader.Value<bool>(SettingText.TryParseFlag, "true or false", value => options.DesignTime = value),
+            reader.Flag(value => options.DesignTime = value),
         [nameof(GossipHostingOptions.Registry)] = (options, reader) =>
             reader.Value<string>(Parsers.Text, "a path, or database", value => options.Registry = Registry.RegistrySetting.Parse(value)),
         [nameof(GossipHostingOptions.OnFault)] = (options, reader) => Name<ClusterFaultBehavior>(reader, value => options.OnFault = value),

@@ -32,6 +32,9 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
         }
     }
 
+    /// <summary>Reads a switch.</summary>
+    public void Flag(Action<bool> assign) => Value(SettingText.TryParseFlag, "true or false", assign);
+
     /// <summary>Reads a text as it is. Other nodes compare it, and those of earlier versions do not trim it.</summary>
     public void Exactly(Action<string> assign)
     {
@@ -132,11 +135,12 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
     /// <summary>Reads a subsection.</summary>
     /// <param name="known">The functions that read its options.</param>
     /// <param name="options">The options to change.</param>
-    public void Section<T>(IReadOnlyDictionary<string, Action<T, SectionReader>> known, T options)
+    /// <param name="kind">What each of them is, for the message about an unknown one.</param>
+    public void Section<T>(IReadOnlyDictionary<string, Action<T, SectionReader>> known, T options, string? kind = null)
     {
         if (!string.IsNullOrEmpty(section.Value))
         {
-            faults.Add($"{section.Path} is '{section.Value}', allowed is a section with options such as {known.Keys.First()}");
+            faults.Add($"{section.Path} is '{SettingText.Show(section.Value)}', allowed is a section with options such as {known.Keys.FirstOrDefault()}");
         }
 
         foreach (IConfigurationSection child in section.GetChildren())
@@ -147,7 +151,7 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
             }
             else
             {
-                faults.Add($"{child.Path} is not an option of a cluster");
+                faults.Add($"{child.Path} is not {(kind is null ? "an option of a cluster" : $"{kind}, allowed are {string.Join(", ", known.Keys)}")}");
             }
         }
     }

@@ -1,3 +1,4 @@
+using Gossip.Hosting;
 using Gossip.Hosting.Configuration;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,21 +10,17 @@ namespace Gossip.Messaging.Hosting;
 internal sealed class MessengerConfiguration(string cluster, IServiceProvider services) : IConfigureNamedOptions<MessengerOptions>, IValidateOptions<MessengerOptions>
 {
     private const string Section = "Messaging";
-    private const string Size = "a size such as 500000, 64KiB, 100MB or 1GiB";
-    private const string Time = "a time such as 30s, 500ms, 2m or 00:00:30";
 
-    private static readonly Dictionary<string, Action<MessengerOptions, SectionReader>> Known = new(StringComparer.OrdinalIgnoreCase)
-    {
-        [nameof(MessengerOptions.MaximumQueuedBytes)] = Option<long>(SettingText.TryParseSize, Size, (options, value) => options.MaximumQueuedBytes = value),
-        [nameof(MessengerOptions.MaximumLogBytes)] = Option<long>(SettingText.TryParseSize, Size, (options, value) => options.MaximumLogBytes = value),
-        [nameof(MessengerOptions.SubscriberDepth)] = Option<int>(Parsers.Number, "a whole number", (options, value) => options.SubscriberDepth = value),
-        [nameof(MessengerOptions.MaximumSubscriberBytes)] = Option<long>(SettingText.TryParseSize, Size, (options, value) => options.MaximumSubscriberBytes = value),
-        [nameof(MessengerOptions.RequestTimeout)] = Option<TimeSpan>(SettingText.TryParseTime, Time, (options, value) => options.RequestTimeout = value),
-        [nameof(MessengerOptions.StartTimeout)] = Option<TimeSpan>(SettingText.TryParseTime, Time, (options, value) => options.StartTimeout = value),
-        [nameof(MessengerOptions.FlushTimeout)] = Option<TimeSpan>(SettingText.TryParseTime, Time, (options, value) => options.FlushTimeout = value),
-        [nameof(MessengerOptions.ServeWhenCutOff)] = Option<bool>(SettingText.TryParseFlag, "true or false", (options, value) => options.ServeWhenCutOff = value),
-        [nameof(MessengerOptions.Application)] = Option<string>(Parsers.Text, "a text", (options, value) => options.Application = value),
-    };
+    private static readonly SettingsReader<MessengerOptions> Reader = new SettingsReader<MessengerOptions>("a setting of the messenger")
+        .Size(nameof(MessengerOptions.MaximumQueuedBytes), (options, value) => options.MaximumQueuedBytes = value)
+        .Size(nameof(MessengerOptions.MaximumLogBytes), (options, value) => options.MaximumLogBytes = value)
+        .Number(nameof(MessengerOptions.SubscriberDepth), (options, value) => options.SubscriberDepth = value)
+        .Size(nameof(MessengerOptions.MaximumSubscriberBytes), (options, value) => options.MaximumSubscriberBytes = value)
+        .Time(nameof(MessengerOptions.RequestTimeout), (options, value) => options.RequestTimeout = value)
+        .Time(nameof(MessengerOptions.StartTimeout), (options, value) => options.StartTimeout = value)
+        .Time(nameof(MessengerOptions.FlushTimeout), (options, value) => options.FlushTimeout = value)
+        .Flag(nameof(MessengerOptions.ServeWhenCutOff), (options, value) => options.ServeWhenCutOff = value)
+        .Text(nameof(MessengerOptions.Application), (options, value) => options.Application = value);
 
     /// <summary>Reads the configuration first, so that options set in code replace it, in whatever order they were added.</summary>
     public static void Add(IServiceCollection services, string cluster)
@@ -42,35 +39,9 @@ internal sealed class MessengerConfiguration(string cluster, IServiceProvider se
     public ValidateOptionsResult Validate(string? name, MessengerOptions options) =>
         Read(name, options with { }) is [_, ..] faults ? ValidateOptionsResult.Fail(faults) : ValidateOptionsResult.Success;
 
-    private static Action<MessengerOptions, SectionReader> Option<T>(Parse<T> parse, string allowed, Action<MessengerOptions, T> assign) =>
-        (options, reader) => reader.Value(parse, allowed, value => assign(options, value));
-
     /// <returns>A sentence for each setting that cannot be read. Its option does not change.</returns>
-    private List<string> Read(string? name, MessengerOptions options)
-    {
-        List<string> faults = [];
-        foreach (IConfigurationSection section in name == cluster ? Sections() : [])
-        {
-            if (!string.IsNullOrEmpty(section.Value))
-            {
-                faults.Add($"{section.Path} is '{SettingText.Show(section.Value)}', allowed is a section with options such as {nameof(options.StartTimeout)}");
-            }
-
-            foreach (IConfigurationSection setting in section.GetChildren())
-            {
-                if (Known.TryGetValue(setting.Key, out Action<MessengerOptions, SectionReader>? read))
-                {
-                    read(options, new SectionReader(setting, sources: null, faults));
-                }
-                else
-                {
-                    faults.Add($"{setting.Path} is not a setting of the messenger, allowed are {string.Join(", ", Known.Keys)}");
-                }
-            }
-        }
-
-        return faults;
-    }
+    private List<string> Read(string? name, MessengerOptions options) =>
+        name == cluster ? [.. Sections().SelectMany(section => Reader.Read(section, options))] : [];
 
     /// <summary>A section with that name can also be that of another cluster.</summary>
     private IEnumerable<IConfigurationSection> Sections() =>

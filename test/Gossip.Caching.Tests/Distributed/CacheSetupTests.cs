@@ -79,6 +79,13 @@ internal sealed class CacheSetupTests
     [TestCase("2.5GiB", 5L << 29)]
     public void A_size_can_have_a_unit(string text, long bytes) => Assert.That(Options(Build("MaximumMemory", text)).MaximumMemory, Is.EqualTo(bytes));
 
+    [TestCase("1", true)]
+    [TestCase("Yes", true)]
+    [TestCase("'on'", true)]
+    [TestCase("off", false)]
+    public void OwnsStore_takes_the_words_of_the_other_switches(string text, bool owns) =>
+        Assert.That(Options(Build("OwnsStore", text)).OwnsStore, Is.EqualTo(owns));
+
     [Test]
     public void Options_in_code_replace_those_of_the_configuration()
     {
