@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
 using Gossip.Hosting;
 using Gossip.Messaging.Maps;
 using Gossip.Scheduling;
@@ -16,6 +18,9 @@ internal sealed class EpochRecorder(MapReplica replica, RegistryStorage registry
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private bool _isFailing;
+
+    /// <summary>The second half of an id. It differs for each map of an instance, because a database keeps the documents of all maps in one table.</summary>
+    private ulong Writer => replica.Self ^ XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(replica.Name));
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -43,7 +48,7 @@ internal sealed class EpochRecorder(MapReplica replica, RegistryStorage registry
             long latest = documents.Select(EpochOf).Append(0).Max();
             if (Read(latest) is { } epoch && epoch >= latest)
             {
-                await (epoch > latest ? registry.AddAsync($"{epoch:x16}{replica.Self:x16}", default, cancellationToken) : Task.CompletedTask);
+                await (epoch > latest ? registry.AddAsync($"{epoch:x16}{Writer:x16}", default, cancellationToken) : Task.CompletedTask);
                 Change(epochs => epochs.Record(epoch));
                 await RemoveAsync(documents.Where(document => EpochOf(document) < epoch), cancellationToken);
             }
