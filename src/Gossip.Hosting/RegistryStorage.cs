@@ -31,6 +31,9 @@ public sealed class RegistryStorage
     /// <summary>The keys of the cluster.</summary>
     public Keyring Keyring { get; }
 
+    /// <summary>Whether documents with another key are left out: they are those of other developers.</summary>
+    private bool HasDevelopmentKey { get; init; }
+
     /// <summary>A path in the registry's folder for a file of this purpose, without an extension; <see langword="null"/> if the registry is a database.</summary>
     public string? FilePath => (_store as FolderDocuments)?.PathOf(_scope);
 
@@ -48,18 +51,21 @@ public sealed class RegistryStorage
         return node.Keyring is { } keyring && services.GetKeyedService<RegistryView>(cluster) is { IsUsed: true }
             && !services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster).DesignTime
             ? new RegistryStorage(new RegistrySetting(cluster, services).CreateStore(node), purpose, keyring, node.TimeProvider)
+            {
+                HasDevelopmentKey = DevelopmentKey.FindMark(services, node) is not null,
+            }
             : null;
     }
 
     /// <summary>Returns the documents, at most 256. Creates the folder or table if it is missing.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The documents, also those that do not open.</returns>
+    /// <returns>The documents, also those that do not open, unless Gossip has made the key for Development.</returns>
     /// <exception cref="InvalidOperationException">The database refuses the statement. Other exceptions are those of the file system or the driver.</exception>
     public async Task<IReadOnlyList<RegistryDocument>> ReadAsync(CancellationToken cancellationToken = default)
     {
         List<(string Id, byte[] Content)> found = [];
         await CallAsync(async token => found = await _store.ReadAsync(_scope, token), cancellationToken);
-        return found.ConvertAll(document => Open(document.Id, document.Content));
+        return [.. found.Select(document => Open(document.Id, document.Content)).Where(document => document.Fault is null || !HasDevelopmentKey)];
     }
 
     /// <summary>Adds a document, encrypted with the primary key.</summary>

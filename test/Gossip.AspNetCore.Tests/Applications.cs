@@ -22,6 +22,14 @@ internal sealed class Applications : IAsyncDisposable
 
     public string Key { get; } = Convert.ToBase64String(Keyring.GenerateKey());
 
+    /// <summary>What the instances have logged from warnings up, except the framework's note on unencrypted keys.</summary>
+    public string[] Warnings =>
+    [
+        .. from entry in Log.Entries
+           where entry.Level >= LogLevel.Warning && !entry.Text.StartsWith("No XML encryptor", StringComparison.Ordinal)
+           select entry.Text,
+    ];
+
     /// <summary>A browser that keeps its cookies for all ports.</summary>
     public HttpClient Browser { get; } = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience.Limit };
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Gossip.AspNetCore.Platforms;
 using Gossip.Hosting;
+using Gossip.Hosting.Registry;
 using Gossip.Security;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Options;
 namespace Gossip.AspNetCore.Settings;
 
 /// <summary>Gives the node what the application has not set. Its code comes before its configuration, and that before the defaults of its place.</summary>
-internal sealed class NodeSettings(Application application, LocalFolder folder, IOptionsMonitor<GossipHostingOptions> hosting)
+internal sealed class NodeSettings(Application application, LocalFolder folder, DevelopmentKey made, IOptionsMonitor<GossipHostingOptions> hosting)
     : IConfigureOptions<GossipOptions>, IPostConfigureOptions<GossipOptions>, IValidateOptions<GossipOptions>
 {
     /// <summary>One for the process, so that a test can connect its factories with nothing but a seed.</summary>
@@ -19,8 +20,12 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
     public static void Add(IServiceCollection services, Application application)
     {
         services.AddSingleton(_ => new LocalFolder(application));
+        services.AddSingleton(_ => new DevelopmentKey());
         services.AddSingleton(provider => new NodeSettings(
-            application, provider.GetRequiredService<LocalFolder>(), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>()));
+            application,
+            provider.GetRequiredService<LocalFolder>(),
+            provider.GetRequiredService<DevelopmentKey>(),
+            provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>()));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => provider.GetRequiredService<NodeSettings>());
         services.AddOptions<GossipHostingOptions>().PostConfigure<LocalFolder>((options, folder) => options.Registry = RegistryOf(application, options, folder));
@@ -79,7 +84,7 @@ internal sealed class NodeSettings(Application application, LocalFolder folder, 
 
         if (options.Keyring is null && hosting.CurrentValue.Keys.Count == 0 && application.Place != Place.Production)
         {
-            options.Keyring = new Keyring(application.Place == Place.Development ? folder.ReadOrCreateKey() : ProcessKey);
+            options.Keyring = application.Place == Place.Development ? made.Use(folder.ReadOrCreateKey()) : new Keyring(ProcessKey);
         }
     }
 

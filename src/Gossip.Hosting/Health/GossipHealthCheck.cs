@@ -36,6 +36,7 @@ internal sealed class GossipHealthCheck(
             return new HealthCheckResult(context.Registration.FailureStatus, notReady, data: data);
         }
 
+        string warning = string.Join(' ', parts.OfType<IHealthWarning>().Select(part => part.Warning).OfType<string>());
         if (members.Count == 1 && cluster.JoinState == JoinState.Joining)
         {
             HealthStatus alone = hosting.AloneStatus == HealthStatus.Unhealthy ? context.Registration.FailureStatus : hosting.AloneStatus;
@@ -52,7 +53,10 @@ internal sealed class GossipHealthCheck(
                 return new HealthCheckResult(context.Registration.FailureStatus, $"This node is alone: a seed is running, but joining it failed. {failures}", data: data);
             }
 
-            return new HealthCheckResult(alone, $"This node is alone, although seeds are configured. {failures}".TrimEnd(), data: data);
+            string text = $"This node is alone, although seeds are configured. {failures}".TrimEnd();
+            return warning.Length > 0 && alone != HealthStatus.Unhealthy
+                ? HealthCheckResult.Degraded($"{text} {warning}", data: data)
+                : new HealthCheckResult(alone, text, data: data);
         }
 
         if (cluster.HasNamesake)
@@ -67,7 +71,7 @@ internal sealed class GossipHealthCheck(
                 "The other members answer over TCP but not over UDP, so failures are found late and messages may be lost. Open the node's port for both.", data: data);
         }
 
-        if (parts.OfType<IHealthWarning>().Select(part => part.Warning).FirstOrDefault(text => text is not null) is { } warning)
+        if (warning.Length > 0)
         {
             return HealthCheckResult.Degraded(warning, data: data);
         }

@@ -37,7 +37,8 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
             ("@machine", entry.Machine), ("@admitted", entry.IsAdmitted ? 1 : 0),
         ];
         await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
-        await connection.RunOrCreateAsync(_sql.Write, values, _sql.Create, "Writing", "SELECT, INSERT, UPDATE and DELETE", cancellationToken);
+        var table = new TableNeeds(_sql.Create, "Writing", "SELECT, INSERT, UPDATE and DELETE");
+        await connection.RunOrCreateAsync(_sql, _sql.Write, values, table, cancellationToken);
     }
 
     /// <inheritdoc />
@@ -73,7 +74,6 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
     public async Task RemoveAsync(string id, CancellationToken cancellationToken)
     {
         await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
-        await using DbCommand command = connection.Command(SqlDialect.Remove, [("@id", id)]);
-        await command.ExecuteNonQueryAsync(cancellationToken);
+        await connection.WriteAsync(_sql, SqlDialect.Remove, [("@id", id)], cancellationToken);
     }
 }

@@ -1,22 +1,27 @@
 namespace Gossip.Hosting.Registry;
 
 /// <summary>Keeps one instance in the registry while its node runs. Each round writes first and then reads, so two that start together cannot both miss the other.</summary>
-internal sealed class Registration(IRegistryStore store, RegistryView view, RegistryReport report, TimeProvider time)
+internal sealed class Registration(IRegistryStore store, RegistryView view, RegistryReport report, TimeProvider time, string? keyMark = null)
 {
     /// <summary>How long a stopping instance waits for the removal of its entry. One that stays behind expires.</summary>
     public static readonly TimeSpan RemovalLimit = TimeSpan.FromSeconds(2);
 
     private const int MostDeletionsPerRound = 32;
 
-    private readonly string _id = Guid.NewGuid().ToString("N");
+    private readonly string _id = DevelopmentKey.NewId(keyMark);
     private readonly RegistryCalls _calls = new(time);
     private readonly LeftOvers _leftOvers = new(time);
     private int _rounds;
     private int _failedRemovals;
-    private bool _isFailing;
+    private volatile LatestWrite? _written;
 
     /// <summary>The number of rounds that have ended.</summary>
     public int Rounds => Volatile.Read(ref _rounds);
+
+    /// <summary>Says that the entry is missing or has expired, and why; <see langword="null"/> while it is alive.</summary>
+    public string? Warning => _written is { } write && (write.Renewed is not { } renewed || time.GetElapsedTime(renewed) > Sightings.Lifetime)
+        ? $"This instance has no live entry in the registry, {store.Description}, so new instances may not find it. {write.Failure?.Message}".TrimEnd()
+        : null;
 
     /// <summary>Runs until the token is cancelled or the node has ended, and then removes the entry.</summary>
     public async Task RunAsync(Cluster cluster, CancellationToken stopping)
@@ -48,7 +53,7 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
         (bool wasCutOff, long began) = (IsCutOff(cluster), time.GetTimestamp());
         RegistryEntry own = EntryOf(cluster) with { IsAdmitted = view.IsAdmitted(cluster) };
         Exception? notWritten = await _calls.TryAsync(token => store.WriteAsync(_id, own, token), stopping);
-        _isFailing = notWritten is not null;
+        _written = new LatestWrite(notWritten is null ? time.GetTimestamp() : _written?.Renewed, notWritten);
 
         // A registry that is full or read-only still tells where the others are.
         IReadOnlyList<RegistryRow> rows = [];
@@ -64,10 +69,11 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
         }
 
         Exception? failure = notWritten ?? notRead;
-        Sighting[] alive = [.. sightings.All.Where(other => other.IsAlive)];
+        Sighting[] others = [.. sightings.All.Where(other => !DevelopmentKey.IsForeign(other.Row.Id, keyMark))];
+        Sighting[] alive = [.. others.Where(other => other.IsAlive)];
         view.Publish(
             alive,
-            [.. sightings.All.Where(other => other is { IsNew: true, IsAlive: false, IsLeftOver: false, Row.Entry: not null })],
+            [.. others.Where(other => other is { IsNew: true, IsAlive: false, IsLeftOver: false, Row.Entry: not null })],
             sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
         if (failure is null)
         {
@@ -77,7 +83,7 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
         if (notRead is null)
         {
             report.Located(store.Location, store.Doubt);
-            report.Read(sightings.All);
+            report.Read(others);
             report.Reach(wasCutOff && IsCutOff(cluster), view.Unreached(cluster), () => view.Explain(cluster));
         }
 
@@ -109,7 +115,7 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
 
     private async Task RemoveAsync()
     {
-        if (_isFailing)
+        if (_written?.Failure is not null)
         {
             return;
         }
@@ -127,4 +133,8 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
             report.NotRemoved("It did not answer in time.");
         }
     }
+
+    /// <param name="Renewed">When a write last succeeded, if ever.</param>
+    /// <param name="Failure">Why the latest one has failed, if it has.</param>
+    private sealed record LatestWrite(long? Renewed, Exception? Failure);
 }

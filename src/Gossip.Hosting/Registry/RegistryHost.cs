@@ -29,6 +29,7 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         services.AddKeyedSingleton(name, (provider, _) => new RegistryHost(name, provider));
         services.AddKeyedSingleton(name, (provider, _) => new RegistryView(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredKeyedService<RegistryView>(name));
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new EntryHealth(provider.GetRequiredKeyedService<RegistryHost>(name)));
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
     }
@@ -67,7 +68,7 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         // Tests step the rounds while the node runs in real time.
         TimeProvider time = services.GetKeyedService<TimeProvider>(typeof(RegistryHost)) ?? options.TimeProvider;
         using var report = new RegistryReport(logger, store.Description, options);
-        var registration = new Registration(store, view, report, time);
+        var registration = new Registration(store, view, report, time, DevelopmentKey.FindMark(services, options));
         Registration = registration;
         await Task.Run(() => registration.RunAsync(cluster, _stopping.Token)).ConfigureAwait(false);
     }

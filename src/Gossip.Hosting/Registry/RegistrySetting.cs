@@ -30,6 +30,7 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
             RegistryView view = services.GetRequiredKeyedService<RegistryView>(clusterName);
             (view.IsUsed, view.GuardsReadiness) = (true, Hosting.AloneStatus != HealthStatus.Healthy);
             options.SeedProvider = options.SeedProvider is { } other ? new CombinedSeedProvider(other, view) : view;
+            Ipv6Machine.Listen(options, Ipv6Machine.ListAddresses);
         }
     }
 

@@ -32,13 +32,22 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
 
     private static readonly string s_readWithLimit = $"SELECT {OfCluster} LIMIT {IRegistryStore.MaximumRows}";
 
-    public static SqlDialect PostgreSql { get; } = WithOnConflict("PostgreSQL", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS bigint)", LocateInPostgreSql);
+    public static SqlDialect PostgreSql { get; } = WithOnConflict("PostgreSQL", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS bigint)", LocateInPostgreSql) with
+    {
+        Replica = new(
+            "SELECT 1 WHERE current_setting('transaction_read_only') = 'on'",
+            "With several hosts, pass BuildMultiHost().WithTargetSession(TargetSessionAttributes.Primary) to UseRegistry, or set "
+            + "Target Session Attributes=primary."),
+    };
 
     public static SqlDialect Sqlite { get; } = WithOnConflict("SQLite", "CAST((julianday('now') - 2440587.5) * 86400000 AS integer)", LocateInSqlite);
 
     public static SqlDialect MySql { get; } = ForMySql("TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000");
 
     public static SqlDialect SqlServer { get; } = ForSqlServer("DATEDIFF_BIG(millisecond, '19700101', SYSUTCDATETIME())");
+
+    /// <summary>How a read-only replica is recognised; <see langword="null"/> if the database has none.</summary>
+    public ReplicaCheck? Replica { get; private init; }
 
     /// <summary>Recognises the database by the type of its connections, without opening one.</summary>
     /// <exception cref="NotSupportedException">The type is not known.</exception>
@@ -71,7 +80,12 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
         $"{Insert}{now}) ON DUPLICATE KEY UPDATE {Renewal}{now}",
         s_readWithLimit,
         $"CREATE TABLE IF NOT EXISTS {DocumentDefinition("mediumtext")}",
-        "SELECT DATABASE(), NULL, NULL");
+        "SELECT DATABASE(), NULL, NULL")
+    {
+        Replica = new(
+            "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only') AND Value <> 'OFF'",
+            "Name only the primary in Server, or pass a data source that does so to UseRegistry."),
+    };
 
     /// <summary>Only its own instance writes a row, so no other can insert it between the two statements.</summary>
     private static SqlDialect ForSqlServer(string now) => new(
@@ -81,7 +95,12 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
         $"SELECT TOP ({IRegistryStore.MaximumRows}) {OfCluster}",
         $"IF OBJECT_ID(N'{DocumentTable}', N'U') IS NULL CREATE TABLE {DocumentDefinition("varchar(max)")}",
         $"SELECT OBJECT_SCHEMA_NAME(OBJECT_ID(N'{Table}')), DB_NAME(), "
-            + $"(SELECT MIN(SCHEMA_NAME(schema_id)) FROM sys.tables WHERE name = N'{Table}' AND object_id <> OBJECT_ID(N'{Table}'))");
+            + $"(SELECT MIN(SCHEMA_NAME(schema_id)) FROM sys.tables WHERE name = N'{Table}' AND object_id <> OBJECT_ID(N'{Table}'))")
+    {
+        Replica = new(
+            "SELECT 1 WHERE DATABASEPROPERTYEX(DB_NAME(), 'Updateability') = 'READ_ONLY'",
+            "Remove ApplicationIntent=ReadOnly, or pass a data source without it to UseRegistry."),
+    };
 
     private static string DocumentDefinition(string longText) => $"{DocumentTable} (id varchar(32) NOT NULL PRIMARY KEY, scope_id varchar(32) NOT NULL, content {longText} NOT NULL)";
 
@@ -89,3 +108,8 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
         $"{Table} (id {shortText}(32) NOT NULL PRIMARY KEY, cluster_name {shortText}(255) NOT NULL, entry_format int NOT NULL, "
         + $"node_name {longText} NOT NULL, address {shortText}(80) NOT NULL, machine {shortText}(255) NOT NULL, admitted int NOT NULL, renewed_ms bigint NOT NULL)";
 }
+
+/// <summary>Tells a server that refuses every write from an account that lacks rights.</summary>
+/// <param name="Query">Selects a row if the connection is read-only.</param>
+/// <param name="Cure">How the driver reaches the primary, as a sentence.</param>
+internal sealed record ReplicaCheck(string Query, string Cure);

@@ -1,16 +1,29 @@
 using System.Data;
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
 
 namespace Gossip.Hosting.Registry;
 
 /// <summary>Runs the statements of a <see cref="SqlDialect"/>.</summary>
 internal static class Statements
 {
+    /// <summary>Runs a statement that writes.</summary>
+    /// <exception cref="InvalidOperationException">The server is read-only. The message names the cure.</exception>
+    public static async Task WriteAsync(
+        this DbConnection connection, SqlDialect sql, string text, (string, object)[] values, CancellationToken cancellationToken)
+    {
+        if (await TryAsync(connection, text, values, cancellationToken) is { } refused)
+        {
+            await ThrowIfReadOnlyAsync(connection, sql, refused, cancellationToken);
+            ExceptionDispatchInfo.Throw(refused);
+        }
+    }
+
     /// <summary>Runs a statement. If the database refuses it, creates the table and runs it again.</summary>
-    /// <exception cref="InvalidOperationException">It was refused again. The message names the action and the rights.</exception>
+    /// <exception cref="InvalidOperationException">It was refused again. The message names the rights, or says that the server is read-only.</exception>
     public static async Task RunOrCreateAsync(
-        this DbConnection connection, string text, (string, object)[] values, string create, string action, string rights, CancellationToken cancellationToken)
+        this DbConnection connection, SqlDialect sql, string text, (string, object)[] values, TableNeeds table, CancellationToken cancellationToken)
     {
         if (await TryAsync(connection, text, values, cancellationToken) is null)
         {
@@ -18,12 +31,13 @@ internal static class Statements
         }
 
         // Creating can fail because another instance does the same. So only the second try tells whether something is wrong.
-        DbException? notCreated = await TryAsync(connection, create, [], cancellationToken);
+        DbException? notCreated = await TryAsync(connection, table.Create, [], cancellationToken);
         if (await TryAsync(connection, text, values, cancellationToken) is { } refused)
         {
+            await ThrowIfReadOnlyAsync(connection, sql, refused, cancellationToken);
             throw new InvalidOperationException(
-                $"{action} failed: {refused.Message.TrimEnd('.')}. The account needs {rights} on the table."
-                + (notCreated is null ? "" : $" Creating the table failed too: {notCreated.Message.TrimEnd('.')}. If it is missing, run: {create}"),
+                $"{table.Action} failed: {refused.Message.TrimEnd('.')}. The account needs {table.Rights} on the table."
+                + (notCreated is null ? "" : $" Creating the table failed too: {notCreated.Message.TrimEnd('.')}. If it is missing, run: {table.Create}"),
                 refused);
         }
     }
@@ -44,6 +58,30 @@ internal static class Statements
         return command;
     }
 
+    private static async Task ThrowIfReadOnlyAsync(DbConnection connection, SqlDialect sql, DbException refused, CancellationToken cancellationToken)
+    {
+        if (sql.Replica is { } replica && await SelectsAsync(connection, replica.Query, cancellationToken))
+        {
+            throw new InvalidOperationException(
+                $"The connection has reached a read-only server, such as a replica: {refused.Message.TrimEnd('.')}. "
+                + $"The registry needs the primary. {replica.Cure}",
+                refused);
+        }
+    }
+
+    private static async Task<bool> SelectsAsync(DbConnection connection, string query, CancellationToken cancellationToken)
+    {
+        await using DbCommand command = connection.Command(query, []);
+        try
+        {
+            return await command.ExecuteScalarAsync(cancellationToken) is not null;
+        }
+        catch (DbException)
+        {
+            return false; // the caller reports the refusal that has led to this question
+        }
+    }
+
     /// <returns>Why the database refused the statement, or <see langword="null"/> if it ran. A broken connection throws.</returns>
     private static async Task<DbException?> TryAsync(DbConnection connection, string text, (string, object)[] values, CancellationToken cancellationToken)
     {
@@ -59,3 +97,9 @@ internal static class Statements
         }
     }
 }
+
+/// <summary>What a statement needs of its table.</summary>
+/// <param name="Create">Creates the table unless it exists.</param>
+/// <param name="Action">What the statement does, as the subject of a sentence.</param>
+/// <param name="Rights">The rights that the account needs.</param>
+internal sealed record TableNeeds(string Create, string Action, string Rights);

@@ -14,7 +14,8 @@ internal sealed class DatabaseDocuments(DbDataSource source, SqlDialect sql) : I
     public async Task<List<(string Id, byte[] Content)>> ReadAsync(string scope, CancellationToken cancellationToken)
     {
         await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
-        await connection.RunOrCreateAsync(SqlDialect.ReadDocuments, [("@scope", scope)], sql.CreateDocuments, "Reading", "SELECT, INSERT and DELETE", cancellationToken);
+        var table = new TableNeeds(sql.CreateDocuments, "Reading", "SELECT, INSERT and DELETE");
+        await connection.RunOrCreateAsync(sql, SqlDialect.ReadDocuments, [("@scope", scope)], table, cancellationToken);
         await using DbCommand command = connection.Command(SqlDialect.ReadDocuments, [("@scope", scope)]);
         await using DbDataReader reader = await command.ExecuteReaderAsync(cancellationToken);
         List<(string, byte[])> documents = [];
@@ -38,7 +39,6 @@ internal sealed class DatabaseDocuments(DbDataSource source, SqlDialect sql) : I
     private async Task RunAsync(string statement, (string, object)[] values, CancellationToken cancellationToken)
     {
         await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
-        await using DbCommand command = connection.Command(statement, values);
-        await command.ExecuteNonQueryAsync(cancellationToken);
+        await connection.WriteAsync(sql, statement, values, cancellationToken);
     }
 }

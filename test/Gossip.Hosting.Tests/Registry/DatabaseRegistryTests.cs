@@ -161,7 +161,7 @@ public abstract class DatabaseRegistryTests
         await reader.StepAsync(3);
 
         await Instance.TogetherAsync(first, reader);
-        await reader.HealthyAsync();
+        await reader.DegradedForItsEntryAsync();
         Assert.That(reader.Logged(121), Has.Length.EqualTo(1));
     }
 
@@ -177,7 +177,8 @@ public abstract class DatabaseRegistryTests
 
         await a.RunUntilAsync(() => a.Rounds > 4);
 
-        Assert.That((await a.HealthAsync()).Description, Is.EqualTo("2 members."));
+        await a.DegradedForItsEntryAsync();
+        Assert.That(a.Cluster.Members, Has.Count.EqualTo(2));
         Assert.That(a.Logged(121).Single().Text, Does.Contain("did not answer"));
         await a.Host.StopAsync().WaitAsync(Patience.Limit);
 

@@ -319,7 +319,7 @@ public sealed class FolderRegistryTests
     }
 
     [Test]
-    public async Task An_outage_is_logged_once_and_changes_nothing_for_running_instances()
+    public async Task An_outage_is_logged_once_and_degrades_an_instance_whose_entry_expires()
     {
         Instance a = await StartAsync("a"), b = await StartAsync("b");
         await Instance.TogetherAsync(a, b);
@@ -327,10 +327,13 @@ public sealed class FolderRegistryTests
         for (int outage = 0; outage < 2; outage++)
         {
             Break();
-            await a.StepAsync(4);
+            await a.StepAsync(3);
             Assert.That((await a.HealthAsync()).Description, Is.EqualTo("2 members."));
+            await a.StepAsync();
+            await a.DegradedForItsEntryAsync();
             File.Delete(_folder);
             await a.StepAsync();
+            Assert.That((await a.HealthAsync()).Description, Is.EqualTo("2 members."));
             Assert.That(Files, Has.Length.EqualTo(1));
         }
 

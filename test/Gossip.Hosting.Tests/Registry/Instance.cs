@@ -62,6 +62,11 @@ internal sealed class Instance
 
     public Task HealthyAsync() => Eventually.Async(async () => (await HealthAsync()).Status == HealthStatus.Healthy);
 
+    /// <summary>Waits until the instance is ready, and its health names the missing entry.</summary>
+    public Task DegradedForItsEntryAsync() => Eventually.Async(async () =>
+        await HealthAsync() is { Status: HealthStatus.Degraded, Description: { } text }
+        && text.StartsWith("This instance has no live entry in the registry", StringComparison.Ordinal));
+
     public (LogLevel Level, string Text)[] Logged(int id) => [.. Log.Entries.Where(entry => entry.Id == id).Select(entry => (entry.Level, entry.Text))];
 
     public Task<IReadOnlyList<string>> SeedsAsync() => Host.Options().SeedProvider!.GetSeedsAsync(CancellationToken.None).AsTask();

@@ -20,6 +20,19 @@ public sealed class MariaDbRegistryTests : DatabaseRegistryTests
     [OneTimeTearDown]
     public static async Task StopServer() => await s_server.DisposeAsync();
 
+    [Test]
+    public async Task A_read_only_server_is_named_as_the_cause_and_not_the_rights()
+    {
+        await using MariaDbServer server = await MariaDbServer.StartAsync();
+        await using var root = new MySqlDataSource(server.ConnectionString);
+        await RunAsync(root, "CREATE DATABASE shop; CREATE USER web; GRANT ALL ON shop.* TO web; SET GLOBAL read_only = 1");
+        await using var replica = new MySqlDataSource($"{server.ConnectionString};Database=shop;User ID=web");
+
+        Instance instance = await Build("a", replica).StartAsync();
+
+        Assert.That(instance.Logged(121).Single().Text, Does.Contain("read-only server").And.Not.Contain("account needs"));
+    }
+
     protected override async Task<DbDataSource> CreateDatabaseAsync()
     {
         await using var server = new MySqlDataSource(s_server.ConnectionString);

@@ -38,7 +38,8 @@ public sealed class PostgresRegistryTests : DatabaseRegistryTests
         await a.StepAsync(10);
         Instance newcomer = await Build("c", source).StartAsync();
 
-        Assert.That((await a.HealthAsync()).Description, Is.EqualTo("2 members."));
+        await a.DegradedForItsEntryAsync();
+        Assert.That(a.Cluster.Members, Has.Count.EqualTo(2));
         Assert.That((await newcomer.HealthAsync()).Status, Is.EqualTo(HealthStatus.Unhealthy));
         Assert.That(a.Logged(121).Single().Text, Does.Contain("Failed to connect").And.Not.Contain("secret"));
         await b.Host.StopAsync();
@@ -70,6 +71,25 @@ public sealed class PostgresRegistryTests : DatabaseRegistryTests
 
         await instance.HealthyAsync();
         Assert.That(instance.Logged(131).Single().Text, Does.Contain("schema unknown"));
+    }
+
+    [Test]
+    public async Task A_read_only_server_is_named_as_the_cause_and_not_the_rights([Values] bool hasTable)
+    {
+        if (hasTable)
+        {
+            await (await Build("a", Database).StartAsync()).Host.StopAsync();
+        }
+
+        await using var replica = NpgsqlDataSource.Create($"{ConnectionString};Options=-c default_transaction_read_only=on");
+
+        Instance instance = await Build("b", replica).StartAsync();
+
+        Assert.That(instance.Logged(121).Single().Text, Does.Contain("read-only server").And.Contain("Primary").And.Not.Contain("account needs"));
+        Assert.That((await instance.HealthAsync()).Description, Does.Contain("read-only server"));
+        await Assert.ThatAsync(
+            () => new DatabaseStore(replica, "shop").Documents.ReadAsync("keys", CancellationToken.None),
+            Throws.InvalidOperationException.With.Message.Contains("read-only server"));
     }
 
     protected override async Task<DbDataSource> CreateDatabaseAsync()

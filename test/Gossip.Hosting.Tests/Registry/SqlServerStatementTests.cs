@@ -12,6 +12,7 @@ public sealed class SqlServerStatementTests
         SqlDialect sql = SqlDialect.SqlServer;
 
         Assert.That(new[] { sql.Create, sql.Write, sql.Read, sql.Locate, SqlDialect.Remove, sql.CreateDocuments, SqlDialect.ReadDocuments, SqlDialect.AddDocument, SqlDialect.RemoveDocument }.SelectMany(Errors), Is.Empty);
+        Assert.That(Errors(sql.Replica!.Query), Is.Empty);
         Assert.That(Errors(SqlDialect.PostgreSql.Write), Is.Not.Empty, "the parser tells dialects apart");
     }
 
