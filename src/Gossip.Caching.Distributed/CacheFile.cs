@@ -1,36 +1,51 @@
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
+using Gossip.Hosting.Storage;
 using Gossip.Security;
 
 namespace Gossip.Caching.Distributed;
 
 /// <summary>The file in which the entries survive an orderly stop of all instances.</summary>
+/// <param name="Disk">Has the file.</param>
 /// <param name="FullName">Its path.</param>
 /// <param name="Keyring">The keys that encrypt it, if any.</param>
 /// <param name="FormerName">Its path until version 0.4, if that was another.</param>
-internal sealed record CacheFile(string FullName, Keyring? Keyring, string? FormerName = null)
+internal sealed record CacheFile(Disk Disk, string FullName, Keyring? Keyring, string? FormerName = null)
 {
     /// <summary>Whether an earlier run has left a save or a note.</summary>
-    public bool HasTraces => Directory.EnumerateFiles(Path.GetDirectoryName(FullName)!, $"{Path.GetFileName(FullName)}*").Any() || File.Exists(FormerName);
+    public bool HasTraces => HasFiles("*") || HasFormerFile;
 
     /// <summary>Whether version 0.4 or earlier has left a save. Later ones have format 5, and a journal unless they were withdrawn.</summary>
-    public bool HasFormerSave => File.Exists(FormerName) || (File.Exists(FullName) && !BeginsWith("Gossip map 5\n"u8)
-        && !Directory.EnumerateFiles(Path.GetDirectoryName(FullName)!, $"{Path.GetFileName(FullName)}.*.journal", new EnumerationOptions()).Any());
+    public bool HasFormerSave => HasFormerFile || (Exists(FullName) && !BeginsWith("Gossip map 5\n"u8) && !HasFiles(".*.journal"));
+
+    private bool HasFormerFile => FormerName is not null && Exists(FormerName);
 
     /// <summary>Returns the file in the folder of the options, or else in that of the registry; <see langword="null"/> if there is none.</summary>
-    public static CacheFile? Of(string? folder, string application, Func<RegistryStorage?> registry) =>
-        string.IsNullOrWhiteSpace(folder) ? (registry() is { FilePath: { } path } storage ? new CacheFile($"{path}.map", storage.Keyring) : null)
-        : folder.Trim().Equals(GossipDistributedCacheOptions.NoFolder, StringComparison.OrdinalIgnoreCase) ? null
-        : new CacheFile(Path.Combine(Prepare(folder), $"distributed-cache-{application}.map"), Keyring: null, Path.Combine(Path.GetFullPath(folder), "distributed-cache.map"));
+    public static CacheFile? Of(Disk disk, string? folder, string application, Func<RegistryStorage?> registry)
+    {
+        if (string.IsNullOrWhiteSpace(folder))
+        {
+            return registry() is { FilePath: { } path } storage ? new CacheFile(disk, $"{path}.map", storage.Keyring) : null;
+        }
+
+        if (folder.Trim().Equals(GossipDistributedCacheOptions.NoFolder, StringComparison.OrdinalIgnoreCase))
+        {
+            return null;
+        }
+
+        string prepared = Prepare(disk, folder);
+        string file = Path.Combine(prepared, $"distributed-cache-{application}.map");
+        return new CacheFile(disk, file, Keyring: null, Path.Combine(prepared, "distributed-cache.map"));
+    }
 
     /// <summary>Renames a save that this instance does not load. It will lack the writes from now on, so no later start may load it either.</summary>
     public void SetAside(StoreLog log)
     {
         try
         {
-            if (File.Exists(FullName))
+            if (Exists(FullName))
             {
-                File.Move(FullName, $"{FullName}.unused", overwrite: true);
+                Disk.Move(FullName, $"{FullName}.unused");
                 log.SaveNotUsed(FullName, "Its name now ends with .unused. To load it, stop all instances, rename it back, and start without that setting.");
             }
         }
@@ -44,11 +59,25 @@ internal sealed record CacheFile(string FullName, Keyring? Keyring, string? Form
         }
     }
 
+    private bool HasFiles(string ending) => Disk.List(Path.GetDirectoryName(FullName)!, Path.GetFileName(FullName) + ending).Any();
+
+    private bool Exists(string path)
+    {
+        try
+        {
+            return Disk.Exists(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false; // using the folder reports that
+        }
+    }
+
     private bool BeginsWith(ReadOnlySpan<byte> text)
     {
         try
         {
-            using var file = new FileStream(FullName, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using Stream file = Disk.Open(FullName, FileUse.Read);
             Span<byte> head = stackalloc byte[text.Length];
             file.ReadExactly(head);
             return head.SequenceEqual(text);
@@ -62,15 +91,16 @@ internal sealed record CacheFile(string FullName, Keyring? Keyring, string? Form
     /// <summary>Creates the folder for this user alone, unless it exists, and checks that it is writable.</summary>
     /// <returns>Its full path.</returns>
     /// <exception cref="InvalidOperationException">The folder cannot be used.</exception>
-    private static string Prepare(string folder)
+    private static string Prepare(Disk disk, string folder)
     {
         try
         {
-            DirectoryInfo created = OperatingSystem.IsWindows()
-                ? Directory.CreateDirectory(folder)
-                : Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            File.Create(Path.Combine(created.FullName, Path.GetRandomFileName()), bufferSize: 0, FileOptions.DeleteOnClose).Dispose();
-            return created.FullName;
+            string fullName = Path.GetFullPath(folder);
+            string trial = Path.Combine(fullName, Path.GetRandomFileName());
+            disk.CreateFolder(fullName, isPrivate: true);
+            disk.Open(trial, FileUse.Create).Dispose();
+            disk.Delete(trial);
+            return fullName;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {

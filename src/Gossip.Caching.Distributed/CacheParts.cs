@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
+using Gossip.Hosting.Storage;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
@@ -40,8 +41,9 @@ internal sealed class CacheParts
             MetricTags = [new("gossip.node", node.NodeName), .. node.MetricTags],
         };
         RegistryStorage? FindRegistry() => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster);
-        var file = CacheFile.Of(settings.Folder, Context.ApplicationId, FindRegistry);
-        _unusedFile = file?.Keyring is null ? CacheFile.Of(folder: null, Context.ApplicationId, FindRegistry) : null;
+        var disk = Disk.Of(services);
+        var file = CacheFile.Of(disk, settings.Folder, Context.ApplicationId, FindRegistry);
+        _unusedFile = file?.Keyring is null ? CacheFile.Of(disk, folder: null, Context.ApplicationId, FindRegistry) : null;
         _folderTells = file is { Keyring: null, HasTraces: true };
         bool trustsSave = settings.Store != CacheStoreRole.Shared || file?.HasFormerSave == true;
         Memory = new GossipDistributedCache(Context.Messenger, settings, file);

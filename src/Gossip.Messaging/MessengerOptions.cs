@@ -70,6 +70,12 @@ public sealed record MessengerOptions
     /// <summary>Returns the place in that registry for the <see cref="Saving.Epochs"/> of a map.</summary>
     internal Func<Maps.MapReplica, Gossip.Hosting.RegistryStorage?>? FindEpochStorage { get; init; }
 
+    /// <summary>Makes a hosted messenger repeat its random numbers, in a simulation.</summary>
+    internal int? RandomSeed { get; set; }
+
+    /// <summary>Has the files of maps.</summary>
+    internal Gossip.Hosting.Storage.Disk Disk { get; init; } = Gossip.Hosting.Storage.Disk.Local;
+
     /// <summary>Whether the host runs in Development, where a lone instance does not wait to be found.</summary>
     internal bool IsDevelopment { get; init; }
 

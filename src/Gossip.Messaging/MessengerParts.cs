@@ -44,6 +44,7 @@ internal sealed class MessengerParts
             Leases = _leases,
             Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.Doubt),
             WaitUntilLinkedAsync = LinkedAsync,
+            Disk = Context.Options.Disk,
             UsesFiles = Context.Options.UsesFiles,
             FindEpochStorage = Context.Options.FindEpochStorage,
             StartAside = (name, run) => context.Errands.Start(name, stopping => context.Host.RunAsideAsync(() => run(stopping))),

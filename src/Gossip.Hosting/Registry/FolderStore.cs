@@ -3,17 +3,15 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Gossip.Hosting.Storage;
-using Microsoft.Win32.SafeHandles;
 
 namespace Gossip.Hosting.Registry;
 
 /// <summary>Keeps each entry in a file. The time of the file is that of its renewal, which a file server sets by its own clock.</summary>
-internal sealed class FolderStore(string folder, string cluster) : IRegistryStore
+internal sealed class FolderStore(Disk disk, string folder, string cluster) : IRegistryStore
 {
     private const string Extension = ".json";
     private const int MaximumFileBytes = 16 * 1024;
     private const int MaximumFilesListed = 16 * IRegistryStore.MaximumRows;
-    private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     /// <summary>A hash, because the name of a cluster can contain any character, and file systems may ignore case.</summary>
     private readonly string _prefix = $"gossip-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)), 0, 8)}-";
@@ -25,48 +23,44 @@ internal sealed class FolderStore(string folder, string cluster) : IRegistryStor
     public string Cluster => cluster;
 
     /// <inheritdoc />
-    public IDocumentStore Documents => new FolderDocuments(folder);
+    public IDocumentStore Documents => new FolderDocuments(disk, folder);
 
     /// <summary>Writes in place. A renewal writes the same bytes again, or changes one digit, so readers never see half of it, and it needs no free space.</summary>
-    public Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken)
+    public Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken) => disk.RunAsync(() =>
     {
         ReadOnlySpan<byte> content = Serialize(entry);
-        using SafeFileHandle file = OpenOrCreate(id);
-        RandomAccess.Write(file, content, 0);
-        if (RandomAccess.GetLength(file) > content.Length)
+        using Stream file = OpenOrCreate(id);
+        file.Write(content);
+        if (file.Length > content.Length)
         {
-            RandomAccess.SetLength(file, content.Length);
+            file.SetLength(content.Length);
         }
 
-        return Task.CompletedTask;
-    }
+        return true;
+    });
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<RegistryRow>> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<RegistryRow>>(
+    public Task<IReadOnlyList<RegistryRow>> ReadAsync(CancellationToken cancellationToken) => disk.RunAsync<IReadOnlyList<RegistryRow>>(() =>
     [
-        .. new DirectoryInfo(folder).EnumerateFiles($"{_prefix}*{Extension}").Take(MaximumFilesListed)
-            .OrderByDescending(file => file.LastWriteTimeUtc).Take(IRegistryStore.MaximumRows).Select(Read).OfType<RegistryRow>(),
+        .. disk.List(folder, $"{_prefix}*{Extension}").Take(MaximumFilesListed)
+            .OrderByDescending(file => file.Written).Take(IRegistryStore.MaximumRows).Select(Read).OfType<RegistryRow>(),
     ]);
 
     /// <inheritdoc />
-    public Task RemoveAsync(string id, CancellationToken cancellationToken)
+    public Task RemoveAsync(string id, CancellationToken cancellationToken) => disk.RunAsync(() =>
     {
-        if (Directory.Exists(folder))
-        {
-            File.Delete(PathOf(id));
-        }
-
-        return Task.CompletedTask;
-    }
+        disk.Delete(PathOf(id));
+        return true;
+    });
 
     private string PathOf(string id) => Path.Combine(folder, _prefix + id + Extension);
 
-    private SafeFileHandle OpenOrCreate(string id)
+    private Stream OpenOrCreate(string id)
     {
         try
         {
-            Directory.CreateDirectory(folder);
-            return File.OpenHandle(PathOf(id), FileMode.OpenOrCreate, FileAccess.Write, Shared);
+            disk.CreateFolder(folder);
+            return disk.Open(PathOf(id), FileUse.ChangeOrCreate);
         }
         catch (UnauthorizedAccessException refusal)
         {
@@ -94,22 +88,23 @@ internal sealed class FolderStore(string folder, string cluster) : IRegistryStor
     }
 
     /// <returns>The row, or <see langword="null"/> if the file was deleted meanwhile.</returns>
-    private RegistryRow? Read(FileInfo listed)
+    private RegistryRow? Read(ListedFile listed)
     {
-        var unreadable = new RegistryRow(listed.Name[_prefix.Length..^Extension.Length], Milliseconds(listed.LastWriteTimeUtc), Entry: null);
+        string id = Path.GetFileName(listed.Path)[_prefix.Length..^Extension.Length];
+        var unreadable = new RegistryRow(id, Milliseconds(listed.Written), Entry: null);
         try
         {
             // Opening a pipe, which has no length, or a link to one would block.
-            if (listed.Length is 0 or > MaximumFileBytes || listed.LinkTarget is not null)
+            if (listed.Length is 0 or > MaximumFileBytes)
             {
                 return unreadable;
             }
 
-            using SafeFileHandle file = UnlockedFile.OpenRead(listed.FullName);
-            byte[] content = new byte[Math.Min(RandomAccess.GetLength(file), MaximumFileBytes)];
-            int length = RandomAccess.Read(file, content, 0);
+            using Stream file = disk.Open(listed.Path, FileUse.ReadUnlocked);
+            byte[] content = new byte[Math.Min(file.Length, MaximumFileBytes)];
+            int length = file.Read(content);
             // Network file systems cache the times in a listing, but not those of a file that was just opened.
-            return new RegistryRow(unreadable.Id, Milliseconds(File.GetLastWriteTimeUtc(file)), Parse(content.AsMemory(0, length)));
+            return new RegistryRow(unreadable.Id, Milliseconds(disk.GetWriteTime(file)), Parse(content.AsMemory(0, length)));
         }
         catch (FileNotFoundException)
         {

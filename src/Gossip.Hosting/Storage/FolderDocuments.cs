@@ -1,7 +1,7 @@
 namespace Gossip.Hosting.Storage;
 
 /// <summary>Keeps each document in a file.</summary>
-internal sealed class FolderDocuments(string folder) : IDocumentStore
+internal sealed class FolderDocuments(Disk disk, string folder) : IDocumentStore
 {
     private const string Extension = ".sealed";
 
@@ -14,8 +14,27 @@ internal sealed class FolderDocuments(string folder) : IDocumentStore
     /// <summary>Returns the path of a file of a scope, without an extension.</summary>
     public string PathOf(string scope) => Path.Combine(folder, $"gossip-data-{scope}");
 
+    /// <inheritdoc />
+    public Task<List<(string Id, byte[] Content)>> ReadAsync(string scope, CancellationToken cancellationToken) =>
+        disk.RunAsync(() => ReadAll(scope));
+
+    /// <inheritdoc />
+    public Task AddAsync(string scope, string id, byte[] content, CancellationToken cancellationToken) =>
+        disk.RunAsync(() => disk.Replace(PathOf(scope, id), $"{PathOf(scope, id)}.new", isPrivate: false, file =>
+        {
+            file.Write(content);
+            return true;
+        }));
+
+    /// <inheritdoc />
+    public Task RemoveAsync(string scope, string id, CancellationToken cancellationToken) => disk.RunAsync(() =>
+    {
+        disk.Delete(PathOf(scope, id));
+        return true;
+    });
+
     /// <summary>A document that is gone after the listing was replaced by one that the listing lacks.</summary>
-    public async Task<List<(string Id, byte[] Content)>> ReadAsync(string scope, CancellationToken cancellationToken)
+    private List<(string Id, byte[] Content)> ReadAll(string scope)
     {
         string prefix = $"{Path.GetFileName(PathOf(scope))}-";
         for (int repeats = 0; ; repeats++)
@@ -24,11 +43,12 @@ internal sealed class FolderDocuments(string folder) : IDocumentStore
             {
                 List<(string, byte[])> documents = [];
                 List<UnauthorizedAccessException> refusals = [];
-                foreach (FileInfo file in Directory.CreateDirectory(folder).EnumerateFiles($"{prefix}*{Extension}").Take(IDocumentStore.MaximumDocuments))
+                disk.CreateFolder(folder);
+                foreach (ListedFile file in disk.List(folder, $"{prefix}*{Extension}").Take(IDocumentStore.MaximumDocuments))
                 {
                     // Opening a pipe, which has no length, or a link to one would block.
-                    bool isPlain = file is { Length: > 0 and <= IDocumentStore.MaximumLength, LinkTarget: null };
-                    documents.Add((file.Name[prefix.Length..^Extension.Length], isPlain ? await ReadAsync(file, refusals, cancellationToken) : []));
+                    bool isPlain = file.Length is not (0 or > IDocumentStore.MaximumLength);
+                    documents.Add((Path.GetFileName(file.Path)[prefix.Length..^Extension.Length], isPlain ? Read(file, refusals) : []));
                 }
 
                 return refusals.Count > 0 && refusals.Count == documents.Count ? throw refusals[0] : documents;
@@ -40,41 +60,15 @@ internal sealed class FolderDocuments(string folder) : IDocumentStore
         }
     }
 
-    /// <inheritdoc />
-    public Task AddAsync(string scope, string id, byte[] content, CancellationToken cancellationToken)
-    {
-        string path = PathOf(scope, id), unfinished = $"{path}.new";
-        try
-        {
-            using (var file = new FileStream(unfinished, FileMode.CreateNew, FileAccess.Write))
-            {
-                file.Write(content);
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(unfinished, path);
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
-
-        return Task.CompletedTask;
-    }
-
-    /// <inheritdoc />
-    public Task RemoveAsync(string scope, string id, CancellationToken cancellationToken)
-    {
-        File.Delete(PathOf(scope, id));
-        return Task.CompletedTask;
-    }
-
     /// <summary>A file of another user counts as a document that does not open, so that the rest are still read.</summary>
-    private static async Task<byte[]> ReadAsync(FileInfo file, List<UnauthorizedAccessException> refusals, CancellationToken cancellationToken)
+    private byte[] Read(ListedFile listed, List<UnauthorizedAccessException> refusals)
     {
         try
         {
-            return await File.ReadAllBytesAsync(file.FullName, cancellationToken);
+            using Stream file = disk.Open(listed.Path, FileUse.Read);
+            byte[] content = new byte[Math.Min(file.Length, IDocumentStore.MaximumLength)];
+            file.ReadExactly(content);
+            return content;
         }
         catch (UnauthorizedAccessException refusal)
         {

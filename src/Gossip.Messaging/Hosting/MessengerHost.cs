@@ -104,6 +104,7 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
         string application = options.Application.Trim().ToUpperInvariant();
         options = options with
         {
+            Disk = Gossip.Hosting.Storage.Disk.Of(_services),
             FindEpochStorage = map => RegistryStorage.Create(_services, $"epoch of a map 1\n{(map.Scope == MessageScope.Application ? application : "")}\n{map.Name}", _name),
         };
         RegistryView? registry = _services.GetKeyedService<RegistryView>(_name) is { IsUsed: true } used ? used : null;

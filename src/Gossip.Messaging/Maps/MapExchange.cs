@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Hosting;
+using Gossip.Hosting.Storage;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Saving;
 using Gossip.Messaging.Silence;
@@ -45,6 +46,9 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
 
     /// <summary>Called with each new map, whose load has begun. Decides when that is over.</summary>
     public Action<MapReplica> Opened { get; init; } = replica => replica.IsLoaded = true;
+
+    /// <inheritdoc cref="MessengerOptions.Disk"/>
+    public Disk Disk { get; init; } = Disk.Local;
 
     /// <inheritdoc cref="MessengerOptions.UsesFiles"/>
     public bool UsesFiles { get; init; } = true;
@@ -241,8 +245,8 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         options = options.Copy();
         options.File = UsesFiles ? options.File : null;
         var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set }, quorum);
-        MapSaver? saver = replica.IsSavedTogether ? new MapSaver(replica, timeProvider, new SaveLog(diagnostics.Logger, replica), FindEpochStorage?.Invoke(replica)) : null;
-        MapFile? file = saver is null && options.File is { } path ? Load(replica, new MapFile(path, name, _clock, options.FileKeyring)) : null;
+        MapSaver? saver = replica.IsSavedTogether ? new MapSaver(replica, Disk, timeProvider, new SaveLog(diagnostics.Logger, replica), FindEpochStorage?.Invoke(replica)) : null;
+        MapFile? file = saver is null && options.File is { } path ? Load(replica, new MapFile(Disk, path, name, _clock, options.FileKeyring)) : null;
         var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file, saver);
         quorum?.Open();
         _mapsByName[name] = entry;

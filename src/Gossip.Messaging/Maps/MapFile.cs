@@ -1,3 +1,4 @@
+using Gossip.Hosting.Storage;
 using Gossip.Security;
 using Gossip.Wire;
 
@@ -13,7 +14,7 @@ internal sealed record MapImage(long Forgotten, ulong Hash, IReadOnlyList<MapEnt
 /// The file of a map. A save writes a second file, flushes it to the disk and renames it, so the file is complete even if the machine stops during a
 /// save. Reads and writes block for as long as the disk takes.
 /// </summary>
-internal sealed class MapFile(string path, string map, MapClock clock, Keyring? keys = null)
+internal sealed class MapFile(Disk disk, string path, string map, MapClock clock, Keyring? keys = null)
 {
     /// <summary>The age at which the second file of a save that never ended is deleted. No save takes this long.</summary>
     private static readonly TimeSpan s_abandoned = TimeSpan.FromHours(1);
@@ -36,10 +37,12 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
 
     /// <summary>Renames a file that cannot be used.</summary>
     /// <returns>Sentences that say so.</returns>
-    public static string SetAside(string path, string reason, bool isEncrypted)
+    public static string SetAside(Disk disk, string path, string reason, bool isEncrypted)
     {
-        string aside = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? $"{path}.corrupt" : $"{path}.{number}.corrupt").First(name => !File.Exists(name));
-        File.Move(path, aside);
+        HashSet<string> taken = [.. disk.List(Path.GetDirectoryName(path)!, "*.corrupt").Select(file => file.Path)];
+        string aside = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? $"{path}.corrupt" : $"{path}.{number}.corrupt")
+            .First(name => !taken.Contains(name));
+        disk.Move(path, aside);
         string cure = isEncrypted ? " To use the file with the right key, stop all instances and give it its former name." : "";
         return $"'{path}' was set aside as '{aside}': {reason}{cure}";
     }
@@ -48,14 +51,23 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
     /// <exception cref="InvalidDataException">The content is damaged, or of another map. The file was set aside.</exception>
     public MapImage? Read()
     {
-        if (new FileInfo(_path) is not { Exists: true, LastWriteTimeUtc: var written } || written == _read)
+        if (!disk.Exists(_path))
         {
             return null;
         }
 
         try
         {
-            MapImage image = Format.Read(File.ReadAllBytes(_path));
+            using Stream file = disk.Open(_path, FileUse.Read);
+            DateTime written = disk.GetWriteTime(file);
+            if (written == _read)
+            {
+                return null;
+            }
+
+            byte[] bytes = new byte[file.Length];
+            file.ReadExactly(bytes);
+            MapImage image = Format.Read(bytes);
             (_saved, _read) = (image.Hash, written);
             return image;
         }
@@ -65,7 +77,7 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
-            throw new InvalidDataException(SetAside(_path, exception.Message, isEncrypted: keys is not null), exception);
+            throw new InvalidDataException(SetAside(disk, _path, exception.Message, isEncrypted: keys is not null), exception);
         }
     }
 
@@ -87,7 +99,7 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
             _isExpected = false;
             if (_read != default)
             {
-                File.Delete(_path);
+                disk.Delete(_path);
                 (_saved, _read) = (0, default);
             }
         }
@@ -105,37 +117,21 @@ internal sealed class MapFile(string path, string map, MapClock clock, Keyring? 
         MapImage image = replica.Save();
         // Instances that share a folder often stop together. Each then writes its own second file, and the last to finish replaces the others.
         string written = replica.Options.SaveOnlyAtStop ? $"{_path}.{replica.Self:x16}.new" : _path + ".new";
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None };
-        if (replica.Options.SaveOnlyAtStop && keys is null && !OperatingSystem.IsWindows())
+        disk.Replace(_path, written, isPrivate: replica.Options.SaveOnlyAtStop && keys is null, file =>
         {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        var file = new FileStream(written, options);
-        try
-        {
-            using (file)
-            {
-                DeleteAbandoned(before: File.GetLastWriteTimeUtc(file.SafeFileHandle) - s_abandoned);
-                Format.Write(file, image, goesOn: () => true);
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(written, _path, overwrite: true);
-            _saved = image.Hash;
-        }
-        finally
-        {
-            File.Delete(written);
-        }
+            DeleteAbandoned(before: disk.GetWriteTime(file) - s_abandoned);
+            Format.Write(file, image, goesOn: () => true);
+            return true;
+        });
+        _saved = image.Hash;
     }
 
     private void DeleteAbandoned(DateTime before)
     {
         string pattern = $"{Path.GetFileName(_path)}.{new string('?', 16)}.new";
-        foreach (FileInfo second in new FileInfo(_path).Directory!.EnumerateFiles(pattern, new EnumerationOptions()).Where(second => second.LastWriteTimeUtc < before))
+        foreach (ListedFile second in disk.List(Path.GetDirectoryName(_path)!, pattern).Where(second => second.Written < before))
         {
-            second.Delete();
+            disk.Delete(second.Path);
         }
     }
 }

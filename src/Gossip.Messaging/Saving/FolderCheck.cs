@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Saving;
@@ -33,7 +34,7 @@ internal sealed class FolderCheck(MapReplica replica, SaveFolder folder)
     }
 
     private string? FindLackOfRoom(long bytes) =>
-        !folder.Directory.StartsWith(@"\\", StringComparison.Ordinal) && new DriveInfo(folder.Directory) is { TotalSize: > 0, AvailableFreeSpace: var free } && free < bytes
+        folder.Disk.GetFreeSpace(folder.Directory) is { } free && free < bytes
             ? string.Create(CultureInfo.InvariantCulture, $"They take {bytes / Megabyte:0.0#} MB, and {folder.Directory} has {free / Megabyte:0.0#} MB free. Make room there.")
             : null;
 
@@ -61,15 +62,15 @@ internal sealed class FolderCheck(MapReplica replica, SaveFolder folder)
         byte[] bytes = RandomNumberGenerator.GetBytes(length); // a file system may compress
         try
         {
-            using FileStream file = SaveFolder.Create(folder.Trial, isPrivate: false);
+            using Stream file = folder.Disk.Open(folder.Trial, FileUse.Create);
             long began = replica.Clock.Age;
             file.Write(bytes);
-            file.Flush(flushToDisk: true);
+            folder.Disk.Flush(file);
             return (began, length, TimeSpan.FromTicks(replica.Clock.Age - began));
         }
         finally
         {
-            SaveFolder.Delete(folder.Trial);
+            folder.Disk.Delete(folder.Trial);
         }
     }
 }

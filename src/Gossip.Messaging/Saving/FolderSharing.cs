@@ -1,4 +1,5 @@
 using System.Globalization;
+using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Saving;
@@ -12,7 +13,7 @@ internal sealed class FolderSharing(MapReplica replica, SaveFolder folder)
     private const string Ending = "folder";
 
     /// <summary>Says that the folders are separate, and what to do; <see langword="null"/> if that has never been seen.</summary>
-    public string? Warning => !File.Exists(Mark) ? null
+    public string? Warning => !folder.Disk.Exists(Mark) ? null
         : "The instances save to separate folders and have no registry, so an old save can undo removals, such as logouts. Set Gossip:Registry and a key. "
             + $"Or give all one folder. If they have one by now, delete {Mark}.";
 
@@ -31,7 +32,7 @@ internal sealed class FolderSharing(MapReplica replica, SaveFolder folder)
         foreach ((SavePartner other, ulong id) in replica.Saving(state =>
             state.Others.FindAll(other => other is { IsFolderCompared: false, Said.Folder: not 0 }).ConvertAll(other => (other, other.Said.Folder))))
         {
-            if (!SaveFolder.Exists(PathOf(id)))
+            if (!folder.Disk.Exists(PathOf(id)))
             {
                 Create(Mark);
             }
@@ -43,11 +44,11 @@ internal sealed class FolderSharing(MapReplica replica, SaveFolder folder)
     private static ulong IdOf(string path) =>
         ulong.TryParse(Path.GetExtension(Path.GetFileNameWithoutExtension(path)).TrimStart('.'), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong id) ? id : 0;
 
-    private static void Create(string path)
+    private void Create(string path)
     {
-        if (!SaveFolder.Exists(path))
+        if (!folder.Disk.Exists(path))
         {
-            SaveFolder.Create(path, isPrivate: false).Dispose();
+            folder.Disk.Open(path, FileUse.Create).Dispose();
         }
     }
 

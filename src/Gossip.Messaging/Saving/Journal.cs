@@ -9,7 +9,7 @@ namespace Gossip.Messaging.Saving;
 /// The file to which one instance appends each change while all instances stop. It begins with its format, its valid length and its epoch. A record that
 /// a kill has cut short is left out, and any other damage is noticed. Each record has its hash, its length and its entries.
 /// </summary>
-internal sealed class Journal(string path, MapClock clock, Keyring? keys)
+internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? keys)
 {
     private const int RecordLength = 1 << 20;
 
@@ -22,19 +22,19 @@ internal sealed class Journal(string path, MapClock clock, Keyring? keys)
 
     /// <summary>Returns which of the <see cref="Epochs"/> a file has; 0 if none.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
-    public static long EpochOf(string path)
+    public static long EpochOf(Disk disk, string path)
     {
-        using FileStream file = SaveFolder.Open(path);
-        return ReadHead(file).Epoch;
+        using Stream file = disk.Open(path, FileUse.Read);
+        return ReadHead(file, path).Epoch;
     }
 
     /// <summary>Adds the changes of a file to those of others.</summary>
     /// <exception cref="InvalidDataException">The file is damaged. The message ends a sentence.</exception>
-    public static void Read(string path, MapClock clock, Keyring? keys, MapChanges changes)
+    public static void Read(Disk disk, string path, MapClock clock, Keyring? keys, MapChanges changes)
     {
         // Its instance may still append. The valid length is read first, and all that it covers was written before it.
-        using FileStream file = SaveFolder.Open(path);
-        byte[] bytes = new byte[ReadHead(file).Length - file.Position];
+        using Stream file = disk.Open(path, FileUse.Read);
+        byte[] bytes = new byte[ReadHead(file, path).Length - file.Position];
         file.ReadExactly(bytes);
         Func<long, long> toOwnAge = MapFormat.ToOwnAge(clock);
         for (var records = new MapReader(bytes); !records.IsAtEnd;)
@@ -42,7 +42,7 @@ internal sealed class Journal(string path, MapClock clock, Keyring? keys)
             (ulong hash, int count) = (records.ReadUInt64(), records.ReadCount(size: 1));
             ReadOnlySpan<byte> record = records.Rest[..count];
             records = new MapReader(records.Rest[count..]);
-            Require(XxHash3.HashToUInt64(record) == hash, file);
+            Require(XxHash3.HashToUInt64(record) == hash, path);
             for (var entries = new MapReader(keys is null ? record : Seal.Open(record, keys, Path.GetFileName(path)).Content.Span); !entries.IsAtEnd;)
             {
                 changes.Merge(entries.ReadEntry(out MapOffer kind, toOwnAge), kind);
@@ -52,7 +52,7 @@ internal sealed class Journal(string path, MapClock clock, Keyring? keys)
 
     public void Create(long epoch)
     {
-        SaveFolder.Create(path, isPrivate: keys is null).Dispose();
+        disk.Open(path, keys is null ? FileUse.CreatePrivate : FileUse.Create).Dispose();
         Append([], epoch);
     }
 
@@ -61,7 +61,7 @@ internal sealed class Journal(string path, MapClock clock, Keyring? keys)
     public void Append(MapChanges changes, long epoch)
     {
         // On a network share, a file that stays open cannot be deleted by others.
-        using FileStream file = SaveFolder.Open(path, FileAccess.Write);
+        using Stream file = disk.Open(path, FileUse.Change);
         var entries = new MapWriter();
         file.Position = Length;
         foreach (((string _, MapOffer kind), MapEntry entry) in changes)
@@ -78,12 +78,12 @@ internal sealed class Journal(string path, MapClock clock, Keyring? keys)
         head.Write(epoch);
         file.Position = 0;
         file.Write(head.Written.Span);
-        file.Flush(flushToDisk: true);
+        disk.Flush(file);
         Length = end;
     }
 
     /// <summary>Moves on to the first record.</summary>
-    private static (long Length, long Epoch) ReadHead(FileStream file)
+    private static (long Length, long Epoch) ReadHead(Stream file, string path)
     {
         byte[] head = new byte[Format.Length + (2 * sizeof(long))];
         int read = file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
@@ -91,14 +91,14 @@ internal sealed class Journal(string path, MapClock clock, Keyring? keys)
         var numbers = new MapReader(head.AsSpan(Format.Length));
         (long length, long epoch) = (numbers.ReadInt64(), hasEpoch ? numbers.ReadInt64() : 0);
         file.Position = head.Length - numbers.Rest.Length;
-        Require((hasEpoch || head.AsSpan().StartsWith(FormatWithoutEpoch)) && read >= file.Position && epoch is >= 0 and < long.MaxValue / 2, file);
-        Require(length >= file.Position && length <= Math.Min(file.Length, Array.MaxLength), file);
+        Require((hasEpoch || head.AsSpan().StartsWith(FormatWithoutEpoch)) && read >= file.Position && epoch is >= 0 and < long.MaxValue / 2, path);
+        Require(length >= file.Position && length <= Math.Min(file.Length, Array.MaxLength), path);
         return (length, epoch);
     }
 
-    private static void Require(bool isValid, FileStream file) => _ = isValid ? 0 : throw new InvalidDataException($"its journal '{file.Name}' is damaged.");
+    private static void Require(bool isValid, string path) => _ = isValid ? 0 : throw new InvalidDataException($"its journal '{path}' is damaged.");
 
-    private void WriteRecord(FileStream file, MapWriter entries, int least)
+    private void WriteRecord(Stream file, MapWriter entries, int least)
     {
         if (entries.Length < least)
         {

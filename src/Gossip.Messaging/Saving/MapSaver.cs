@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Hosting;
+using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
 using Gossip.Scheduling;
 
@@ -48,9 +49,9 @@ internal sealed class MapSaver
     private volatile bool _isFinished;
 
     /// <summary>Loads the save that is there. Without links yet, its entries are not sent to instances that load it too.</summary>
-    public MapSaver(MapReplica replica, TimeProvider time, SaveLog log, RegistryStorage? registry)
+    public MapSaver(MapReplica replica, Disk disk, TimeProvider time, SaveLog log, RegistryStorage? registry)
     {
-        (_replica, _time, _log, _folder) = (replica, time, log, new SaveFolder(replica));
+        (_replica, _time, _log, _folder) = (replica, time, log, new SaveFolder(replica, disk));
         _sharing = registry is null ? new FolderSharing(replica, _folder) : null;
 
         // All instances see the registry's own folder, so an old save never stays there.
@@ -69,7 +70,7 @@ internal sealed class MapSaver
     /// <summary>Asks the registry about a save that waits for it, and loads that before there are links. Only before the loops run.</summary>
     public async Task LoadEarlyAsync(CancellationToken cancellationToken)
     {
-        if (_recorder is not null && File.Exists(_folder.Snapshot) && await _recorder.TryUpdateAsync(cancellationToken))
+        if (_recorder is not null && _folder.GroupOf(_folder.Snapshot) is not [] && await _recorder.TryUpdateAsync(cancellationToken))
         {
             _loader.TryLoad();
         }
@@ -85,7 +86,7 @@ internal sealed class MapSaver
         {
             while (!_isFinished)
             {
-                Step();
+                await _folder.Disk.RunAsync(Step);
                 _changes.Announce();
                 timer.Change(_replica.Saving(state => state is { Stage: SaveStage.Running, MustLook: false }) ? LookInterval : MapExchange.TickInterval, Timeout.InfiniteTimeSpan);
                 await _due.WaitAsync(cancellationToken);
@@ -107,9 +108,16 @@ internal sealed class MapSaver
             await _time.DelayAsync(LookInterval, cancellationToken);
             if (_replica.Saving(state => state.Stage == SaveStage.Running))
             {
-                (unfit, separate) = (LogIfNew(check.Run(), unfit), LogIfNew(_sharing?.Warning, separate));
+                (unfit, separate) = (LogIfNew(await _folder.Disk.RunAsync(check.Run), unfit), LogIfNew(FindSeparate(), separate));
                 _replica.SaveWarning = unfit ?? separate;
             }
+        }
+
+        string? FindSeparate()
+        {
+            string? warning = separate;
+            _log.Try(() => warning = _sharing?.Warning);
+            return warning;
         }
 
         string? LogIfNew(string? warning, string? former)
@@ -161,7 +169,7 @@ internal sealed class MapSaver
         bool IsDone() => _isFinished || _replica.Saving(state => state is { HasSuccessor: true, Journal: 0 });
     }
 
-    private void Step()
+    private bool Step()
     {
         bool isFinishing = _isFinishing;
         _log.Try(() => _sharing?.Compare());
@@ -193,6 +201,8 @@ internal sealed class MapSaver
                 _due.Set();
             }
         }
+
+        return true;
     }
 
     private void FindJournalsOfOthers()
@@ -203,7 +213,7 @@ internal sealed class MapSaver
             Place(_folder.HasAll(id));
             if (_replica.Saving(state => state.IsInTheWay(other)))
             {
-                SaveFolder.Delete(_folder.JournalOf(id));
+                _folder.Disk.Delete(_folder.JournalOf(id));
                 Place(isHere: false);
             }
 
@@ -250,7 +260,7 @@ internal sealed class MapSaver
             state.Group,
             state.HasSuccessor || (state.Group is not [] && state.Others.Exists(other => other.SharesFolder && !state.Group.Contains(other.Said.Journal))),
             state is { IsSaved: false, Group: [var writer, ..] } && state.Others.Exists(other => other.Said.Journal == writer && other.Peer.Connection is null)));
-        if (isAbandoned && SaveFolder.GroupOf(_folder.Snapshot).SequenceEqual(group))
+        if (isAbandoned && _folder.GroupOf(_folder.Snapshot).SequenceEqual(group))
         {
             isAbandoned = false;
             _replica.ChangeSaving(state => state.IsSaved = true);
@@ -262,7 +272,7 @@ internal sealed class MapSaver
     private void OpenJournal()
     {
         _attempt = (_attempt.Id + 1, _replica.Clock.Age);
-        _journal = new Journal(_folder.JournalOf(_attempt.Id), _replica.Clock, _replica.Options.FileKeyring);
+        _journal = new Journal(_folder.Disk, _folder.JournalOf(_attempt.Id), _replica.Clock, _replica.Options.FileKeyring);
         _journal.Create(_replica.Saving(state => state.Epochs.Written = state.Epochs.ToWrite));
         _replica.ChangeSaving(state => state.SetJournal(_attempt.Id));
     }
@@ -288,8 +298,8 @@ internal sealed class MapSaver
             _log.Try(() => _folder.WriteNote("All instances were stopping, and were killed before the save was finished. Give them more time to stop, or a faster folder."));
         }
 
-        Task<bool> writing = _snapshot = Task.Factory.StartNew(
-            () => _folder.WriteSnapshot(_replica.Save(), group, () => Interlocked.Increment(ref _progress)), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Current);
+        Task<bool> writing = _snapshot = _folder.Disk.RunAsync(
+            () => _folder.WriteSnapshot(_replica.Save(), group, () => Interlocked.Increment(ref _progress)), isLong: true);
         writing.GetAwaiter().OnCompleted(_due.Set);
     }
 
@@ -362,7 +372,7 @@ internal sealed class MapSaver
     {
         if (_journal is not null)
         {
-            SaveFolder.Delete(_folder.JournalOf(_attempt.Id));
+            _folder.Disk.Delete(_folder.JournalOf(_attempt.Id));
             (_journal, _unwritten) = (null, null);
             _replica.ChangeSaving(state => state.SetJournal(0));
         }

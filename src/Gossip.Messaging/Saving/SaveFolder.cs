@@ -1,4 +1,5 @@
 using System.Text;
+using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
 using Gossip.Wire;
 
@@ -8,10 +9,8 @@ namespace Gossip.Messaging.Saving;
 /// The files of a save: a snapshot, and the journals that it names. The save is whole while all of them exist, so deleting a journal withdraws it, even on a
 /// full disk or before the snapshot is finished. Beside them is a note, which tells the next start why there is no save. Calls block.
 /// </summary>
-internal sealed class SaveFolder(MapReplica replica)
+internal sealed class SaveFolder(MapReplica replica, Disk disk)
 {
-    private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
-
     /// <summary>In bytes. Enough for the group of as many instances as a node has links.</summary>
     private const int LongestHead = 16 << 10;
 
@@ -20,6 +19,8 @@ internal sealed class SaveFolder(MapReplica replica)
 
     /// <summary>In bytes. A snapshot is flushed in steps, so that a slow disk can be told from one that hangs.</summary>
     private const int FlushLength = 16 << 20;
+
+    public Disk Disk => disk;
 
     public string Snapshot { get; } = Path.GetFullPath(replica.Options.File!);
 
@@ -39,33 +40,9 @@ internal sealed class SaveFolder(MapReplica replica)
 
     private string Note => $"{Snapshot}.note";
 
-    public static FileStream Open(string path, FileAccess access = FileAccess.Read) => new(path, FileMode.Open, access, Shared, bufferSize: 0);
-
-    public static FileStream Create(string path, bool isPrivate)
-    {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = Shared, BufferSize = 0 };
-        if (isPrivate && !OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        return new FileStream(path, options);
-    }
-
-    /// <summary>Unlike <see cref="File.Exists"/>, throws if the folder cannot tell.</summary>
-    public static bool Exists(string path) => (int)new FileInfo(path).Attributes != -1;
-
-    public static void Delete(string path)
-    {
-        if (Exists(path))
-        {
-            File.Delete(path);
-        }
-    }
-
     /// <summary>Reads the journals that a snapshot needs, and moves on to its entries. The file of an earlier release needs none.</summary>
     /// <exception cref="WireException">The file is damaged.</exception>
-    public static ulong[] ReadGroup(FileStream file)
+    public static ulong[] ReadGroup(Stream file)
     {
         byte[] head = new byte[Math.Min(file.Length, LongestHead)];
         file.ReadExactly(head);
@@ -82,11 +59,11 @@ internal sealed class SaveFolder(MapReplica replica)
     }
 
     /// <summary>Like <see cref="ReadGroup"/>. A file that is missing or does not open needs no journals.</summary>
-    public static ulong[] GroupOf(string path)
+    public ulong[] GroupOf(string path)
     {
         try
         {
-            using FileStream file = Open(path);
+            using Stream file = disk.Open(path, FileUse.Read);
             return ReadGroup(file);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or WireException)
@@ -97,7 +74,7 @@ internal sealed class SaveFolder(MapReplica replica)
 
     public string JournalOf(ulong id) => $"{Snapshot}.{id:x16}.journal";
 
-    public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(Exists);
+    public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(disk.Exists);
 
     /// <summary>The encryption covers the group too.</summary>
     public MapFormat FormatOf(string path, ulong[] group) =>
@@ -110,47 +87,40 @@ internal sealed class SaveFolder(MapReplica replica)
     /// <returns>Whether it is in its place.</returns>
     public bool WriteSnapshot(MapImage image, ulong[] group, Action advanced)
     {
-        try
+        if (!HasAll(GroupOf(Snapshot)))
         {
-            if (!HasAll(GroupOf(Snapshot)))
-            {
-                Delete(Snapshot); // it only takes room
-            }
+            disk.Delete(Snapshot); // it only takes room
+        }
 
-            using (FileStream file = Create(Draft, isPrivate: replica.Options.FileKeyring is null))
+        return disk.Replace(Snapshot, Draft, isPrivate: replica.Options.FileKeyring is null, file =>
+        {
+            var head = new MapWriter();
+            head.Write(Format);
+            SaveStatus.WriteGroup(head, group);
+            file.Write(head.Written.Span);
+            long flushed = 0;
+            FormatOf(Snapshot, group).Write(file, image, goesOn: () =>
             {
-                var head = new MapWriter();
-                head.Write(Format);
-                SaveStatus.WriteGroup(head, group);
-                file.Write(head.Written.Span);
-                long flushed = 0;
-                FormatOf(Snapshot, group).Write(file, image, goesOn: () =>
+                advanced();
+                if (file.Position - flushed >= FlushLength)
                 {
-                    advanced();
-                    if (file.Position - flushed >= FlushLength)
-                    {
-                        flushed = file.Position;
-                        file.Flush(flushToDisk: true);
-                    }
+                    flushed = file.Position;
+                    disk.Flush(file);
+                }
 
-                    return HasAll(group[0]);
-                });
-                file.Flush(flushToDisk: true);
-            }
+                return HasAll(group[0]);
+            });
 
+            // Flushing takes long, so the last check comes after it.
+            disk.Flush(file);
             if (!HasAll(group))
             {
                 return false;
             }
 
-            Array.ForEach(Sources[..^1], Delete);
-            File.Move(Draft, Snapshot, overwrite: true);
+            Array.ForEach(Sources[..^1], disk.Delete);
             return true;
-        }
-        finally
-        {
-            Delete(Draft);
-        }
+        });
     }
 
     /// <summary>Lists the files whose names have an id and then this ending.</summary>
@@ -166,12 +136,12 @@ internal sealed class SaveFolder(MapReplica replica)
     /// <summary>Returns the note, which is a sentence for people; <see langword="null"/> if there is none.</summary>
     public string? ReadNote()
     {
-        if (!Exists(Note))
+        if (!disk.Exists(Note))
         {
             return null;
         }
 
-        using FileStream file = Open(Note);
+        using Stream file = disk.Open(Note, FileUse.Read);
         byte[] bytes = new byte[NoteLength];
         return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, NoteLength, throwOnEndOfStream: false)).ReplaceLineEndings(" ").Trim();
     }
@@ -181,16 +151,16 @@ internal sealed class SaveFolder(MapReplica replica)
     {
         if (text is null)
         {
-            Delete(Note);
+            disk.Delete(Note);
         }
         else if (text != ReadNote())
         {
-            using var file = new FileStream(Note, FileMode.OpenOrCreate, FileAccess.Write, Shared, bufferSize: 0);
+            using Stream file = disk.Open(Note, FileUse.ChangeOrCreate);
             file.Write(Encoding.UTF8.GetBytes(text.PadRight(NoteLength)), 0, NoteLength);
         }
     }
 
-    private static string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && Exists(folder)
-        ? System.IO.Directory.GetFiles(folder, $"{Path.GetFileName(path)}.{ending}", new EnumerationOptions { AttributesToSkip = 0 })
+    private string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && disk.Exists(folder)
+        ? [.. disk.List(folder, $"{Path.GetFileName(path)}.{ending}").Select(file => file.Path)]
         : [];
 }

@@ -1,3 +1,4 @@
+using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Silence;
 using Gossip.Wire;
@@ -48,7 +49,7 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
         string? obstacle = null;
         _awaited = mustLook ? _awaited : default;
         (bool knowsOldest, bool isUnread) = replica.Saving(state => (state.Epochs.Oldest is not null, state.Epochs.IsUnread));
-        if (journal == 0 || !SaveFolder.GroupOf(folder.Snapshot).Contains(journal))
+        if (journal == 0 || !folder.GroupOf(folder.Snapshot).Contains(journal))
         {
             // Unless another instance has the entries, a file that cannot be read is worth waiting for.
             if (!TryLoad() && isNew && !hasWitness && began - _failingSince < Contact.Patience)
@@ -87,11 +88,11 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
     /// <summary>Deletes the save, and one that is under way.</summary>
     public void Clear(bool evenWithoutSnapshot)
     {
-        if (evenWithoutSnapshot || folder.Sources.Any(SaveFolder.Exists))
+        if (evenWithoutSnapshot || folder.Sources.Any(folder.Disk.Exists))
         {
             // The snapshot goes first, or an instance that starts would take it for withdrawn.
-            Array.ForEach(folder.Sources, SaveFolder.Delete);
-            Array.ForEach(folder.FindLeftOvers(), path => log.Try(() => SaveFolder.Delete(path)));
+            Array.ForEach(folder.Sources, folder.Disk.Delete);
+            Array.ForEach(folder.FindLeftOvers(), path => log.Try(() => folder.Disk.Delete(path)));
         }
     }
 
@@ -133,15 +134,15 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
     {
         try
         {
-            if (SaveFolder.Exists(path))
+            if (folder.Disk.Exists(path))
             {
-                using FileStream file = SaveFolder.Open(path);
+                using Stream file = folder.Disk.Open(path, FileUse.Read);
                 Load(path, file);
             }
         }
         catch (FileNotFoundException)
         {
-            _wasWithdrawn = SaveFolder.Exists(path); // otherwise another instance has just taken it over
+            _wasWithdrawn = folder.Disk.Exists(path); // otherwise another instance has just taken it over
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
@@ -149,17 +150,17 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
         }
     }
 
-    private void Load(string path, FileStream file)
+    private void Load(string path, Stream file)
     {
         ulong[] group = SaveFolder.ReadGroup(file);
-        (DateTime, long) version = (File.GetLastWriteTimeUtc(file.SafeFileHandle), file.Length);
+        (DateTime, long) version = (folder.Disk.GetWriteTime(file), file.Length);
         if (group is [] && !replica.Saving(state => state.MustLook))
         {
             return; // an earlier release also saves while others serve
         }
 
         bool isChecked = group is not [] && replica.Saving(state => state.Epochs.AreUsed);
-        long epoch = isChecked ? group.Select(folder.JournalOf).Max(Journal.EpochOf) : 0;
+        long epoch = isChecked ? group.Select(folder.JournalOf).Max(journal => Journal.EpochOf(folder.Disk, journal)) : 0;
         long? oldest = epoch == 0 ? 0 : replica.Saving(state => state.Epochs.Oldest);
         _isOutdated = epoch < oldest;
         if (_isOutdated || oldest is null)
@@ -183,7 +184,7 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
 
         // Journals grow for as long as their instances run, so they are read each time.
         MapChanges changes = [];
-        Array.ForEach(group, id => Journal.Read(folder.JournalOf(id), replica.Clock, replica.Options.FileKeyring, changes));
+        Array.ForEach(group, id => Journal.Read(folder.Disk, folder.JournalOf(id), replica.Clock, replica.Options.FileKeyring, changes));
         replica.Load(image, changes);
         if (image is not null)
         {
@@ -202,13 +203,13 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
 
     private void SetAside(string path, string reason)
     {
-        log.Maps.FileNotRead(replica.Name, MapFile.SetAside(path, reason, isEncrypted: replica.Options.FileKeyring is not null));
+        log.Maps.FileNotRead(replica.Name, MapFile.SetAside(folder.Disk, path, reason, isEncrypted: replica.Options.FileKeyring is not null));
         _isExplained = true;
     }
 
     private void ReportLoss()
     {
-        foreach (string unread in folder.Sources.Where(path => _failure is not null && SaveFolder.Exists(path)))
+        foreach (string unread in folder.Sources.Where(path => _failure is not null && folder.Disk.Exists(path)))
         {
             SetAside(unread, _failure!);
         }

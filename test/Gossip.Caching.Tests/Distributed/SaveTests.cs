@@ -233,7 +233,7 @@ internal sealed class SaveTests
 
         Array.ForEach(Directory.GetFiles(_folder, "*.journal"), File.Delete);
 
-        Assert.That(new CacheFile(Directory.GetFiles(_folder, "*.map").Single(), Keyring: null).HasFormerSave, Is.False);
+        Assert.That(new CacheFile(Hosting.Storage.Disk.Local, Directory.GetFiles(_folder, "*.map").Single(), Keyring: null).HasFormerSave, Is.False);
     }
 
     [Test]

@@ -458,7 +458,7 @@ public sealed class FolderRegistryTests
         File.WriteAllText(_folder, "");
     }
 
-    private FolderStore Store() => new(_folder, "shop");
+    private FolderStore Store() => new(Storage.Disk.Local, _folder, "shop");
 
     private Instance Build(string name, Action<GossipOptions>? configure = null) =>
         new(_hosts, name, gossip => gossip.Configure(configure ?? (_ => { })).ConfigureHosting(hosting => hosting.Registry = _folder));

@@ -1,0 +1,88 @@
+using Gossip.Hosting.Registry;
+
+namespace Gossip.Hosting.Storage;
+
+/// <summary>The file system of this machine, with the network shares that it has mounted.</summary>
+internal sealed class LocalDisk : Disk
+{
+    private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+
+    public override async Task<T> RunAsync<T>(Func<T> work, bool isLong = false) => isLong
+        ? await Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Current)
+        : work();
+
+    public override void CreateFolder(string folder, bool isPrivate = false)
+    {
+        if (isPrivate && !OperatingSystem.IsWindows())
+        {
+            Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+        else
+        {
+            Directory.CreateDirectory(folder);
+        }
+    }
+
+    public override IEnumerable<ListedFile> List(string folder, string pattern) =>
+        new DirectoryInfo(folder).EnumerateFiles(pattern, new EnumerationOptions { AttributesToSkip = 0, IgnoreInaccessible = false })
+            .Select(file => new ListedFile(file.FullName, LengthOf(file), file.LastWriteTimeUtc));
+
+    public override bool Exists(string path) => (int)new FileInfo(path).Attributes != -1;
+
+    public override Stream Open(string path, FileUse use)
+    {
+        if (use == FileUse.ReadUnlocked)
+        {
+            return new FileStream(UnlockedFile.OpenRead(path), FileAccess.Read, bufferSize: 0);
+        }
+
+        var options = new FileStreamOptions
+        {
+            Mode = use switch
+            {
+                FileUse.Read or FileUse.Change => FileMode.Open,
+                FileUse.ChangeOrCreate => FileMode.OpenOrCreate,
+                _ => FileMode.Create,
+            },
+            Access = use == FileUse.Read ? FileAccess.Read : FileAccess.Write,
+            Share = Shared,
+            BufferSize = 0,
+        };
+        if (use == FileUse.CreatePrivate && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new FileStream(path, options);
+    }
+
+    public override DateTime GetWriteTime(Stream file) => File.GetLastWriteTimeUtc(((FileStream)file).SafeFileHandle);
+
+    public override void Flush(Stream file) => ((FileStream)file).Flush(flushToDisk: true);
+
+    public override void Move(string path, string newPath) => File.Move(path, newPath, overwrite: true);
+
+    /// <summary>A folder that is missing or read-only is no fault, if it lacks the file.</summary>
+    public override void Delete(string path)
+    {
+        if (Exists(path))
+        {
+            File.Delete(path);
+        }
+    }
+
+    public override long? GetFreeSpace(string folder) =>
+        !folder.StartsWith(@"\\", StringComparison.Ordinal) && new DriveInfo(folder) is { TotalSize: > 0 } drive
+            ? drive.AvailableFreeSpace
+            : null;
+
+    private static long? LengthOf(FileInfo file)
+    {
+        if (!file.Exists)
+        {
+            return null;
+        }
+
+        return file.Attributes.HasFlag(FileAttributes.ReparsePoint) && file.LinkTarget is not null ? 0 : file.Length;
+    }
+}
