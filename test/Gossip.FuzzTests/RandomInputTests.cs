@@ -5,26 +5,27 @@ namespace Gossip.FuzzTests;
 
 /// <summary>
 /// The kept inputs, changed by chance, for targets that wait for sockets, which AFL takes for hangs. GOSSIP_FUZZ_SECONDS says for how long
-/// (a second otherwise), GOSSIP_FUZZ_SEED from which seed.
+/// to go on after the first inputs.
 /// </summary>
 public sealed class RandomInputTests
 {
-    [TestCase("tls-certificate")]
-    [TestCase("tls-bytes")]
-    [TestCase("tls-handshake")]
-    public void Every_promise_holds_for_randomly_changed_inputs(string name)
+    /// <summary>How many inputs each target gets at least, which takes about a second.</summary>
+    private static readonly Dictionary<string, int> FirstInputs = new() { ["tls-certificate"] = 2000, ["tls-bytes"] = 100, ["tls-handshake"] = 50 };
+
+    [Test]
+    public void Every_promise_holds_for_randomly_changed_inputs(
+        [Values("tls-certificate", "tls-bytes", "tls-handshake")] string name, [Seed] int seed)
     {
         FuzzTarget target = FuzzTargets.Named(name);
         byte[][] inputs = [.. target.Inputs()];
-        int seed = int.TryParse(Environment.GetEnvironmentVariable("GOSSIP_FUZZ_SEED"), out int given) ? given : Random.Shared.Next();
-        var duration = TimeSpan.FromSeconds(int.TryParse(Environment.GetEnvironmentVariable("GOSSIP_FUZZ_SECONDS"), out int seconds) ? seconds : 1);
+        var duration = TimeSpan.FromSeconds(int.TryParse(Environment.GetEnvironmentVariable("GOSSIP_FUZZ_SECONDS"), out int seconds) ? seconds : 0);
         var random = new Random(seed);
         long started = Stopwatch.GetTimestamp();
         int runs = 0;
         var unobserved = new ConcurrentBag<string>();
         void Note(object? sender, UnobservedTaskExceptionEventArgs failure) => unobserved.Add($"{failure.Exception}");
         TaskScheduler.UnobservedTaskException += Note;
-        for (; Stopwatch.GetElapsedTime(started) < duration; runs++)
+        for (; runs < FirstInputs[name] || Stopwatch.GetElapsedTime(started) < duration; runs++)
         {
             byte[] input = Changed(inputs[random.Next(inputs.Length)], inputs, random);
             Assert.That(() => target.Run(input), Throws.Nothing, $"seed {seed}: {Convert.ToBase64String(input)}");

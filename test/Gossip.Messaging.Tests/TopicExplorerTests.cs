@@ -21,8 +21,8 @@ public sealed class TopicExplorerTests
     public void No_message_is_repeated_reordered_or_missed_silently_in_many_runs() => ExploreMany(first: 1000);
 
     [Test]
-    [Category("Exhaustive")]
-    public void No_message_is_repeated_reordered_or_missed_silently_with_new_seeds() => ExploreMany(Environment.TickCount & 0xffffff);
+    [Explorer]
+    public void No_message_is_repeated_reordered_or_missed_silently_with_fresh_seeds() => Seeds.Explore(Explore);
 
     private static void ExploreMany(int first)
     {

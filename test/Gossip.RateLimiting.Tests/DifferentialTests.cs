@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Reflection;
 using System.Threading.RateLimiting;
 
@@ -29,10 +28,8 @@ public sealed class DifferentialTests
 
     [Test]
     [Category("Medium")]
-    public void Random_calls_have_the_same_results([Values] Limit kind, [Values] QueueProcessingOrder order, [Values] bool onTheOwner)
+    public void Random_calls_have_the_same_results([Values] Limit kind, [Values] QueueProcessingOrder order, [Values] bool onTheOwner, [Seed] int seed)
     {
-        int seed = Environment.GetEnvironmentVariable("GOSSIP_SEED") is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : Random.Shared.Next();
-        TestContext.Out.WriteLine($"Seed {seed}");
         var random = new Random(seed);
         using var instances = new VirtualInstances(onTheOwner ? 1 : 2, seed);
         for (int sequence = 0; sequence < Sequences; sequence++)

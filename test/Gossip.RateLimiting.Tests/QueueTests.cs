@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Threading.RateLimiting;
 
 namespace Gossip.RateLimiting.Tests;
@@ -13,12 +12,9 @@ public sealed class QueueTests : IDisposable
 
     public void Dispose() => _instances.Dispose();
 
-    /// <summary>The environment variable GOSSIP_SEED repeats a run.</summary>
     [Test]
-    public void A_client_that_obeys_retry_after_is_served([Values] Kind kind, [Values] QueueProcessingOrder order)
+    public void A_client_that_obeys_retry_after_is_served([Values] Kind kind, [Values] QueueProcessingOrder order, [Seed] int seed)
     {
-        int seed = Environment.GetEnvironmentVariable("GOSSIP_SEED") is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : Random.Shared.Next();
-        TestContext.Out.WriteLine($"Seed {seed}");
         var random = new Random(seed);
         for (int round = 0; round < 15; round++)
         {

@@ -4,6 +4,7 @@ using CsCheck;
 namespace Gossip.ServiceDiscovery.Tests;
 
 /// <summary>Published services are read back unchanged, and any other content does no harm.</summary>
+[Category(SeedAttribute.Category)]
 public sealed class ServiceRecordTests
 {
     private const string NameLetters = "abcdefghijklmnopqrstuvwxyz0123456789";
@@ -28,7 +29,7 @@ public sealed class ServiceRecordTests
         Encoding.ASCII.GetString(ServiceRecord.Write("role=web"u8, [new("orders", 8080)])), Is.EqualTo("role=web\0svc1;orders=http:8080"));
 
     [Test]
-    public void Written_records_read_back_unchanged() => Gen.Select(Gen.Byte.Array[0, 100], Endpoints.Array[0, 8]).Sample((application, endpoints) =>
+    public void Written_records_read_back_unchanged() => Gen.Select(Gen.Byte.Array[0, 100], Endpoints.Array[0, 8]).Seeded().Sample((application, endpoints) =>
     {
         byte[] metadata = ServiceRecord.Write(application, endpoints);
         return ServiceRecord.Read(metadata).ToHashSet().SetEquals(endpoints.Length == 0 ? ServiceRecord.Read(application) : endpoints)
@@ -36,19 +37,19 @@ public sealed class ServiceRecordTests
     });
 
     [Test]
-    public void A_record_is_replaced_and_not_added_to() => Gen.Select(Gen.Byte.Array[0, 50], Endpoints.Array[1, 4], Endpoints.Array[1, 4]).Sample(
+    public void A_record_is_replaced_and_not_added_to() => Gen.Select(Gen.Byte.Array[0, 50], Endpoints.Array[1, 4], Endpoints.Array[1, 4]).Seeded().Sample(
         (application, before, after) => ServiceRecord.Write(ServiceRecord.Write(application, before), after)
             .AsSpan().SequenceEqual(ServiceRecord.Write(application, after)));
 
     [Test]
-    public void Any_bytes_are_read_without_harm() => Gen.Byte.Array[0, ServiceRecord.MaximumLength].Sample(bytes =>
+    public void Any_bytes_are_read_without_harm() => Gen.Byte.Array[0, ServiceRecord.MaximumLength].Seeded().Sample(bytes =>
     {
         Array.ForEach([.. ServiceRecord.Read(bytes)], endpoint => Assert.That(endpoint.Port, Is.InRange(1, 65_535)));
         return ServiceRecord.ApplicationPart(bytes).Length <= bytes.Length;
     });
 
     [Test]
-    public void A_record_that_was_tampered_with_is_read_without_harm() => Gen.Select(Endpoints.Array[1, 6], Gen.Int[0, 511], Gen.Byte).Sample((endpoints, at, value) =>
+    public void A_record_that_was_tampered_with_is_read_without_harm() => Gen.Select(Endpoints.Array[1, 6], Gen.Int[0, 511], Gen.Byte).Seeded().Sample((endpoints, at, value) =>
     {
         byte[] metadata = ServiceRecord.Write([], endpoints);
         metadata[at % metadata.Length] = value;

@@ -15,6 +15,7 @@ namespace Gossip.ChaosTests.Attack;
 /// </code>
 /// </remarks>
 [NonParallelizable]
+[Category(SeedAttribute.Category)]
 internal sealed class AttackTests
 {
     /// <summary>Skips the test where processes cannot be looked at, or strangers have no addresses.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Gossip.Simulation.Network;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -15,11 +14,13 @@ public sealed class LongRunTests
     [Category("Long")]
     public void In_a_day_no_due_time_runs_twice_and_none_is_missed() => Run(TimeSpan.FromDays(1), seed: 2);
 
-    /// <summary>The environment variable GOSSIP_SEED repeats a run.</summary>
     [Test]
     [Category("Exhaustive")]
-    public void In_a_week_no_due_time_runs_twice_and_none_is_missed() => Run(
-        TimeSpan.FromDays(7), Environment.GetEnvironmentVariable("GOSSIP_SEED") is { } seed ? int.Parse(seed, CultureInfo.InvariantCulture) : Random.Shared.Next());
+    public void In_a_week_no_due_time_runs_twice_and_none_is_missed([Seed] int seed) => Run(TimeSpan.FromDays(7), seed);
+
+    [Test]
+    [Explorer]
+    public void Fresh_seeds_break_nothing() => Seeds.Explore(seed => Run(TimeSpan.FromHours(2), seed));
 
     private static void Run(TimeSpan duration, int seed)
     {

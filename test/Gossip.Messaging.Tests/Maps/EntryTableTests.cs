@@ -5,10 +5,8 @@ namespace Gossip.Messaging.Tests.Maps;
 public sealed class EntryTableTests
 {
     [Test]
-    public void A_table_holds_what_a_dictionary_holds_while_it_grows_and_shrinks()
+    public void A_table_holds_what_a_dictionary_holds_while_it_grows_and_shrinks([Seed] int seed)
     {
-        int seed = Environment.TickCount;
-        TestContext.Out.WriteLine($"Seed {seed}");
         var random = new Random(seed);
         var table = new EntryTable((ulong)random.NextInt64());
         Dictionary<string, MapEntry> expected = [];

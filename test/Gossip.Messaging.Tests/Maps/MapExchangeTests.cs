@@ -12,10 +12,8 @@ namespace Gossip.Messaging.Tests.Maps;
 public sealed class MapExchangeTests
 {
     [Test]
-    public void Malformed_messages_end_only_the_link()
+    public void Malformed_messages_end_only_the_link([Seed] int seed)
     {
-        int seed = Environment.TickCount;
-        TestContext.Out.WriteLine($"Seed {seed}");
         var random = new Random(seed);
         byte[][] messages = [.. RecordMessages()];
         Assert.That(messages.Select(message => message[0]).Distinct().Count(), Is.EqualTo(7), "all kinds of messages");
@@ -44,10 +42,8 @@ public sealed class MapExchangeTests
     }
 
     [Test]
-    public void Malformed_messages_about_expiry_and_leases_end_only_the_link()
+    public void Malformed_messages_about_expiry_and_leases_end_only_the_link([Seed] int seed)
     {
-        int seed = Environment.TickCount;
-        TestContext.Out.WriteLine($"Seed {seed}");
         var random = new Random(seed);
         var options = new ReplicatedMapOptions { ConfirmWrites = true, MaximumMemory = 1 << 20 };
         var network = new FakeNetwork { Abilities = Abilities.Expiry, Records = [] };

@@ -23,15 +23,8 @@ public sealed class MapExplorerTests
     }
 
     [Test]
-    [Category("Exhaustive")]
-    public void All_maps_are_equal_after_the_faults_stop_with_new_seeds()
-    {
-        int first = Environment.TickCount;
-        for (int seed = first; seed < first + 2000; seed++)
-        {
-            Explore(seed);
-        }
-    }
+    [Explorer]
+    public void All_maps_are_equal_after_the_faults_stop_with_fresh_seeds() => Seeds.Explore(Explore);
 
     [Test]
     public void The_last_write_of_each_key_survives_long_separations([Range(1, 20)] int seed) => ExploreSeparations(seed);

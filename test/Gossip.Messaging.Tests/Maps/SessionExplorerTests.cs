@@ -38,14 +38,14 @@ public sealed class SessionExplorerTests
 
     /// <summary>How many requests are refused depends on the faults that a seed draws, so only a series has a limit for that.</summary>
     [Test]
-    [Category("Long")]
-    public void No_visitor_reads_a_wrong_count_with_a_fresh_seed([ValueSource(nameof(Worlds))] SessionWorld world) =>
-        Explore(world, Number(FirstSeed) ?? Random.Shared.Next(1 << 24), runs: 1, limitsRefusals: false);
+    [Explorer]
+    public void No_visitor_reads_a_wrong_count_with_fresh_seeds() =>
+        Seeds.Explore(seed => Explore(Worlds[seed % Worlds.Length], seed, runs: 1, limitsRefusals: false));
 
     [Test]
     [Category("Exhaustive")]
     public void No_visitor_reads_a_wrong_count_in_many_runs([ValueSource(nameof(Worlds))] SessionWorld world) =>
-        Explore(world, Number(FirstSeed) ?? Environment.TickCount & 0xffffff, Number(Runs) ?? 1000);
+        Explore(world, Number(FirstSeed) ?? 1000, Number(Runs) ?? 1000);
 
     private static int? Number(string variable) => int.TryParse(Environment.GetEnvironmentVariable(variable), out int number) ? number : null;
 
@@ -63,7 +63,7 @@ public sealed class SessionExplorerTests
             }
             catch (Exception exception)
             {
-                failures.Add($"Seed {seed} ({FirstSeed}={seed} {Runs}=1 repeats it): {exception.Message}\n{run.Story}");
+                failures.Add($"{world}, seed {seed} ({FirstSeed}={seed} {Runs}=1 repeats it): {exception.Message}\n{run.Story}");
             }
 
             (served, refused) = (served + run.Served, refused + run.Refused);

@@ -20,10 +20,8 @@ public sealed class ShardMessageTests
     }
 
     [Test]
-    public void Damaged_messages_are_refused_or_read_within_bounds()
+    public void Damaged_messages_are_refused_or_read_within_bounds([Seed] int seed)
     {
-        int seed = Random.Shared.Next();
-        TestContext.Out.WriteLine($"seed {seed}");
         var random = new Random(seed);
         for (int i = 0; i < 20_000; i++)
         {

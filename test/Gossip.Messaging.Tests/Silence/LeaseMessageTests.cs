@@ -8,10 +8,8 @@ namespace Gossip.Messaging.Tests.Silence;
 public sealed class LeaseMessageTests
 {
     [Test]
-    public void Damaged_messages_about_leases_end_only_the_link()
+    public void Damaged_messages_about_leases_end_only_the_link([Seed] int seed)
     {
-        int seed = Random.Shared.Next();
-        TestContext.Out.WriteLine($"Seed {seed}");
         var random = new Random(seed);
         Leases leases = IdleLeases.Create(new FakeTimeProvider());
         var quorum = new Quorum(leases, "the test", MessageScope.Cluster, sharesData: false);

@@ -30,7 +30,7 @@ internal sealed class ShopTests
 
         await SayAsync(ada, "Hello Bob");
         await HearAsync(bob, "Ada: Hello Bob");
-        string price = $"{Random.Shared.Next(100, 900) / 100.0:0.00}";
+        string price = "4.75";
         await ada.EvaluateAsync($"(() => {{ const coffee = document.querySelector('[data-product=Coffee]'); coffee.value = '{price}'; coffee.onchange(); }})()");
         await bob.WaitUntilAsync($"document.querySelector('[data-product=Coffee]').value === '{price}'", Patience.Limit);
         await SayAsync(bob, "Hi Ada, I see the new price");

@@ -28,6 +28,18 @@ public sealed class ExplorerTests
         Explore(Enumerable.Range(ends[0], ends[^1] - ends[0] + 1));
     }
 
+    [Test]
+    [Explorer]
+    public void Fresh_seeds_break_nothing()
+    {
+        var explorer = new Explorer(SettingsOfTheEnvironment());
+        Seeds.Explore(seed =>
+        {
+            ExplorationOutcome outcome = explorer.Explore([seed], 1, _ => { }).Single();
+            Assert.That(outcome.Breach, Is.Null, () => explorer.Explain(outcome));
+        });
+    }
+
     private static void Explore(IEnumerable<int> seeds)
     {
         var explorer = new Explorer(SettingsOfTheEnvironment());

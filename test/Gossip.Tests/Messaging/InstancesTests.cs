@@ -42,10 +42,8 @@ public sealed class InstancesTests
 
     [Test]
     [Category("Medium")]
-    public void No_message_is_accepted_twice_when_many_overtake_each_other()
+    public void No_message_is_accepted_twice_when_many_overtake_each_other([Seed] int seed)
     {
-        int seed = Random.Shared.Next();
-        TestContext.Out.WriteLine($"seed {seed}");
         var random = new Random(seed);
         const int Window = 1024;
         var numbers = new AcceptedNumbers(Window);

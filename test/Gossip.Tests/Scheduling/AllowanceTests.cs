@@ -68,10 +68,8 @@ public sealed class AllowanceTests
     }
 
     [Test]
-    public async Task Concurrent_callers_that_may_cancel_neither_lose_nor_duplicate_anything()
+    public async Task Concurrent_callers_that_may_cancel_neither_lose_nor_duplicate_anything([Seed] int seed)
     {
-        int seed = Random.Shared.Next();
-        TestContext.Out.WriteLine($"seed {seed}");
         long inUse = 0, most = 0;
         var strand = new Strand();
 

@@ -8,10 +8,8 @@ namespace Gossip.Tests.Security;
 public sealed class CipherTests
 {
     [Test]
-    public void Valid_messages_open_and_tampered_ones_do_not_in_any_order()
+    public void Valid_messages_open_and_tampered_ones_do_not_in_any_order([Seed] int seed)
     {
-        int seed = Random.Shared.Next();
-        TestContext.Out.WriteLine($"seed {seed}");
         var random = new Random(seed);
         byte[] key = new byte[32], label = "orders"u8.ToArray();
         random.NextBytes(key);

@@ -4,6 +4,7 @@ using Gossip.Wire;
 
 namespace Gossip.Tests.Wire;
 
+[Category(SeedAttribute.Category)]
 public sealed class EncryptionLayerTests
 {
     private static IEnumerable<TestCaseData> Vectors => WireVectors.Cases(WireVectors.Encrypted);
@@ -72,7 +73,7 @@ public sealed class EncryptionLayerTests
     [Test]
     public void Any_message_of_any_length_opens_again_and_takes_the_stated_room() =>
         Gen.Select(Gen.Int[2, 4].Select(i => 8 * i), Gen.Byte[0, 1], Gen.Byte.Array[0, 300], Gen.Byte.Array[0, 255])
-            .Sample((keyLength, version, message, label) =>
+            .Seeded().Sample((keyLength, version, message, label) =>
             {
                 Keyring ring = Layers.Ring(keyLength);
                 byte[] payload = Seal(ring, version, message, label);

@@ -5,6 +5,7 @@ using Gossip.Wire;
 namespace Gossip.Tests.Wire;
 
 /// <summary>Packets with label and encryption around them, in both directions.</summary>
+[Category(SeedAttribute.Category)]
 public sealed class LayeredPacketTests
 {
     private static readonly byte[] Message = [(byte)MessageType.User, .. new byte[400]];
@@ -52,7 +53,7 @@ public sealed class LayeredPacketTests
     [Test]
     public void The_size_limit_holds_for_the_packet_with_all_its_layers() =>
         Gen.Select(Gen.Int[0, 3].Select(i => KeyLengths[i]), Gen.Byte[0, 1], Gen.Int[0, 255], Gen.Bool, Gen.Int[0, 1400], Gen.Int[1, 300])
-            .Sample((keyLength, version, labelLength, crc, limit, messageLength) =>
+            .Seeded().Sample((keyLength, version, labelLength, crc, limit, messageLength) =>
             {
                 string label = new('a', labelLength);
                 LayerSettings settings = keyLength == 0 ? Layers.Labelled(label) : Layers.Encrypted(Layers.Ring(keyLength), label, version);

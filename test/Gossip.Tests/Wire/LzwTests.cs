@@ -3,6 +3,7 @@ using Gossip.Wire;
 
 namespace Gossip.Tests.Wire;
 
+[Category(SeedAttribute.Category)]
 public sealed class LzwTests
 {
     private static readonly Gen<byte[]> Bytes = Gen.OneOf(
@@ -13,7 +14,7 @@ public sealed class LzwTests
     [Test]
     public void Compressed_bytes_inflate_to_the_original()
     {
-        Bytes.Sample(input => Inflate(Compress(input), input.Length).AsSpan().SequenceEqual(input), iter: 300);
+        Bytes.Seeded().Sample(input => Inflate(Compress(input), input.Length).AsSpan().SequenceEqual(input), iter: 300);
     }
 
     [Test]
@@ -33,12 +34,12 @@ public sealed class LzwTests
 
     [Test]
     public void The_length_of_a_result_is_known_before_it_is_inflated() =>
-        Bytes.Sample(input => Lzw.TryMeasure(Compress(input), input.Length, out int length) && length == input.Length, iter: 200);
+        Bytes.Seeded().Sample(input => Lzw.TryMeasure(Compress(input), input.Length, out int length) && length == input.Length, iter: 200);
 
     [Test]
     public void An_output_one_byte_too_small_is_refused()
     {
-        Bytes.Where(b => b.Length > 0).Sample(input =>
+        Bytes.Where(b => b.Length > 0).Seeded().Sample(input =>
         {
             byte[] compressed = Compress(input);
             return !Lzw.TryEncode(input, new byte[compressed.Length - 1], out _) &&

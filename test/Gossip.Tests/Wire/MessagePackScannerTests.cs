@@ -4,12 +4,13 @@ using MessagePack;
 
 namespace Gossip.Tests.Wire;
 
+[Category(SeedAttribute.Category)]
 public sealed class MessagePackScannerTests
 {
     /// <remarks>Lengths of 32 bits are left out: MessagePackReader takes an array of 2³¹ elements and more for an empty one.</remarks>
     [Test]
     public void The_end_is_found_where_MessagePack_finds_it() =>
-        Gen.Byte.Where(b => b is not (0xc6 or 0xc9 or 0xdb or 0xdd or 0xdf)).Array[1, 40].Sample(bytes =>
+        Gen.Byte.Where(b => b is not (0xc6 or 0xc9 or 0xdb or 0xdd or 0xdf)).Array[1, 40].Seeded().Sample(bytes =>
         {
             var scanner = new MessagePackScanner(bytes.Length);
             int? expected = LengthByMessagePack(bytes);

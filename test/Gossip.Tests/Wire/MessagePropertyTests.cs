@@ -4,6 +4,7 @@ using Gossip.Wire;
 
 namespace Gossip.Tests.Wire;
 
+[Category(SeedAttribute.Category)]
 public sealed class MessagePropertyTests
 {
     private static readonly Gen<string> Name = Gen.String[Gen.Char["abcäöü漢字-._0189"], 0, 150];
@@ -14,7 +15,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void A_ping_survives_a_round_trip() =>
-        Gen.Select(Gen.UInt, Name, Address, Gen.UShort, Name).Sample((number, node, address, port, source) =>
+        Gen.Select(Gen.UInt, Name, Address, Gen.UShort, Name).Seeded().Sample((number, node, address, port, source) =>
         {
             var output = new ArrayBufferWriter<byte>();
             PingMessage.Write(output, number, node, address, port, source);
@@ -25,7 +26,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void An_indirect_ping_survives_a_round_trip() =>
-        Gen.Select(Gen.UInt, Address, Gen.UShort, Name, Gen.Bool, Address, Name).Sample((number, target, port, node, nack, address, source) =>
+        Gen.Select(Gen.UInt, Address, Gen.UShort, Name, Gen.Bool, Address, Name).Seeded().Sample((number, target, port, node, nack, address, source) =>
         {
             var output = new ArrayBufferWriter<byte>();
             PingMessage.WriteIndirect(output, number, target, port, node, nack, address, port, source);
@@ -36,7 +37,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void An_ack_survives_a_round_trip() =>
-        Gen.Select(Gen.UInt, Bytes.Null()).Sample((number, payload) =>
+        Gen.Select(Gen.UInt, Bytes.Null()).Seeded().Sample((number, payload) =>
         {
             var output = new ArrayBufferWriter<byte>();
             AckMessage.Write(output, number, payload);
@@ -46,7 +47,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void A_nack_survives_a_round_trip() =>
-        Gen.UInt.Sample(number =>
+        Gen.UInt.Seeded().Sample(number =>
         {
             var output = new ArrayBufferWriter<byte>();
             AckMessage.WriteNack(output, number);
@@ -55,7 +56,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void An_accusation_survives_a_round_trip([Values((byte)MessageType.Suspect, (byte)MessageType.Dead)] byte type) =>
-        Gen.Select(Gen.UInt, Name, Name).Sample((incarnation, node, from) =>
+        Gen.Select(Gen.UInt, Name, Name).Seeded().Sample((incarnation, node, from) =>
         {
             var output = new ArrayBufferWriter<byte>();
             AccusationMessage.Write(output, (MessageType)type, incarnation, node, from);
@@ -65,7 +66,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void An_alive_message_survives_a_round_trip() =>
-        Gen.Select(Gen.UInt, Name, Address, Gen.UShort, Bytes.Null(), Versions).Sample((incarnation, node, address, port, metadata, versions) =>
+        Gen.Select(Gen.UInt, Name, Address, Gen.UShort, Bytes.Null(), Versions).Seeded().Sample((incarnation, node, address, port, metadata, versions) =>
         {
             var output = new ArrayBufferWriter<byte>();
             AliveMessage.Write(output, incarnation, node, address, port, metadata, versions);
@@ -76,7 +77,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void A_push_pull_node_survives_a_round_trip() =>
-        Gen.Select(Gen.UInt, Name, Address, Gen.UShort, Bytes, Gen.Int[0, 3], Versions).Sample((incarnation, name, address, port, metadata, state, versions) =>
+        Gen.Select(Gen.UInt, Name, Address, Gen.UShort, Bytes, Gen.Int[0, 3], Versions).Seeded().Sample((incarnation, name, address, port, metadata, state, versions) =>
         {
             var output = new ArrayBufferWriter<byte>();
             PushPullNode.Write(output, name, address, port, metadata, incarnation, (MemberState)state, versions);
@@ -87,7 +88,7 @@ public sealed class MessagePropertyTests
 
     [Test]
     public void Headers_survive_a_round_trip() =>
-        Gen.Select(Gen.Int[0, WireLimits.MaximumPushPullNodes], Gen.Int[0, WireLimits.MaximumUserState], Gen.Bool).Sample((nodes, length, join) =>
+        Gen.Select(Gen.Int[0, WireLimits.MaximumPushPullNodes], Gen.Int[0, WireLimits.MaximumUserState], Gen.Bool).Seeded().Sample((nodes, length, join) =>
         {
             var output = new ArrayBufferWriter<byte>();
             PushPullHeader.Write(output, nodes, length, join);

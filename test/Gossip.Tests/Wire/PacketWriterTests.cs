@@ -4,6 +4,7 @@ using Gossip.Wire;
 
 namespace Gossip.Tests.Wire;
 
+[Category(SeedAttribute.Category)]
 public sealed class PacketWriterTests
 {
     private static readonly PacketLayers Bare = new(Compress: false, Crc: false);
@@ -40,7 +41,7 @@ public sealed class PacketWriterTests
 
     [Test]
     public void A_message_that_fills_the_remaining_room_fits_and_a_longer_one_does_not() =>
-        Gen.Select(Gen.Int[1, 1400], Gen.Int[1, 200].Array[1, 40]).Sample((limit, lengths) =>
+        Gen.Select(Gen.Int[1, 1400], Gen.Int[1, 200].Array[1, 40]).Seeded().Sample((limit, lengths) =>
         {
             var writer = Started(limit);
             foreach (int length in lengths)
@@ -94,7 +95,7 @@ public sealed class PacketWriterTests
 
     [Test]
     public void Every_combination_of_layers_can_be_read() =>
-        Gen.Select(Gen.Bool, Gen.Bool, Gen.Byte[0, 9].Array[1, 300].Array[1, 20]).Sample((compress, crc, payloads) =>
+        Gen.Select(Gen.Bool, Gen.Bool, Gen.Byte[0, 9].Array[1, 300].Array[1, 20]).Seeded().Sample((compress, crc, payloads) =>
         {
             byte[][] messages = [.. payloads.Select(p => (byte[])[8, .. p])];
             var writer = Started(8000);

@@ -4,6 +4,7 @@ using Gossip.Wire;
 
 namespace Gossip.Tests.Wire;
 
+[Category(SeedAttribute.Category)]
 public sealed class TaggedMetadataTests
 {
     /// <summary>What a Serf agent sends that is started with <c>-tag role=web -tag zone=a</c>.</summary>
@@ -23,7 +24,7 @@ public sealed class TaggedMetadataTests
     }
 
     [Test]
-    public void Tags_and_metadata_are_read_as_they_were_written() => Gen.Select(Tags, Gen.Byte.Array[0, 100]).Sample((tags, metadata) =>
+    public void Tags_and_metadata_are_read_as_they_were_written() => Gen.Select(Tags, Gen.Byte.Array[0, 100]).Seeded().Sample((tags, metadata) =>
     {
         if (TaggedMetadata.TagsLength(metadata) > 0)
         {
@@ -37,7 +38,7 @@ public sealed class TaggedMetadataTests
     });
 
     [Test]
-    public void Any_bytes_are_read_without_harm() => Gen.Byte.Array[0, 512].Sample(bytes =>
+    public void Any_bytes_are_read_without_harm() => Gen.Byte.Array[0, 512].Seeded().Sample(bytes =>
     {
         Member member = MemberWith([0xFF, .. bytes]);
         Assert.That(member.Tags.Count, Is.LessThanOrEqualTo(bytes.Length / 2));

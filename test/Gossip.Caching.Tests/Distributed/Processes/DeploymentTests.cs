@@ -12,11 +12,9 @@ namespace Gossip.Caching.Tests.Distributed.Processes;
 internal sealed class DeploymentTests
 {
     [Test]
-    public async Task No_count_is_wrong_through_deployments_with_kills([Values(2, 3)] int instances)
+    public async Task No_count_is_wrong_through_deployments_with_kills([Values(2, 3)] int instances, [Seed] int seed)
     {
-        int seed = Setting("GOSSIP_SEED") ?? Random.Shared.Next();
         int deployments = Setting("GOSSIP_DEPLOYMENTS") ?? 3;
-        TestContext.Out.WriteLine($"GOSSIP_SEED={seed}");
         var random = new Random(seed);
         await using var farm = new Farm(instances);
         Visitor[] visitors = [.. Enumerable.Range(1, 6).Select(number => new Visitor($"visitor {number}", farm))];

@@ -14,8 +14,6 @@ namespace Gossip.Caching.Tests.Distributed.Store;
 [Category("Long")]
 internal sealed class StoreExplorerTests
 {
-    private const string SeedVariable = "GOSSIP_STORE_SEED";
-
     private readonly StoreHosts _hosts = new();
     private readonly RegularRegister[] _keys = [new(), new(), new()];
     private readonly ConcurrentQueue<string> _wrong = new();
@@ -35,14 +33,13 @@ internal sealed class StoreExplorerTests
     public async Task StopAsync() => await _hosts.DisposeAsync();
 
     [Test]
-    public async Task No_visitor_reads_an_old_value_with_a_fresh_seed()
+    public async Task No_visitor_reads_an_old_value([Seed] int seed)
     {
-        int seed = int.TryParse(Environment.GetEnvironmentVariable(SeedVariable), out int given) ? given : Random.Shared.Next(1 << 24);
         var random = new Random(seed);
         Step[] steps = Enum.GetValues<Step>();
         random.Shuffle(steps);
         int instances = random.Next(2, 8);
-        TestContext.Out.WriteLine($"{SeedVariable}={seed}: {instances} instances; {string.Join(", ", steps)}");
+        TestContext.Out.WriteLine($"{instances} instances; {string.Join(", ", steps)}");
         while (_serving.Length < instances)
         {
             await AddAsync(CacheStoreRole.Behind);
@@ -64,7 +61,7 @@ internal sealed class StoreExplorerTests
             await visiting;
         }
 
-        Assert.That(_wrong, Is.Empty, $"{SeedVariable}={seed}");
+        Assert.That(_wrong, Is.Empty, $"seed {seed}");
     }
 
     private async Task ActAsync(Step step, IHost one, TimeSpan duration)
