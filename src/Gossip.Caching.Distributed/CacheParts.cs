@@ -35,7 +35,7 @@ internal sealed class CacheParts
         GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster);
         string application = services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(cluster).Application.Trim();
         Context = new CacheContext(
-            services.GetRequiredKeyedService<Messenger>(cluster), settings, node.TimeProvider, new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance))
+            services.GetRequiredClusterService<Messenger>(cluster), settings, node.TimeProvider, new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance))
         {
             ApplicationId = Identify(node.Label, node.Label + application is "" ? services.GetService<IHostEnvironment>()?.ApplicationName : application),
             MetricTags = [new("gossip.node", node.NodeName), .. node.MetricTags],
@@ -55,7 +55,7 @@ internal sealed class CacheParts
             : null;
         if (settings.Store != CacheStoreRole.None)
         {
-            Store = services.GetKeyedService<IDistributedCache>(typeof(CacheParts)) is { } store
+            Store = services.GetClusterService<IDistributedCache>(typeof(CacheParts)) is { } store
                 ? new StoreParts(services, store, Context, Memory, trustsSave)
                 : throw new InvalidOperationException(
                     $"{Setting} is {settings.Store}, but the application has no store. Add one, such as AddStackExchangeRedisCache, before any call of "

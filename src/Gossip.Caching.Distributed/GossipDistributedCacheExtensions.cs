@@ -42,8 +42,8 @@ public static class GossipDistributedCacheExtensions
 
         CacheParts.KeepStore(services);
         services.RemoveAll<IDistributedCache>().RemoveAll<IBufferDistributedCache>();
-        services.AddSingleton<IDistributedCache>(provider => provider.GetRequiredKeyedService<CacheParts>(cluster).Cache);
-        services.AddSingleton<IBufferDistributedCache>(provider => provider.GetRequiredKeyedService<CacheParts>(cluster).Cache);
+        services.AddSingleton<IDistributedCache>(provider => provider.GetRequiredClusterService<CacheParts>(cluster).Cache);
+        services.AddSingleton<IBufferDistributedCache>(provider => provider.GetRequiredClusterService<CacheParts>(cluster).Cache);
         return configure is null ? services : services.Configure(configure);
     }
 
@@ -66,12 +66,12 @@ public static class GossipDistributedCacheExtensions
         services.OpenWithMessenger(
             (provider, _) =>
             {
-                RequireEncryption(provider.GetRequiredKeyedService<Cluster>(cluster));
-                provider.GetRequiredKeyedService<CacheParts>(cluster).Open();
+                RequireEncryption(provider.GetRequiredClusterService<Cluster>(cluster));
+                provider.GetRequiredClusterService<CacheParts>(cluster).Open();
             },
             cluster);
 
-        CacheParts PartsOf(IServiceProvider provider) => provider.GetRequiredKeyedService<CacheParts>(cluster);
+        CacheParts PartsOf(IServiceProvider provider) => provider.GetRequiredClusterService<CacheParts>(cluster);
 
         TimeProvider TimeOf(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider;
     }

@@ -70,16 +70,16 @@ public static class GossipHybridCacheExtensions
             ? ServiceDescriptor.KeyedSingleton<object>(own, (provider, _) => cache.KeyedImplementationFactory!(provider, cache.ServiceKey))
             : ServiceDescriptor.KeyedSingleton(typeof(object), own, cache.ImplementationType!));
         services.AddKeyedSingleton(own, (provider, _) => new GossipHybridCache(
-            (HybridCache)provider.GetRequiredKeyedService<object>(own),
+            (HybridCache)provider.GetRequiredClusterService<object>(own),
             provider.GetRequiredService<IMemoryCache>(),
-            provider.GetRequiredKeyedService<Messenger>(cluster),
+            provider.GetRequiredClusterService<Messenger>(cluster),
             cache.ServiceKey,
             includeSet,
             provider.GetRequiredService<ILogger<GossipHybridCache>>()));
         services[services.IndexOf(cache)] = cache.IsKeyedService
-            ? ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own))
-            : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredKeyedService<GossipHybridCache>(own));
-        services.OpenWithMessenger((provider, _) => provider.GetRequiredKeyedService<GossipHybridCache>(own), cluster);
+            ? ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own))
+            : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredClusterService<GossipHybridCache>(own));
+        services.OpenWithMessenger((provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own), cluster);
         FrameworkCheck.Add(services, cache);
     }
 }

@@ -48,7 +48,7 @@ public static class GossipCachingExtensions
             })
             .WithDefaultEntryOptions(options => options.AllowBackgroundBackplaneOperations = false)
             .WithBackplane(services =>
-                new GossipBackplane(services.GetRequiredKeyedService<Messenger>(cluster), services.GetRequiredService<ILogger<GossipBackplane>>()));
+                new GossipBackplane(services.GetRequiredClusterService<Messenger>(cluster), services.GetRequiredService<ILogger<GossipBackplane>>()));
     }
 
     /// <inheritdoc cref="GossipHybridCacheExtensions.AddGossipInvalidation"/>

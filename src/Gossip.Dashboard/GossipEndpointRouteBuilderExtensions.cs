@@ -31,18 +31,21 @@ public static class GossipEndpointRouteBuilderExtensions
         ArgumentNullException.ThrowIfNull(pattern);
         ArgumentNullException.ThrowIfNull(clusterName);
         IServiceProvider services = endpoints.ServiceProvider;
-        IClusterAccessor cluster = services.GetKeyedService<IClusterAccessor>(clusterName) ?? throw new InvalidOperationException(
+        IClusterAccessor cluster = services.GetClusterService<IClusterAccessor>(clusterName) ?? throw new InvalidOperationException(
             clusterName.Length == 0
                 ? "The application has no cluster to show. Add one with services.AddGossip(...)."
                 : $"The application has no cluster named '{clusterName}' to show. Add it with services.AddGossip(\"{clusterName}\", ...).");
         return endpoints.MapGossip(pattern, new LocalNode(
             cluster,
-            services.GetRequiredKeyedService<IClusterView>(clusterName),
-            services.GetKeyedService<IMessengerAccessor>(clusterName),
-            services.GetKeyedService<IJobMonitor>(clusterName),
+            services.GetRequiredClusterService<IClusterView>(clusterName),
+            services.GetClusterService<IMessengerAccessor>(clusterName),
+            services.GetClusterService<IJobMonitor>(clusterName),
             () => services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(clusterName))
         {
-            Summary = clusterName.Length == 0 ? services.GetService<SharingSummary>() : null,
+            // Lamar would create a public class that is not registered.
+            Summary = clusterName.Length == 0 && services.GetService<IServiceProviderIsService>()?.IsService(typeof(SharingSummary)) != false
+                ? services.GetService<SharingSummary>()
+                : null,
         });
     }
 

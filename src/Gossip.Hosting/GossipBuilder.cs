@@ -75,7 +75,8 @@ public sealed class GossipBuilder
         where THandler : class, IGossipEventHandler
     {
         Services.TryAddKeyedScoped<THandler>(Name);
-        Services.TryAddEnumerable(ServiceDescriptor.KeyedSingleton<IEventLoop, EventLoop<THandler>>(Name));
+        Services.TryAddEnumerable(ServiceDescriptor.KeyedSingleton<IEventLoop, EventLoop<THandler>>(
+            Name, (provider, _) => ActivatorUtilities.CreateInstance<EventLoop<THandler>>(provider, Name)));
         return this;
     }
 
@@ -93,7 +94,8 @@ public sealed class GossipBuilder
         where THandler : class, IGossipMessageHandler
     {
         Services.TryAddKeyedScoped<THandler>(Name);
-        Services.TryAddEnumerable(ServiceDescriptor.KeyedSingleton<IMessageLoop, MessageLoop<THandler>>(Name));
+        Services.TryAddEnumerable(ServiceDescriptor.KeyedSingleton<IMessageLoop, MessageLoop<THandler>>(
+            Name, (provider, _) => ActivatorUtilities.CreateInstance<MessageLoop<THandler>>(provider, Name)));
         return this;
     }
 }

@@ -38,11 +38,11 @@ public static class GossipHealthChecksBuilderExtensions
         return builder.Add(new HealthCheckRegistration(
             name ?? (cluster.Length == 0 ? "gossip" : $"gossip-{cluster}"),
             services => new GossipHealthCheck(
-                services.GetKeyedService<ClusterAccessor>(cluster) ?? throw new InvalidOperationException(
+                services.GetClusterService<ClusterAccessor>(cluster) ?? throw new InvalidOperationException(
                     $"The health check is for {ClusterAccessor.Describe(cluster)}, which was not added with AddGossip. The first argument of "
                     + "AddHealthChecks().AddGossip is the name of the cluster, the second is the name of the check."),
                 services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster),
-                services.GetKeyedServices<IClusterReadiness>(cluster),
+                services.GetClusterServices<IClusterReadiness>(cluster),
                 () => services.GetRequiredService<LoopWatch>().FindFailure(cluster)),
             failureStatus,
             tags));

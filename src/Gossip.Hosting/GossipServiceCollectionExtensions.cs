@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Configuration;
+using Gossip.Hosting.Containers;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Running;
@@ -114,6 +115,7 @@ public static class GossipServiceCollectionExtensions
     private static GossipBuilder Add(this IServiceCollection services, string name)
     {
         ArgumentNullException.ThrowIfNull(services);
+        KeyedSingletons.Add(services);
         if (!services.Any(service => IsCluster(service) && Equals(service.ServiceKey, name)))
         {
             AddCluster(services, name);
@@ -147,10 +149,10 @@ public static class GossipServiceCollectionExtensions
         }
 
         services.AddKeyedSingleton(name, (provider, _) => new ClusterAccessor(name, () => ClusterHost.StartOnDemand(provider, name)));
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new NameReadiness(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new NameReadiness(provider.GetRequiredClusterService<ClusterAccessor>(name)));
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
-        services.AddKeyedSingleton(name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredKeyedService<ClusterHost>(name)));
-        HostedPart.Add(services, name, (provider, part) => provider.GetRequiredKeyedService<ClusterHost>(name).AddSteps(part));
+        services.AddKeyedSingleton(name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredClusterService<ClusterHost>(name)));
+        HostedPart.Add(services, name, (provider, part) => provider.GetRequiredClusterService<ClusterHost>(name).AddSteps(part));
         RegistryHost.Add(services, name);
         AddInjectable<IClusterAccessor>(services, name, accessor => accessor);
         AddInjectable<IClusterView>(services, name, accessor => accessor);
@@ -164,10 +166,10 @@ public static class GossipServiceCollectionExtensions
     private static void AddInjectable<TService>(IServiceCollection services, string name, Func<ClusterAccessor, TService> get)
         where TService : class
     {
-        services.TryAddKeyedSingleton(name, (provider, _) => get(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
+        services.TryAddKeyedSingleton(name, (provider, _) => get(provider.GetRequiredClusterService<ClusterAccessor>(name)));
         if (name.Length == 0)
         {
-            services.TryAddSingleton(provider => provider.GetRequiredKeyedService<TService>(name));
+            services.TryAddSingleton(provider => provider.GetRequiredClusterService<TService>(name));
         }
     }
 }

@@ -48,7 +48,7 @@ public sealed class RegistryStorage
         ArgumentException.ThrowIfNullOrEmpty(purpose);
         ArgumentNullException.ThrowIfNull(cluster);
         GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster);
-        return node.Keyring is { } keyring && services.GetKeyedService<RegistryView>(cluster) is { IsUsed: true }
+        return node.Keyring is { } keyring && services.GetClusterService<RegistryView>(cluster) is { IsUsed: true }
             && !services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster).DesignTime
             ? new RegistryStorage(new RegistrySetting(cluster, services).CreateStore(node), purpose, keyring, node.TimeProvider)
             {

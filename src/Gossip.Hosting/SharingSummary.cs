@@ -21,6 +21,9 @@ public sealed class SharingSummary(IEnumerable<string> shared, IEnumerable<strin
     /// <summary>The lines that end the summary: effects that are easy to miss, and what Gossip cannot see.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The line with the environment and the names, which decide what instances share anything.</summary>
+    internal string? Names { get; init; }
+
     /// <summary>Returns the line about the registry, if there is one. A database tells its schema only once it is reached.</summary>
     internal Func<string?>? DescribeRegistry { get; init; }
 
@@ -34,6 +37,11 @@ public sealed class SharingSummary(IEnumerable<string> shared, IEnumerable<strin
             $"Gossip shares {(Shared.Count == 0 ? "none of the framework's parts" : string.Join(", ", Shared))}. "
                 + (instances == 1 ? "No other instance is connected so far." : $"There are {instances} instances."),
         ];
+        if (Names is not null)
+        {
+            lines.Add(Names);
+        }
+
         if (DescribeRegistry?.Invoke() is { } registry)
         {
             lines.Add(registry);

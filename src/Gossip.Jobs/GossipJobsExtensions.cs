@@ -84,11 +84,11 @@ public static class GossipJobsExtensions
         services.AddSingleton(job);
         services.AddKeyedSingleton(cluster, (provider, _) => Job.Create(job, provider));
         services.AddSingleton<IHostedService>(provider => new JobHost(
-            provider.GetKeyedServices<Job>(cluster).Single(each => each.Name == name), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)));
-        services.TryAddKeyedSingleton<IJobMonitor>(cluster, (provider, _) => new JobMonitor(provider.GetKeyedServices<Job>(cluster)));
+            provider.GetClusterServices<Job>(cluster).Single(each => each.Name == name), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)));
+        services.TryAddKeyedSingleton<IJobMonitor>(cluster, (provider, _) => new JobMonitor(provider.GetClusterServices<Job>(cluster)));
         if (cluster.Length == 0)
         {
-            services.TryAddSingleton(provider => provider.GetRequiredKeyedService<IJobMonitor>(cluster));
+            services.TryAddSingleton(provider => provider.GetRequiredClusterService<IJobMonitor>(cluster));
         }
 
         return services;

@@ -36,15 +36,15 @@ public static class GossipMessagingExtensions
         services.AddOptions<MessengerOptions>(name).PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) =>
             options.Application = options.Application is "" ? hosting.Get(name).Application ?? "" : options.Application);
         services.AddKeyedSingleton(name, (provider, _) => new MessengerHost(name, provider));
-        HostedPart.Add(services, name, (provider, part) => provider.GetRequiredKeyedService<MessengerHost>(name).AddSteps(part));
-        services.AddKeyedSingleton<IMessengerAccessor>(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name));
-        services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name).Messenger);
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredKeyedService<MessengerHost>(name));
-        services.AddKeyedSingleton(name, (provider, _) => new MessengerHost.EarlyDisposal(provider.GetRequiredKeyedService<MessengerHost>(name)));
+        HostedPart.Add(services, name, (provider, part) => provider.GetRequiredClusterService<MessengerHost>(name).AddSteps(part));
+        services.AddKeyedSingleton<IMessengerAccessor>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
+        services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name).Messenger);
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
+        services.AddKeyedSingleton(name, (provider, _) => new MessengerHost.EarlyDisposal(provider.GetRequiredClusterService<MessengerHost>(name)));
         if (name.Length == 0)
         {
-            services.TryAddSingleton(provider => provider.GetRequiredKeyedService<IMessengerAccessor>(name));
-            services.TryAddSingleton(provider => provider.GetRequiredKeyedService<Messenger>(name));
+            services.TryAddSingleton(provider => provider.GetRequiredClusterService<IMessengerAccessor>(name));
+            services.TryAddSingleton(provider => provider.GetRequiredClusterService<Messenger>(name));
         }
 
         return builder;

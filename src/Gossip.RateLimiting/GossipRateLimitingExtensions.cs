@@ -40,7 +40,7 @@ public static class GossipRateLimitingExtensions
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SharedRateLimitOptions>, RateLimitConfiguration>());
         builder.AddMessaging();
         services.AddSingleton(provider => new Participant(
-            provider.GetRequiredKeyedService<Messenger>(cluster),
+            provider.GetRequiredClusterService<Messenger>(cluster),
             provider.GetRequiredService<IOptions<SharedRateLimitOptions>>().Value,
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster),
             provider.GetRequiredService<ILogger<SharedRateLimits>>()));

@@ -46,14 +46,14 @@ public static class GossipServiceDiscoveryExtensions
 
         services.AddKeyedSingleton(name, (_, _) => new ServiceCatalog());
         HostedPart.Add(services, name, (provider, part) => new CatalogFeeder(
-            (name.Length > 0 ? provider.GetKeyedService<IClusterAccessor>(name) : provider.GetService<IClusterAccessor>())
+            (name.Length > 0 ? provider.GetClusterService<IClusterAccessor>(name) : provider.GetService<IClusterAccessor>())
                 ?? throw new InvalidOperationException(
                     $"Service discovery needs a cluster. Also call AddGossip({(name.Length > 0 ? $"\"{name}\"" : "")})."),
-            provider.GetRequiredKeyedService<ServiceCatalog>(name)).AddSteps(part));
+            provider.GetRequiredClusterService<ServiceCatalog>(name)).AddSteps(part));
 
         // Must come before the existing providers: the last of them assumes that DNS knows every name, and leaves nothing to later providers.
         services.Insert(0, ServiceDescriptor.Singleton<IServiceEndpointProviderFactory>(provider => new GossipEndpointProviderFactory(
-            provider.GetRequiredKeyedService<ServiceCatalog>(name),
+            provider.GetRequiredClusterService<ServiceCatalog>(name),
             provider.GetRequiredService<IOptionsMonitor<GossipServiceDiscoveryOptions>>().Get(name))));
         return services;
     }
@@ -146,11 +146,11 @@ public static class GossipServiceDiscoveryExtensions
         {
             builder.Services.AddKeyedSingleton(name, (provider, _) => new ServicePublisher(
                 provider,
-                name.Length > 0 ? provider.GetRequiredKeyedService<IClusterAccessor>(name) : provider.GetRequiredService<IClusterAccessor>(),
-                provider.GetKeyedServices<IPublicationSource>(name),
-                provider.GetKeyedService<HealthGate>(name),
+                name.Length > 0 ? provider.GetRequiredClusterService<IClusterAccessor>(name) : provider.GetRequiredService<IClusterAccessor>(),
+                provider.GetClusterServices<IPublicationSource>(name),
+                provider.GetClusterService<HealthGate>(name),
                 provider.GetRequiredService<ILoggerFactory>()));
-            HostedPart.Add(builder.Services, name, (provider, part) => provider.GetRequiredKeyedService<ServicePublisher>(name).AddSteps(part));
+            HostedPart.Add(builder.Services, name, (provider, part) => provider.GetRequiredClusterService<ServicePublisher>(name).AddSteps(part));
         }
 
         return builder;

@@ -18,7 +18,7 @@ internal sealed class GossipOptionsCompletion(IServiceProvider services, IOption
     /// <inheritdoc />
     public void PostConfigure(string? name, GossipOptions options)
     {
-        if (name is null || services.GetKeyedService<ClusterAccessor>(name) is null)
+        if (name is null || services.GetClusterService<ClusterAccessor>(name) is null)
         {
             return;
         }
@@ -49,7 +49,7 @@ internal sealed class GossipOptionsCompletion(IServiceProvider services, IOption
 
     private ISeedProvider? SeedProviderOf(string name, string? file)
     {
-        List<ISeedProvider> providers = [.. name.Length > 0 ? services.GetKeyedServices<ISeedProvider>(name) : services.GetServices<ISeedProvider>()];
+        List<ISeedProvider> providers = [.. name.Length > 0 ? services.GetClusterServices<ISeedProvider>(name) : services.GetServices<ISeedProvider>()];
         if (!string.IsNullOrWhiteSpace(file))
         {
             providers.Add(new FileSeedProvider(file));
@@ -59,5 +59,5 @@ internal sealed class GossipOptionsCompletion(IServiceProvider services, IOption
     }
 
     private T? Find<T>(string name)
-        where T : class => name.Length > 0 ? services.GetKeyedService<T>(name) : services.GetService<T>();
+        where T : class => name.Length > 0 ? services.GetClusterService<T>(name) : services.GetService<T>();
 }

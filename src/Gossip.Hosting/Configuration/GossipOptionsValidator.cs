@@ -13,7 +13,7 @@ internal sealed class GossipOptionsValidator(IServiceProvider services, IOptions
     /// <inheritdoc />
     public ValidateOptionsResult Validate(string? name, GossipOptions options)
     {
-        if (name is null || services.GetKeyedService<ClusterAccessor>(name) is null)
+        if (name is null || services.GetClusterService<ClusterAccessor>(name) is null)
         {
             return ValidateOptionsResult.Skip;
         }
@@ -21,7 +21,7 @@ internal sealed class GossipOptionsValidator(IServiceProvider services, IOptions
         var faults = new List<string>();
         GossipHostingOptions added = hosting.Get(name);
         string[] clusters = ConfigurationSource.PathsOfAll(services);
-        foreach (ConfigurationSource source in services.GetKeyedServices<ConfigurationSource>(name))
+        foreach (ConfigurationSource source in services.GetClusterServices<ConfigurationSource>(name))
         {
             string[] unknown = [.. HostingConfiguration.Unknown(source.Section, clusters)];
             if (source.Section is IConfigurationRoot && unknown.Length > 0)
@@ -50,7 +50,7 @@ internal sealed class GossipOptionsValidator(IServiceProvider services, IOptions
         if (faults.Count > 0)
         {
             // A misread value may be the cause, and the warnings of a start will not be logged.
-            faults.AddRange(services.GetKeyedServices<ConfigurationSource>(name).SelectMany(source => HostingConfiguration.Doubts(source.Section)));
+            faults.AddRange(services.GetClusterServices<ConfigurationSource>(name).SelectMany(source => HostingConfiguration.Doubts(source.Section)));
         }
 
         return faults.Count == 0

@@ -10,7 +10,7 @@ internal sealed class HandlerValidator(IServiceProvider services) : IValidateOpt
     /// <inheritdoc />
     public ValidateOptionsResult Validate(string? name, GossipHostingOptions options) =>
         name?.Length != 0 ? ValidateOptionsResult.Skip
-        : services.GetKeyedService<ClusterAccessor>(name) is not null ? ValidateOptionsResult.Success
+        : services.GetClusterService<ClusterAccessor>(name) is not null ? ValidateOptionsResult.Success
         : ValidateOptionsResult.Fail(
             "A handler was added to the cluster without a name, but there is none. Call AddGossip() to add the cluster, or add the handler to a cluster "
             + "with a name: AddGossip(\"orders\").AddEventHandler<T>() or AddMessageHandler<T>().");

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.Hosting.Handlers;
 
 /// <summary>Passes every event to one handler, one at a time, each in its own scope.</summary>
-internal sealed class EventLoop<THandler>([ServiceKey] string cluster, IServiceScopeFactory scopes, ILoggerFactory loggers) : IEventLoop
+internal sealed class EventLoop<THandler>(string cluster, IServiceScopeFactory scopes, ILoggerFactory loggers) : IEventLoop
     where THandler : class, IGossipEventHandler
 {
     private readonly HostingLog _log = new(loggers.CreateLogger(HostingLog.Category));

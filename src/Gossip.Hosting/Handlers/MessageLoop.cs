@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.Hosting.Handlers;
 
 /// <summary>Passes every message to one handler, one at a time, each in its own scope.</summary>
-internal sealed class MessageLoop<THandler>([ServiceKey] string cluster, IServiceScopeFactory scopes, ILoggerFactory loggers) : IMessageLoop
+internal sealed class MessageLoop<THandler>(string cluster, IServiceScopeFactory scopes, ILoggerFactory loggers) : IMessageLoop
     where THandler : class, IGossipMessageHandler
 {
     private readonly HostingLog _log = new(loggers.CreateLogger(HostingLog.Category));

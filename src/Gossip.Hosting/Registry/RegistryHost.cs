@@ -27,9 +27,9 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
     public static void Add(IServiceCollection services, string name)
     {
         services.AddKeyedSingleton(name, (provider, _) => new RegistryHost(name, provider));
-        services.AddKeyedSingleton(name, (provider, _) => new RegistryView(provider.GetRequiredKeyedService<ClusterAccessor>(name)));
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredKeyedService<RegistryView>(name));
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new EntryHealth(provider.GetRequiredKeyedService<RegistryHost>(name)));
+        services.AddKeyedSingleton(name, (provider, _) => new RegistryView(provider.GetRequiredClusterService<ClusterAccessor>(name)));
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<RegistryView>(name));
+        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new EntryHealth(provider.GetRequiredClusterService<RegistryHost>(name)));
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
     }
@@ -37,7 +37,7 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
     /// <summary>Begins the rounds, if the node takes its seeds from a registry.</summary>
     public void Start(Cluster cluster, GossipOptions options)
     {
-        RegistryView view = _view = services.GetRequiredKeyedService<RegistryView>(name);
+        RegistryView view = _view = services.GetRequiredClusterService<RegistryView>(name);
         if (view.IsUsed)
         {
             IRegistryStore store = _store = new RegistrySetting(name, services).CreateStore(options);
@@ -66,7 +66,7 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
     {
         ILogger logger = (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category);
         // Tests step the rounds while the node runs in real time.
-        TimeProvider time = services.GetKeyedService<TimeProvider>(typeof(RegistryHost)) ?? options.TimeProvider;
+        TimeProvider time = services.GetClusterService<TimeProvider>(typeof(RegistryHost)) ?? options.TimeProvider;
         using var report = new RegistryReport(logger, store.Description, options);
         var registration = new Registration(store, view, report, time, DevelopmentKey.FindMark(services, options));
         Registration = registration;

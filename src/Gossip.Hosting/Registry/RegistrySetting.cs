@@ -27,7 +27,7 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
     {
         if (name == clusterName && Value.Length > 0)
         {
-            RegistryView view = services.GetRequiredKeyedService<RegistryView>(clusterName);
+            RegistryView view = services.GetRequiredClusterService<RegistryView>(clusterName);
             (view.IsUsed, view.GuardsReadiness) = (true, Hosting.AloneStatus != HealthStatus.Healthy);
             options.SeedProvider = options.SeedProvider is { } other ? new CombinedSeedProvider(other, view) : view;
             Ipv6Machine.Listen(options, Ipv6Machine.ListAddresses);
@@ -47,9 +47,9 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
         return IsDatabase ? new DatabaseStore(GetDataSource(), cluster) : new FolderStore(Storage.Disk.Of(services), Path.GetFullPath(Value), cluster);
     }
 
-    private DbDataSource GetDataSource() => services.GetKeyedService<DataSourceChoice>(clusterName) is { } choice
+    private DbDataSource GetDataSource() => services.GetClusterService<DataSourceChoice>(clusterName) is { } choice
         ? choice.Get(services) ?? throw new InvalidOperationException("The function that was passed to UseRegistry returned null instead of a DbDataSource.")
-        : services.GetKeyedService<DbDataSource>(clusterName) ?? services.GetRequiredService<DbDataSource>();
+        : services.GetClusterService<DbDataSource>(clusterName) ?? services.GetRequiredService<DbDataSource>();
 
     private string? FindFault()
     {

@@ -47,8 +47,8 @@ internal sealed class ClusterHost : IAsyncDisposable
         _name = name;
         _services = services;
         _lifetime = lifetime;
-        _accessor = services.GetRequiredKeyedService<ClusterAccessor>(name);
-        _registry = services.GetRequiredKeyedService<RegistryHost>(name);
+        _accessor = services.GetRequiredClusterService<ClusterAccessor>(name);
+        _registry = services.GetRequiredClusterService<RegistryHost>(name);
         _interruption = services.GetRequiredService<StartInterruption>();
         _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category));
     }
@@ -58,7 +58,7 @@ internal sealed class ClusterHost : IAsyncDisposable
     {
         if (services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(name).DesignTime)
         {
-            ClusterHost host = services.GetRequiredKeyedService<ClusterHost>(name);
+            ClusterHost host = services.GetRequiredClusterService<ClusterHost>(name);
             lock (host._gate)
             {
                 host._standingIn ??= WithoutContext.Run(() => host.StartClusterAsync(CancellationToken.None));
@@ -106,10 +106,10 @@ internal sealed class ClusterHost : IAsyncDisposable
         if (_accessor.Current is { } cluster)
         {
             LoopWatch watch = _services.GetRequiredService<LoopWatch>();
-            IMessageLoop[] messageLoops = [.. _services.GetKeyedServices<IMessageLoop>(_name)];
+            IMessageLoop[] messageLoops = [.. _services.GetClusterServices<IMessageLoop>(_name)];
             _handlers = Task.WhenAll(
             [
-                .. _services.GetKeyedServices<IEventLoop>(_name).Select(
+                .. _services.GetClusterServices<IEventLoop>(_name).Select(
                     loop => watch.RunAsync(_name, "passes events to a handler", token => loop.RunAsync(cluster, token), _handling.Token)),
                 watch.RunAsync(
                     _name, "passes messages to handlers", token => MessageDistributor.RunAsync(cluster, messageLoops, token), _handling.Token),
@@ -121,7 +121,7 @@ internal sealed class ClusterHost : IAsyncDisposable
     /// Makes the nodes of all clusters leave together. The host stops services one after the other, so their drain times would add up.
     /// </summary>
     private Task LeaveAllAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_services.GetKeyedServices<ClusterHost>(KeyedService.AnyKey).Select(host => host.LeaveOnceAsync(cancellationToken)));
+        Task.WhenAll(_services.GetClusterServices<ClusterHost>(KeyedService.AnyKey).Select(host => host.LeaveOnceAsync(cancellationToken)));
 
     private Task LeaveOnceAsync(CancellationToken cancellationToken)
     {
@@ -221,7 +221,7 @@ internal sealed class ClusterHost : IAsyncDisposable
             return;
         }
 
-        foreach (ConfigurationSource source in _services.GetKeyedServices<ConfigurationSource>(_name))
+        foreach (ConfigurationSource source in _services.GetClusterServices<ConfigurationSource>(_name))
         {
             if (source.Section is IConfigurationSection section && !section.Exists())
             {
@@ -273,8 +273,8 @@ internal sealed class ClusterHost : IAsyncDisposable
     /// </summary>
     private void HaveItselfDisposedFirst()
     {
-        _ = _name.Length > 0 ? _services.GetRequiredKeyedService<Cluster>(_name) : _services.GetRequiredService<Cluster>();
-        _ = _services.GetRequiredKeyedService<EarlyDisposal>(_name);
+        _ = _name.Length > 0 ? _services.GetRequiredClusterService<Cluster>(_name) : _services.GetRequiredService<Cluster>();
+        _ = _services.GetRequiredClusterService<EarlyDisposal>(_name);
     }
 
     /// <summary>Reports when the node shuts down although the host is not stopping.</summary>

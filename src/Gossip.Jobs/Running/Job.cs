@@ -31,7 +31,7 @@ internal sealed class Job
     public static Job Create(JobDefinition definition, IServiceProvider services) => new(new JobContext(
         definition,
         services,
-        services.GetRequiredKeyedService<Messenger>(definition.Options.Cluster),
+        services.GetRequiredClusterService<Messenger>(definition.Options.Cluster),
         services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(definition.Options.Cluster).TimeProvider,
         services.GetRequiredService<ILoggerFactory>().CreateLogger(JobLog.Category)));
 

@@ -45,6 +45,6 @@ internal sealed class MessengerConfiguration(string cluster, IServiceProvider se
 
     /// <summary>A section with that name can also be that of another cluster.</summary>
     private IEnumerable<IConfigurationSection> Sections() =>
-        services.GetKeyedServices<ConfigurationSource>(cluster).Select(source => source.Section.GetSection(Section))
+        services.GetClusterServices<ConfigurationSource>(cluster).Select(source => source.Section.GetSection(Section))
             .Where(section => !ConfigurationSource.PathsOfAll(services).Contains(section.Path, StringComparer.OrdinalIgnoreCase));
 }

@@ -107,7 +107,7 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
             Disk = Gossip.Hosting.Storage.Disk.Of(_services),
             FindEpochStorage = map => RegistryStorage.Create(_services, $"epoch of a map 1\n{(map.Scope == MessageScope.Application ? application : "")}\n{map.Name}", _name),
         };
-        RegistryView? registry = _services.GetKeyedService<RegistryView>(_name) is { IsUsed: true } used ? used : null;
+        RegistryView? registry = _services.GetClusterService<RegistryView>(_name) is { IsUsed: true } used ? used : null;
         var messenger = Messenger.Create(node, options with { Registry = registry, IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true });
         registry?.FindLinked = () => messenger.GetLinkedMembers().Select(member => member.Name);
         return messenger;
@@ -140,14 +140,14 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
     {
         try
         {
-            Cluster cluster = await _services.GetRequiredKeyedService<IClusterAccessor>(_name).WaitUntilStartedAsync(cancellationToken);
-            foreach (SharedPart part in _services.GetKeyedServices<SharedPart>(_name))
+            Cluster cluster = await _services.GetRequiredClusterService<IClusterAccessor>(_name).WaitUntilStartedAsync(cancellationToken);
+            foreach (SharedPart part in _services.GetClusterServices<SharedPart>(_name))
             {
                 part.Open(_services, Messenger);
             }
 
             // The container disposes in the reverse order of creation. So this stops the messenger before the node, even if it was injected earlier.
-            _ = _services.GetRequiredKeyedService<EarlyDisposal>(_name);
+            _ = _services.GetRequiredClusterService<EarlyDisposal>(_name);
             await Messenger.LoadSavesAsync(cancellationToken);
             Messenger.Attach(cluster);
             _started.TrySetResult(Messenger);
