@@ -36,13 +36,16 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     private readonly TimeProvider _time;
     private readonly SignalRLog _log;
     private readonly CancellationToken _hostStopping;
+    private readonly HubReach _reach;
     private bool _hasSentOutsideHost;
+    private bool _needsNoCheck;
 
     public GossipHubLifetimeManager(
         HubMessenger messenger, HubFormats<THub> formats, HubPresence presence, ILoggerFactory loggers, TimeProvider? time = null, IHostApplicationLifetime? host = null)
     {
         _hostStopping = host?.ApplicationStopping ?? default;
         _presence = presence;
+        _reach = messenger.Reach;
         _time = time ?? TimeProvider.System;
         _log = new SignalRLog(loggers.CreateLogger(SignalRLog.Category));
         _formats = formats;
@@ -55,6 +58,7 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     /// <inheritdoc />
     public override Task OnConnectedAsync(HubConnectionContext connection)
     {
+        _needsNoCheck = true;
         var client = new HubClient(connection, _log);
         if (_hostStopping.IsCancellationRequested)
         {
@@ -254,6 +258,11 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         else if (_bus.IsStarting)
         {
             await _bus.WaitForOthersAsync();
+        }
+
+        if (!_needsNoCheck && !Interlocked.Exchange(ref _needsNoCheck, true))
+        {
+            _reach.Check(typeof(THub));
         }
 
         IReadOnlySet<string> except = target.Excluded is { Count: > 0 } excluded ? Each(excluded).ToHashSet(StringComparer.Ordinal) : ReadOnlySet<string>.Empty;

@@ -29,11 +29,12 @@ public static class GossipSignalRExtensions
         builder.Services.TryAddSingleton<HubPresence>();
         builder.Services.TryAddSingleton<IPresence>(services => services.GetRequiredService<HubPresence>());
         builder.Services.OpenWithMessenger((services, _) => services.GetRequiredService<HubPresence>().Start(), name);
+        HubReach.Add(builder.Services, name);
         return builder;
     }
 
-    private static HubMessenger MessengerOf(IServiceProvider services, string cluster) => services.GetKeyedService<Messenger>(cluster) is { } messenger
-        ? new HubMessenger(messenger, services.GetRequiredKeyedService<IMessengerAccessor>(cluster))
+    private static HubMessenger MessengerOf(IServiceProvider services, string cluster) => services.GetClusterService<Messenger>(cluster) is { } messenger
+        ? new HubMessenger(messenger, services.GetRequiredClusterService<IMessengerAccessor>(cluster), services.GetRequiredService<HubReach>())
         : throw new InvalidOperationException(
             $"SignalR needs the messenger of a cluster. Add one: services.AddGossip({(cluster.Length > 0 ? $"\"{cluster}\", " : "")}…).AddMessaging().");
 }

@@ -1,13 +1,17 @@
 using Gossip.Messaging;
+using Gossip.SignalR.Servers;
 
 namespace Gossip.SignalR;
 
 /// <summary>The messenger of the cluster to which the hubs belong.</summary>
 /// <param name="messenger">The messenger, which exists before its host starts.</param>
 /// <param name="started">Tells whether the host has started it.</param>
-internal sealed class HubMessenger(Messenger messenger, IMessengerAccessor started)
+/// <param name="reach">Checks that some instance serves a hub.</param>
+internal sealed class HubMessenger(Messenger messenger, IMessengerAccessor started, HubReach reach)
 {
     public Messenger Messenger => messenger;
+
+    public HubReach Reach => reach;
 
     /// <summary>Whether the host has started the messenger, and has not stopped it. It may still be linking with other servers.</summary>
     public bool IsRunning => started.Current is { State: not MessengerState.Stopped };

@@ -33,7 +33,10 @@ internal sealed partial class SignalRLog(ILogger logger)
     [LoggerMessage(146, LogLevel.Critical, "Users that connect to other servers or disconnect are no longer noticed")]
     public partial void PresenceFailed(Exception exception);
 
-    [LoggerMessage(147, LogLevel.Warning, "A message of {Hub} reaches no other server, because the host has not started or has stopped. This is logged once")]
+    [LoggerMessage(
+        147, LogLevel.Warning,
+        "A message of {Hub} reaches no other server, because the host has not started or has stopped. A command must start a host first "
+        + "(docs/web-applications.md#a-command). This is logged once")]
     public partial void NotRunning(string hub);
 
     [LoggerMessage(148, LogLevel.Warning, "Other servers are not told that a user is online here")]
@@ -41,4 +44,11 @@ internal sealed partial class SignalRLog(ILogger logger)
 
     [LoggerMessage(149, LogLevel.Error, "Disconnected client {ConnectionId}: a message could not be written in its hub protocol '{Protocol}'. {Reason}")]
     public partial void NotWritten(string connectionId, string protocol, string reason);
+
+    [LoggerMessage(
+        150, LogLevel.Warning,
+        "Messages of {Hub} reach no client: no connected instance with the ClusterName '{ClusterName}' and the Application '{Application}' maps "
+        + "that hub. If a web application serves it, set Gossip:ClusterName and Gossip:Application here to the values in its start message. "
+        + "This is logged once")]
+    public partial void NotServed(string hub, string clusterName, string application);
 }
