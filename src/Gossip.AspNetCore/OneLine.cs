@@ -3,6 +3,7 @@ using Gossip.AspNetCore.Settings;
 using Gossip.AspNetCore.Sharing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
@@ -15,6 +16,7 @@ internal sealed class OneLine
 
     private readonly List<Action<GossipWebOptions>> _changes = [];
     private readonly BuildHook _hook;
+    private ServiceDescriptor[] _watches = [];
 
     private OneLine(IDictionary<object, object> properties) => _hook = new BuildHook(properties, Complete);
 
@@ -47,6 +49,8 @@ internal sealed class OneLine
         _hook.Services = services;
         WarmUp.Begin(services, configuration);
         services.AddGossip().AddMessaging();
+        _watches = SecondProvider.Watch(configuration);
+        services.Add(_watches);
         services.AddOptions<GossipOptions>().Validate(
             _ => _hook.HasRun,
             $"builder.AddGossip() takes effect in Build() of a WebApplicationBuilder, HostApplicationBuilder or HostBuilder, and that has not run for this {builder.Name}");
@@ -55,10 +59,14 @@ internal sealed class OneLine
     private void Complete(HostBuilderContext context, IServiceCollection services, bool wasExtended)
     {
         var application = Application.Read(context, services, _changes, wasExtended);
+        Array.ForEach(_watches, watch => services.Remove(watch));
         NodeSettings.Add(services, application);
         SharedParts.Add(services, application);
         ForwardingSetup.Add(services, application.Options);
+        WrapperCheck.Add(services, application);
+        EnvironmentCheck.Add(services, application);
         InstanceTags.Add(services, application);
+        services.PutUnkeyedLast();
         services.AddHealthChecks().AddGossip(name: HealthCheck, tags: ["ready"]);
 
         // If the application has added the check too, its own stays.

@@ -41,17 +41,18 @@ public static class GossipOutputCacheExtensions
             _ => ServiceDescriptor.KeyedSingleton(typeof(object), own, store.ImplementationType!),
         });
         services[services.IndexOf(store)] = ServiceDescriptor.Singleton<IOutputCacheStore>(provider =>
-            Connect((IOutputCacheStore)provider.GetRequiredKeyedService<object>(own), provider, cluster));
+            Connect((IOutputCacheStore)provider.GetRequiredClusterService<object>(own), provider, cluster));
         return services.OpenWithMessenger((provider, _) => Open(provider), cluster);
     }
 
     private static GossipOutputCacheStore Connect(IOutputCacheStore pages, IServiceProvider services, string cluster)
     {
         RenderGuard guard = services.GetRequiredService<RenderGuard>();
+        guard.HasStore = true;
         var evictions = new Evictions(
             pages,
             guard.Invalidations,
-            services.GetRequiredKeyedService<Messenger>(cluster),
+            services.GetRequiredClusterService<Messenger>(cluster),
             services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider,
             services.GetRequiredService<ILogger<GossipOutputCacheStore>>());
         return pages is IOutputCacheBufferStore buffers
@@ -59,10 +60,11 @@ public static class GossipOutputCacheExtensions
             : new GossipOutputCacheStore(pages, guard, evictions);
     }
 
-    /// <summary>Creates the store, which then listens.</summary>
+    /// <summary>Creates the store, which then listens. A decorator may be around it.</summary>
     private static void Open(IServiceProvider services)
     {
-        if (services.GetRequiredService<IOutputCacheStore>() is not GossipOutputCacheStore and var store)
+        IOutputCacheStore store = services.GetRequiredService<IOutputCacheStore>();
+        if (!services.GetRequiredService<RenderGuard>().HasStore)
         {
             throw new InvalidOperationException(
                 $"The output cache store {store.GetType()} has replaced the one of {nameof(AddGossipOutputCache)}, so evictions would not reach other "

@@ -14,6 +14,9 @@ internal sealed class RenderGuard : IOutputCachePolicy
 
     public Invalidations Invalidations { get; } = new(Evictions.AllPages);
 
+    /// <summary>Whether the store that asks this guard has been created.</summary>
+    public bool HasStore { get; set; }
+
     /// <summary>Returns whether the page that the caller stores has become stale. One that the application stores itself never has.</summary>
     public bool IsStale(IEnumerable<string> tags) => _storing.Value is { } rendering && Invalidations.AnySince(rendering.Began, null, tags);
 

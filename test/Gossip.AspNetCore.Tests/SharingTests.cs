@@ -1,7 +1,10 @@
+using System.Text.Json;
 using System.Threading.Channels;
+using Autofac;
 using Autofac.Extensions.DependencyInjection;
 using Gossip.AspNetCore.Tests.Samples;
 using Gossip.Hosting;
+using Lamar.Microsoft.DependencyInjection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.OutputCaching;
@@ -30,6 +33,10 @@ public sealed class SharingTests
         LineFirst,
         LineLast,
         Autofac,
+        Lamar,
+        Decorators,
+        DecoratorsOfAutofac,
+        DecoratorsOfLamar,
         ExplicitCallsToo,
     }
 
@@ -65,6 +72,8 @@ public sealed class SharingTests
         await apps.GetAsync(first, "/say/hello");
         Assert.That(await heard.Reader.ReadAsync().AsTask().WaitAsync(Patience.Limit), Is.EqualTo("hello"));
 
+        Assert.That(second.Get<IDistributedCache>() is WrappedCache { Calls: > 0 }, Is.EqualTo($"{setup}".StartsWith("Decorators", StringComparison.Ordinal)));
+        Assert.That(apps.Warnings, Is.Empty);
         await client.StopAsync();
         await second.StopAsync().WaitAsync(Patience.Limit);
     }
@@ -77,7 +86,11 @@ public sealed class SharingTests
 
         Type[] parts = [typeof(IDataProtectionProvider), typeof(IDistributedCache), typeof(HubLifetimeManager<Site.News>), typeof(HybridCache), typeof(IOutputCacheStore)];
         Assert.That(parts.Select(app.Services.GetService), Is.All.Null);
-        Assert.That(app.Summary().Describe(1).Single(), Is.EqualTo("Gossip shares none of the framework's parts. No other instance is connected so far."));
+        Assert.That(app.Summary().Describe(1), Is.EqualTo(new[]
+        {
+            "Gossip shares none of the framework's parts. No other instance is connected so far.",
+            "The environment is 'Production', ClusterName is 'Gossip.AspNetCore.Tests', and Application is 'Gossip.AspNetCore.Tests'.",
+        }));
     }
 
     [Test]
@@ -230,7 +243,7 @@ public sealed class SharingTests
             {
                 _ = setup == Setup.LineLast ? null : builder.AddGossip();
                 Site.AddParts(builder.Services);
-                _ = setup == Setup.Autofac ? builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory()) : null;
+                UseContainer(builder, setup);
                 if (setup == Setup.ExplicitCallsToo)
                 {
                     AddExplicitly(builder);
@@ -242,6 +255,44 @@ public sealed class SharingTests
         Site.Map(app);
         await app.StartAsync().WaitAsync(Patience.Limit);
         return app;
+    }
+
+    private static void UseContainer(WebApplicationBuilder builder, Setup setup)
+    {
+        if (setup is Setup.Lamar or Setup.DecoratorsOfLamar)
+        {
+            // HybridCache asks for these, and Lamar fails when it tries to create them, also without Gossip.
+            builder.Services.AddSingleton(JsonSerializerOptions.Default);
+        }
+
+        switch (setup)
+        {
+            case Setup.Autofac:
+                builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory());
+                break;
+            case Setup.Lamar:
+                builder.Host.UseLamar();
+                break;
+            case Setup.Decorators:
+                builder.Services.Decorate<IDistributedCache, WrappedCache>().Decorate<IDistributedCache>(inner => new WrappedCache(inner))
+                    .Decorate<HybridCache, WrappedHybridCache>().Decorate<IOutputCacheStore, WrappedPages>()
+                    .Decorate<IDataProtectionProvider, WrappedProtection>();
+                break;
+            case Setup.DecoratorsOfAutofac:
+                builder.Host.UseServiceProviderFactory(new AutofacServiceProviderFactory(container =>
+                {
+                    container.RegisterDecorator<WrappedCache, IDistributedCache>();
+                    container.RegisterDecorator<WrappedPages, IOutputCacheStore>();
+                }));
+                break;
+            case Setup.DecoratorsOfLamar:
+                builder.Host.UseLamar(registry =>
+                {
+                    registry.For<IDistributedCache>().DecorateAllWith<WrappedCache>();
+                    registry.For<IOutputCacheStore>().DecorateAllWith<WrappedPages>();
+                });
+                break;
+        }
     }
 
     private static void AddExplicitly(WebApplicationBuilder builder)

@@ -32,7 +32,8 @@ public sealed class SummaryTests
         Assert.That(
             apps.Log.Entries.Select(entry => entry.Text.Split(Environment.NewLine)[0]).Where(text => text.StartsWith("Gossip shares", StringComparison.Ordinal)),
             Is.EqualTo(new[] { $"{Shared} No other instance is connected so far.", $"{Shared} There are 2 instances." }));
-        string[] lines = [$"{Shared} There are 2 instances.", "If all instances stop:", .. second.Summary().AfterStop.Select(line => $"- {line}")];
+        const string Names = "The environment is 'Development', ClusterName is 'Gossip.AspNetCore.Tests', and Application is 'Gossip.AspNetCore.Tests'.";
+        string[] lines = [$"{Shared} There are 2 instances.", Names, "If all instances stop:", .. second.Summary().AfterStop.Select(line => $"- {line}")];
         Assert.That(page.GetProperty("sharing").EnumerateArray().Select(line => line.GetString()), Is.EqualTo(lines).And.One.StartsWith("- Sessions are lost."));
         Assert.That(apps.Log.Entries.Select(entry => entry.Text.Trim()), Has.One.EqualTo(string.Join(Environment.NewLine, lines)));
 

@@ -1,34 +1,53 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using Gossip.Caching.Hybrid;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Sharing;
 
 /// <summary>
 /// Lets an application use the shared cache between <c>Build</c> and <c>Run</c>, as it could the in-memory one. Until the start, it reads only its own
-/// changes. They are applied to the shared cache before the instance is ready.
+/// changes. They are applied to the shared cache before the application's services start, and before any later change.
 /// </summary>
-internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider time) : IBufferDistributedCache
+internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges early, TimeProvider time) : IBufferDistributedCache
 {
-    private readonly Lock _gate = new();
-
-    /// <summary>The last change of each key; <see langword="null"/> from the start on.</summary>
-    private volatile Dictionary<string, Change>? _early = [];
-    private volatile bool _isStarting;
-
     /// <summary>Takes the place of the shared cache, which was just added.</summary>
+    [SuppressMessage("Reliability", "CA2000", Justification = "The source has no timer, and serves all providers of the services.")]
     public static void Add(IServiceCollection services)
     {
         ServiceDescriptor cache = services.Find(typeof(IBufferDistributedCache))!;
-        services.AddSingleton(provider => new EarlyCache(
-            (IBufferDistributedCache)cache.ImplementationFactory!(provider), provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider));
+        var hostStarts = new CancellationTokenSource();
+        services.AddSingleton(provider => new EarlyChanges(
+            Shared(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"), hostStarts.Token));
+        services.AddSingleton(provider => new EarlyCache(Shared(provider), provider.GetRequiredService<EarlyChanges>(), Time(provider)));
         services[services.IndexOf(cache)] = ServiceDescriptor.Singleton<IBufferDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
         services[services.IndexOf(services.Find(typeof(IDistributedCache))!)] =
             ServiceDescriptor.Singleton<IDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
-        services.OpenWithMessenger((provider, messenger) => provider.GetRequiredService<EarlyCache>().Open(messenger));
+        services.OpenWithMessenger((provider, _) =>
+        {
+            provider.GetRequiredService<EarlyChanges>().Open();
+            hostStarts.Cancel();
+        });
+        HostedPart.Add(services, Options.DefaultName, (provider, part) =>
+        {
+            part.On(HostStep.OpenParts, starting =>
+            {
+                EarlyChanges changes = provider.GetRequiredService<EarlyChanges>();
+                Task attempt = changes.CloseAsync(starting);
+                part.StartLoop("applies the cache's changes from before the start", changes.ApplyAsync);
+                return attempt;
+            });
+            part.On(HostStep.CloseParts, part.StopLoopsAsync);
+        });
+
+        IBufferDistributedCache Shared(IServiceProvider provider) => (IBufferDistributedCache)cache.ImplementationFactory!(provider);
+
+        static TimeProvider Time(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider;
     }
 
     public byte[]? Get(string key) => TryRead(key, out byte[]? value) ? value : shared.Get(key);
@@ -44,7 +63,7 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
 
     public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
     {
-        if (!TryKeep(key, value, options))
+        if (early.AreOver || !KeepOrWait(key, ChangeOf(value, options)))
         {
             shared.Set(key, value, options);
         }
@@ -54,7 +73,9 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
         SetAsync(key, Sequence(value), options, token).AsTask();
 
     public ValueTask SetAsync(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-        TryKeep(key, value, options) ? default : shared.SetAsync(key, value, options, token);
+        early.AreOver ? shared.SetAsync(key, value, options, token)
+        : early.TryKeep(key, ChangeOf(value, options)) ? default
+        : SetLaterAsync(key, value, options, token);
 
     public void Refresh(string key) => shared.Refresh(key);
 
@@ -62,13 +83,16 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
 
     public void Remove(string key)
     {
-        if (!TryKeep(key, Change.Removal))
+        if (early.AreOver || !KeepOrWait(key, EarlyChange.Removal))
         {
             shared.Remove(key);
         }
     }
 
-    public Task RemoveAsync(string key, CancellationToken token = default) => TryKeep(key, Change.Removal) ? Task.CompletedTask : shared.RemoveAsync(key, token);
+    public Task RemoveAsync(string key, CancellationToken token = default) =>
+        early.AreOver ? shared.RemoveAsync(key, token)
+        : early.TryKeep(key, EarlyChange.Removal) ? Task.CompletedTask
+        : RemoveLaterAsync(key, token);
 
     private static ReadOnlySequence<byte> Sequence(byte[] value) => new(value ?? throw new ArgumentNullException(nameof(value)));
 
@@ -78,85 +102,56 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, TimeProvider ti
         return value is not null;
     }
 
-    private void Open(Messenger messenger)
-    {
-        _isStarting = true;
-        messenger.LoadBeforeReady("the cache entries from before the start", ApplyAsync);
-    }
-
     /// <returns>Whether the answer is known here. Once the host is starting, the shared cache can wait for the entries of the others.</returns>
     private bool TryRead(string key, out byte[]? value)
     {
         value = null;
-        if (_early is null)
+        if (early.AreOver)
         {
             return false;
         }
 
-        lock (_gate)
+        if (early.Find(key) is { } change)
         {
-            if (_early?.GetValueOrDefault(key) is { } change)
-            {
-                value = change.Value is null || change.Expiry <= time.GetUtcNow() ? null : [.. change.Value];
-                return true;
-            }
+            value = change.Value is null || change.Expiry <= time.GetUtcNow() ? null : [.. change.Value];
+            return true;
         }
 
         // HybridCache would remember a miss as "never invalidated". It takes an exception as "invalidated now".
-        return !_isStarting && (key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal)
+        return !early.IsStarting && (key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal)
             ? throw new MapBehindException("What other instances have invalidated is unknown before the host starts.")
             : true);
     }
 
-    private bool TryKeep(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
+    private EarlyChange ChangeOf(ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return _early is not null && TryKeep(key, new Change(
-            value.ToArray(), new[] { options.AbsoluteExpiration, time.GetUtcNow() + options.AbsoluteExpirationRelativeToNow }.Min(), options.SlidingExpiration));
+        DateTimeOffset? expiry = new[] { options.AbsoluteExpiration, time.GetUtcNow() + options.AbsoluteExpirationRelativeToNow }.Min();
+        return new EarlyChange(value.ToArray(), expiry, options.SlidingExpiration);
     }
 
-    private bool TryKeep(string key, Change change)
+    /// <summary>Blocks, because the interface demands synchronous writes.</summary>
+    /// <returns>Whether the change is kept.</returns>
+    private bool KeepOrWait(string key, EarlyChange change)
     {
-        lock (_gate)
+        if (early.TryKeep(key, change))
         {
-            _early?[key] = change;
-            return _early is not null;
-        }
-    }
-
-    /// <summary>A change that fails does not hold up the others. The messenger logs it.</summary>
-    private Task ApplyAsync(CancellationToken timeout)
-    {
-        Dictionary<string, Change> changes;
-        lock (_gate)
-        {
-            (changes, _early) = (_early!, null);
+            return true;
         }
 
-        return Task.WhenAll(changes.Select(entry => ApplyAsync(entry.Key, entry.Value, timeout)));
+        early.WaitAsync(CancellationToken.None).GetAwaiter().GetResult();
+        return false;
     }
 
-    private async Task ApplyAsync(string key, Change change, CancellationToken timeout)
+    private async ValueTask SetLaterAsync(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token)
     {
-        while (true)
-        {
-            try
-            {
-                TimeSpan? left = change.Expiry - time.GetUtcNow();
-                await (change.Value is null || left <= TimeSpan.Zero
-                    ? shared.RemoveAsync(key, timeout)
-                    : shared.SetAsync(key, change.Value, new() { AbsoluteExpirationRelativeToNow = left, SlidingExpiration = change.Sliding }, timeout));
-                return;
-            }
-            catch (MapBehindException)
-            {
-                timeout.ThrowIfCancellationRequested(); // loading the entries of the others can take longer than a call waits
-            }
-        }
+        await early.WaitAsync(token).ConfigureAwait(false);
+        await shared.SetAsync(key, value, options, token).ConfigureAwait(false);
     }
 
-    private sealed record Change(byte[]? Value, DateTimeOffset? Expiry, TimeSpan? Sliding)
+    private async Task RemoveLaterAsync(string key, CancellationToken token)
     {
-        public static readonly Change Removal = new(null, null, null);
+        await early.WaitAsync(token).ConfigureAwait(false);
+        await shared.RemoveAsync(key, token).ConfigureAwait(false);
     }
 }

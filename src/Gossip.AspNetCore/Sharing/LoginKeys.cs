@@ -90,7 +90,7 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
     }
 
     /// <summary>An application that makes no keys gets them from somewhere.</summary>
-    private static bool HasNoStore(KeyManagementOptions options) => options is { XmlRepository: null, AutoGenerateKeys: true };
+    public static bool HasNoStore(KeyManagementOptions options) => options is { XmlRepository: null, AutoGenerateKeys: true };
 
     private static KeyManagementOptions OptionsOf(IServiceProvider provider) => provider.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
 

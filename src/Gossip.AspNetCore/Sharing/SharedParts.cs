@@ -1,6 +1,7 @@
 using Gossip.AspNetCore.Settings;
 using Gossip.Caching.Distributed;
 using Gossip.SignalR;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.Session;
 using Microsoft.AspNetCore.SignalR;
@@ -18,7 +19,22 @@ internal static class SharedParts
         "HybridCache sends its values to all instances, because it uses the shared IDistributedCache. To keep them local, give its "
         + "DefaultEntryOptions the flag DisableDistributedCache.";
 
+    private static readonly Type[] Decoratable =
+        [typeof(IDataProtectionProvider), typeof(IDistributedCache), typeof(HybridCache), typeof(IOutputCacheStore)];
+
     public static void Add(IServiceCollection services, Application application)
+    {
+        Decorated[] decorated = [.. Decoratable.Select(part => Decorated.Find(services, part)).OfType<Decorated>().Where(part => !IsStore(part.Plain))];
+        Array.ForEach(decorated, part => part.SetAside(services));
+        AddUndecorated(services, application);
+        Array.ForEach(decorated, part => part.Restore(services));
+
+        // A store stays behind Gossip together with its decorators.
+        bool IsStore(ServiceDescriptor service) =>
+            service.ServiceType == typeof(IDistributedCache) && !service.Origin().IsOfGossip() && NamesStore(services, application);
+    }
+
+    private static void AddUndecorated(IServiceCollection services, Application application)
     {
         GossipSharingOptions share = application.Options.Share;
         string[] alone = application.IgnoresOthers ? ["Everything: Gossip:Alone is true, so the seeds and the registry are ignored. To share, set it to false."] : [];

@@ -58,12 +58,22 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
     {
         AfterStop = application.Place == Place.Test || GossipDataProtectionExtensions.IsDesignTime(services) ? [] : [.. StopOfAll.Describe(application, parts, services)],
         Notes = notes,
+        Names = DescribeNames(application, services),
         DescribeRegistry = DescribeRegistry(application, services),
     };
 
+    private static string DescribeNames(Application application, IServiceProvider services)
+    {
+        string? cluster = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.Label is [_, ..] label
+            ? label
+            : services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.ClusterName;
+        string name = services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().CurrentValue.Application;
+        return $"The environment is '{application.Environment.EnvironmentName}', ClusterName is '{cluster}', and Application is '{name}'.";
+    }
+
     private static Func<string?> DescribeRegistry(Application application, IServiceProvider services)
     {
-        RegistryHost registry = services.GetRequiredKeyedService<RegistryHost>(Options.DefaultName);
+        RegistryHost registry = services.GetRequiredClusterService<RegistryHost>(Options.DefaultName);
         string? folder = services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.Registry;
         string? doubt = application.Section[nameof(GossipHostingOptions.Registry)] is null ? AppService.FindDoubt(application.Configuration, folder) : null;
         return () => registry.Summary is { } summary ? $"{summary} {doubt}".TrimEnd() : null;

@@ -43,7 +43,7 @@ internal static class StopOfAll
     {
         if (registry is not null && services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository is KeyRepository)
         {
-            return services.GetRequiredKeyedService<KeyArchiver>(nameof(RegistryArchive)).Failure is null
+            return services.GetRequiredClusterService<KeyArchiver>(nameof(RegistryArchive)).Failure is null
                 ? $"Logins are kept, encrypted, in {registry.Description}."
                 : $"Logins may end: {registry.Description} has failed at the start. The log says why.";
         }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging;
 using Microsoft.Extensions.Logging;
 
@@ -7,6 +8,7 @@ namespace Gossip.Caching.Notices;
 /// Announces the changes of one cache. It takes no token and throws nothing: the change has been made. Changes before the start are kept, and
 /// announced as a step of the start, so code that runs before the host does not wait for it.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Close disposes the watch.")]
 internal sealed class Announcer
 {
     /// <summary>The most that is kept before the start, in bytes.</summary>
@@ -23,6 +25,7 @@ internal sealed class Announcer
     /// <summary>The notices that wait for the start; <see langword="null"/> after it.</summary>
     private Queue<Notice>? _kept;
     private long _keptBytes;
+    private ExitWatch? _exit;
 
     /// <param name="messenger">The messenger.</param>
     /// <param name="everything">The notice that clears a cache. It replaces what is too much to send or to keep.</param>
@@ -54,6 +57,7 @@ internal sealed class Announcer
     {
         lock (_gate)
         {
+            _exit?.Dispose();
             if (_kept is { Count: > 0 })
             {
                 _kept.Clear();
@@ -79,6 +83,7 @@ internal sealed class Announcer
             }
 
             _kept.Enqueue(notice);
+            _exit ??= new ExitWatch(_logger.NotAnnounced, CachingLog.NotAnnouncedText);
             return true;
         }
     }
@@ -107,6 +112,7 @@ internal sealed class Announcer
     {
         lock (_gate)
         {
+            _exit?.Dispose();
             _kept = _kept!.TryDequeue(out notice) ? _kept : null;
             return _kept is not null;
         }

@@ -4,6 +4,10 @@ namespace Gossip.Caching.Notices;
 
 internal static partial class CachingLog
 {
+    public const string NotAnnouncedText =
+        "A change of the cache was not announced to the other instances, because the host had not started, or had stopped. A command must "
+        + "start a host first (docs/web-applications.md#a-command). Take the cache from that host, and not from BuildServiceProvider";
+
     [LoggerMessage(120, LogLevel.Information, "Missed changes of {Publisher} on {Topic} (at most {Count}); the local cache is cleared")]
     public static partial void Missed(this ILogger logger, string publisher, string topic, long count);
 
@@ -16,6 +20,6 @@ internal static partial class CachingLog
     [LoggerMessage(EventId = 127, Message = "Changes of {Publisher} may have been missed; the local cache is cleared")]
     public static partial void MayHaveMissed(this ILogger logger, LogLevel level, string publisher);
 
-    [LoggerMessage(128, LogLevel.Warning, "A change of the cache was not announced to the other instances, because the host was not running")]
+    [LoggerMessage(128, LogLevel.Warning, NotAnnouncedText)]
     public static partial void NotAnnounced(this ILogger logger);
 }
