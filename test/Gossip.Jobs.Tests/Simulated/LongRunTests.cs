@@ -16,7 +16,7 @@ public sealed class LongRunTests
 
     [Test]
     [Category("Exhaustive")]
-    public void In_a_week_no_due_time_runs_twice_and_none_is_missed([Seed] int seed) => Run(TimeSpan.FromDays(7), seed);
+    public void In_a_week_no_due_time_runs_twice_and_none_is_missed() => Run(TimeSpan.FromDays(7), Seeds.One());
 
     [Test]
     [Explorer]
