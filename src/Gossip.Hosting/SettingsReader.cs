@@ -4,8 +4,8 @@ using Microsoft.Extensions.Configuration;
 namespace Gossip.Hosting;
 
 /// <summary>
-/// Reads a section of the configuration into options, without reflection, for a library that adds settings of its own. It accepts the same words as
-/// Gossip's settings do, and reports faults in the same way. Add the settings first. After that, any thread may read.
+/// Reads a section of the configuration into options, without reflection, for a library that adds settings of its own. It accepts the
+/// same words as Gossip's settings do, and reports faults in the same way. Add the settings first. After that, any thread may read.
 /// </summary>
 /// <typeparam name="TOptions">The type of the options.</typeparam>
 /// <param name="kind">What each setting is, for the message about an unknown one, such as "an option of the rate limits".</param>
@@ -28,7 +28,8 @@ public sealed class SettingsReader<TOptions>(string kind)
     /// <summary>Adds a number of bytes, such as 64KiB.</summary>
     /// <inheritdoc cref="Flag" path="/param|/returns"/>
     public SettingsReader<TOptions> Size(string name, Action<TOptions, long> assign) =>
-        Add(name, assign, static (reader, set) => reader.Value(SettingText.TryParseSize, "a size such as 500000, 64KiB, 100MB or 1GiB", set));
+        Add(name, assign, static (reader, set) =>
+            reader.Value(SettingText.TryParseSize, "a size such as 500000, 64KiB, 100MB or 1GiB", set));
 
     /// <summary>Adds a time, such as 30s.</summary>
     /// <inheritdoc cref="Flag" path="/param|/returns"/>
@@ -48,7 +49,8 @@ public sealed class SettingsReader<TOptions>(string kind)
     /// <returns>This reader.</returns>
     public SettingsReader<TOptions> Choice<TEnum>(string name, string allowed, Action<TOptions, TEnum> assign)
         where TEnum : struct, Enum =>
-        Add(name, assign, (reader, set) => reader.Value((string text, out TEnum value) => Parsers.Name(text, out value) || text is "", allowed, set));
+        Add(name, assign, (reader, set) =>
+            reader.Value((string text, out TEnum value) => Parsers.Name(text, out value) || text is "", allowed, set));
 
     /// <summary>Sets the options that a section names.</summary>
     /// <param name="section">The section. It need not exist.</param>

@@ -36,7 +36,8 @@ public sealed class DecoratorTests
         await using var apps = new Applications();
         WebApplication app = await apps.StartAsync(
             builder => _ = hasFactory
-                ? builder.AddGossip().Services.AddScoped<IDistributedCache>(provider => new WrappedCache(Create<MemoryDistributedCache>(provider)))
+                ? builder.AddGossip().Services.AddScoped<IDistributedCache>(provider =>
+                    new WrappedCache(Create<MemoryDistributedCache>(provider)))
                 : builder.AddGossip().Services.AddSingleton<MemoryDistributedCache>().AddSingleton<IDistributedCache, ByClass>(),
             [.. apps.Production(), $"Gossip:Share:Sessions={isOn}"]);
 
@@ -46,7 +47,8 @@ public sealed class DecoratorTests
             Assert.That(scope.ServiceProvider.GetRequiredService<IDistributedCache>(), Is.InstanceOf<WrappedCache>());
         }
 
-        Assert.That(apps.Warnings, Has.Length.EqualTo(isOn ? 1 : 0).And.All.Match("IDistributedCache is not shared.*wraps.*Gossip:Share:Sessions"));
+        Assert.That(
+            apps.Warnings, Has.Length.EqualTo(isOn ? 1 : 0).And.All.Match("IDistributedCache is not shared.*wraps.*Gossip:Share:Sessions"));
     }
 
     [Test]
@@ -59,8 +61,10 @@ public sealed class DecoratorTests
                 IServiceCollection services = builder.AddGossip().Services;
                 Site.AddParts(services);
                 Type hybrid = services.Last(service => service.ServiceType == typeof(HybridCache)).ImplementationType!;
-                Func<IServiceProvider, object> pages = services.Last(service => service.ServiceType == typeof(IOutputCacheStore)).ImplementationFactory!;
-                services.AddSingleton<HybridCache>(provider => new WrappedHybridCache((HybridCache)ActivatorUtilities.CreateInstance(provider, hybrid)));
+                Func<IServiceProvider, object> pages =
+                    services.Last(service => service.ServiceType == typeof(IOutputCacheStore)).ImplementationFactory!;
+                services.AddSingleton<HybridCache>(provider =>
+                    new WrappedHybridCache((HybridCache)ActivatorUtilities.CreateInstance(provider, hybrid)));
                 services.AddSingleton<IOutputCacheStore>(provider => new WrappedPages((IOutputCacheStore)pages(provider)));
             },
             apps.Production());

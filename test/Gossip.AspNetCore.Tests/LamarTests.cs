@@ -27,7 +27,8 @@ public sealed class LamarTests
                 builder.Services.AddSingleton(heard.Writer).AddScheduledJob<Worker>("* * * * * *").AddHostedServiceOnOneInstance<Service>();
                 builder.Services.AddRateLimiter(limits => limits.AddGossipFixedWindowLimiter("few", window =>
                     (window.PermitLimit, window.Window) = (1, TimeSpan.FromHours(1))));
-                builder.Services.AddGossip("other", options => (options.NodeName, options.BindEndPoints) = ("other", [new(System.Net.IPAddress.Loopback, 0)]))
+                builder.Services.AddGossip("other", options =>
+                    (options.NodeName, options.BindEndPoints) = ("other", [new(System.Net.IPAddress.Loopback, 0)]))
                     .AddMessaging();
             },
             [.. apps.Production(), "Gossip:NodeName=web", "environment=Development"]);
@@ -72,7 +73,8 @@ public sealed class LamarTests
 
     public sealed class Worker(ChannelWriter<string> heard) : IScheduledJob, IGossipEventHandler
     {
-        public Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken) => heard.WriteAsync("job", cancellationToken).AsTask();
+        public Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken) =>
+            heard.WriteAsync("job", cancellationToken).AsTask();
 
         public ValueTask HandleAsync(NodeEvent change, CancellationToken cancellationToken) => heard.WriteAsync("event", cancellationToken);
     }

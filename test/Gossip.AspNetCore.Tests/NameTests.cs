@@ -42,7 +42,8 @@ public sealed class NameTests
 
         await SayAsync(worker);
 
-        await Eventually.Async(() => apps.Warnings.Any(text => text.StartsWith("Messages of News reach no client", StringComparison.Ordinal)));
+        await Eventually.Async(() =>
+            apps.Warnings.Any(text => text.StartsWith("Messages of News reach no client", StringComparison.Ordinal)));
         Assert.That(apps.Warnings, Has.One.Match($"'{cluster}'.*'Shop.Worker'.*Gossip:ClusterName and Gossip:Application"));
     }
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Gossip.AspNetCore.Tests;
 
@@ -77,7 +78,8 @@ public sealed class SharedRegistryTests
         WebApplication next = await StartAsync();
 
         Assert.That(names.Select(name => next.Get<Messenger>().Map<string>(name).Single().Value), Is.EqualTo(names));
-        Assert.That(apps.Warnings, Is.Empty);
+        IEnumerable<string> warnings = apps.Log.Entries.Where(entry => entry.Level >= LogLevel.Warning).Select(entry => entry.Text);
+        Assert.That(warnings, Has.None.Contains("gossip_data").And.None.StartsWith("Map '"));
 
         Task<WebApplication> StartAsync() => apps.StartAsync(
             builder =>

@@ -27,7 +27,8 @@ public sealed class UnstartedTests
         var slow = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         WebApplication app = apps.Build(
             builder => builder.AddGossip().AddMessaging(options => options.StartTimeout = TimeSpan.FromMilliseconds(1)).Services
-                .AddDistributedMemoryCache().OpenWithMessenger((_, messenger) => messenger.RequireBeforeReady("a slow part", slow.Task.WaitAsync)),
+                .AddDistributedMemoryCache().OpenWithMessenger((_, messenger) =>
+                    messenger.RequireBeforeReady("a slow part", slow.Task.WaitAsync)),
             apps.Production());
         IDistributedCache cache = app.Get<IDistributedCache>();
         await cache.SetStringAsync("kept", "early");
@@ -100,7 +101,8 @@ public sealed class UnstartedTests
 
         await command.DisposeAsync();
 
-        Assert.That(apps.Warnings, use == "read" ? Is.Empty : Is.Not.Empty.And.All.Match("(not|never) started.*A command must start a host"));
+        Assert.That(
+            apps.Warnings, use == "read" ? Is.Empty : Is.Not.Empty.And.All.Match("(not|never) started.*A command must start a host"));
     }
 
     [TestCase(typeof(IDistributedCache))]
@@ -121,7 +123,9 @@ public sealed class UnstartedTests
             },
             apps.Production());
 
-        Assert.That(apps.Warnings, service == typeof(IConfiguration) ? Is.Empty : Has.One.Contains($"BuildServiceProvider, has its own {service.Name}"));
+        Assert.That(
+            apps.Warnings,
+            service == typeof(IConfiguration) ? Is.Empty : Has.One.Contains($"BuildServiceProvider, has its own {service.Name}"));
     }
 
     [Test]
@@ -151,7 +155,8 @@ public sealed class UnstartedTests
         await cache.SetStringAsync("prices", "old");
         await cache.SetStringAsync("cart", "shoes");
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { ApplicationName = web.Environment.ApplicationName });
-        builder.Configuration.AddCommandLine([.. apps.Production(web), "Logging:LogLevel:Default=None", "Gossip:Messaging:StartTimeout=1m"]);
+        builder.Configuration.AddCommandLine(
+            [.. apps.Production(web), "Logging:LogLevel:Default=None", "Gossip:Messaging:StartTimeout=1m"]);
 
         await Command.RunAsync(builder, ["clear-cache"]).WaitAsync(Patience.Limit);
 
@@ -170,7 +175,8 @@ public sealed class UnstartedTests
     {
         public TaskCompletionSource IsBehind { get; } = new();
 
-        public override async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+        public override async Task SetAsync(
+            string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
         {
             if (!IsBehind.Task.IsCompleted)
             {

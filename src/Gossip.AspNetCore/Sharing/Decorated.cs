@@ -39,7 +39,9 @@ internal sealed record Decorated(IReadOnlyList<ServiceDescriptor> Chain, Service
         }
     }
 
-    /// <summary>Puts the decorators around what has taken the place of the wrapped service. Gossip's parts are created by factories.</summary>
+    /// <summary>
+    /// Puts the decorators around what has taken the place of the wrapped service. Gossip's parts are created by factories.
+    /// </summary>
     public void Restore(IServiceCollection services)
     {
         ServiceDescriptor current = services.Find(Plain.ServiceType)!;
@@ -74,7 +76,9 @@ internal sealed record Decorated(IReadOnlyList<ServiceDescriptor> Chain, Service
             ? new(service.ServiceType, create, service.Lifetime)
             : null;
 
-    /// <summary>Returns what a factory of Scrutor holds. It has the key, or the factory that it has moved under a key, nowhere else.</summary>
+    /// <summary>
+    /// Returns what a factory of Scrutor holds. It has the key, or the factory that it has moved under a key, nowhere else.
+    /// </summary>
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the fields, the decorator is left as it is.")]
     private static IEnumerable<object?> Captured(Delegate? factory)
     {
@@ -89,7 +93,8 @@ internal sealed record Decorated(IReadOnlyList<ServiceDescriptor> Chain, Service
             return [];
         }
 
-        object?[] values = [.. closure.GetType().GetFields(BindingFlags.Instance | BindingFlags.Public).Select(field => field.GetValue(closure))];
+        FieldInfo[] fields = closure.GetType().GetFields(BindingFlags.Instance | BindingFlags.Public);
+        object?[] values = [.. fields.Select(field => field.GetValue(closure))];
         return values.Concat(values.OfType<Delegate>().SelectMany(Captured));
     }
 }

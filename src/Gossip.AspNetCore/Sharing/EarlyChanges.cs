@@ -133,7 +133,7 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
     {
         if (!_isStarting)
         {
-            OfSecondProvider();
+            SecondProvider.Created(logger, nameof(IDistributedCache));
         }
     }
 
@@ -165,9 +165,15 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
         try
         {
             TimeSpan? left = change.Expiry - time.GetUtcNow();
-            await (change.Value is null || left <= TimeSpan.Zero
-                ? shared.RemoveAsync(key, stopping)
-                : shared.SetAsync(key, change.Value, new() { AbsoluteExpirationRelativeToNow = left, SlidingExpiration = change.Sliding }, stopping));
+            if (change.Value is null || left <= TimeSpan.Zero)
+            {
+                await shared.RemoveAsync(key, stopping);
+            }
+            else
+            {
+                DistributedCacheEntryOptions options = new() { AbsoluteExpirationRelativeToNow = left, SlidingExpiration = change.Sliding };
+                await shared.SetAsync(key, change.Value, options, stopping);
+            }
         }
         catch (MapBehindException)
         {
@@ -190,8 +196,6 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
 
     [LoggerMessage(6, LogLevel.Warning, "A write to the IDistributedCache from before the start is lost: {Reason}")]
     private partial void Refused(string reason);
-
-    private void OfSecondProvider() => SecondProvider.Created(logger, nameof(IDistributedCache));
 }
 
 /// <summary>A write, or without a value a removal.</summary>

@@ -41,12 +41,19 @@ internal sealed partial class EnvironmentCheck(string environment, ILogger logge
 
     private async Task RunAsync(Messenger messenger, CancellationToken stopping)
     {
-        await foreach (NodeEvent change in messenger.Cluster.WatchAsync(stopping))
+        try
         {
-            if (change is MemberJoined { Member: var member } && member.Name != messenger.NodeName)
+            await foreach (NodeEvent change in messenger.Cluster.WatchAsync(stopping))
             {
-                await AskAsync(messenger, member, stopping);
+                if (change is MemberJoined { Member: var member } && member.Name != messenger.NodeName)
+                {
+                    await AskAsync(messenger, member, stopping);
+                }
             }
+        }
+        catch (Exception) when (messenger.Cluster.Completion.IsCompleted)
+        {
+            return; // the host reports the end of its node
         }
     }
 

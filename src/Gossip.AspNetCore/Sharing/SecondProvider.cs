@@ -18,19 +18,22 @@ namespace Gossip.AspNetCore.Sharing;
 /// </summary>
 internal static partial class SecondProvider
 {
-    /// <summary>Returns the services that warn. Remove them when the application is built, so that only earlier providers have them.</summary>
+    /// <summary>
+    /// Returns the services that warn. Remove them when the application is built, so that only earlier providers have them.
+    /// </summary>
     public static ServiceDescriptor[] Watch(IConfiguration configuration) =>
     [
         Watch<MemoryDistributedCacheOptions>(configuration, nameof(IDistributedCache), (share, _) => share.Sessions),
         Watch<HybridCacheOptions>(configuration, nameof(HybridCache), (share, _) => share.HybridCache),
         Watch<OutputCacheOptions>(configuration, nameof(IOutputCacheStore), (share, _) => share.OutputCache),
-        Watch<KeyManagementOptions>(configuration, "IDataProtectionProvider", (share, keys) => share.LoginKeys && LoginKeys.HasNoStore(keys)),
+        Watch<KeyManagementOptions>(configuration, "IDataProtectionProvider", (share, keys) =>
+            share.LoginKeys && LoginKeys.HasNoStore(keys)),
     ];
 
     [LoggerMessage(
         7, LogLevel.Warning,
-        "A second service provider, from BuildServiceProvider, has its own {Service}. No other instance sees what is written or removed there. "
-        + "Take the service from the application's provider instead, for example with AddOptions<TOptions>().Configure<TService>(...)")]
+        "A second service provider, from BuildServiceProvider, has its own {Service}. No other instance sees what is written or removed "
+        + "there. Take the service from the application's provider instead, as with AddOptions<TOptions>().Configure<TService>(...)")]
     public static partial void Created(ILogger logger, string service);
 
     private static ServiceDescriptor Watch<TOptions>(

@@ -26,6 +26,8 @@ internal sealed partial class WrapperCheck(Type part, string name, Func<IService
     /// <summary>Also ends the search in wrappers that refer to each other.</summary>
     private const int MostWrappers = 6;
 
+    private const BindingFlags OwnFields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
     private bool _hasLooked;
 
     public static void Add(IServiceCollection services, Application application)
@@ -38,11 +40,15 @@ internal sealed partial class WrapperCheck(Type part, string name, Func<IService
         GossipSharingOptions share = application.Options.Share;
         Type[] hubs = [.. services.Select(service => service.ServiceType).Where(type => Is(type, typeof(HubLifetimeManager<>))).Distinct()];
         Watch(share.Sessions, typeof(IDistributedCache), nameof(share.Sessions), (_, type) => type == typeof(MemoryDistributedCache));
-        Watch(share.HybridCache, typeof(HybridCache), nameof(share.HybridCache), (_, type) => type.Assembly == typeof(HybridCacheOptions).Assembly);
-        Watch(share.OutputCache, typeof(IOutputCacheStore), nameof(share.OutputCache), (_, type) => type.Assembly == typeof(IOutputCacheStore).Assembly);
+        Watch(share.HybridCache, typeof(HybridCache), nameof(share.HybridCache), (_, type) =>
+            type.Assembly == typeof(HybridCacheOptions).Assembly);
+        Watch(share.OutputCache, typeof(IOutputCacheStore), nameof(share.OutputCache), (_, type) =>
+            type.Assembly == typeof(IOutputCacheStore).Assembly);
         Watch(share.LoginKeys, typeof(IDataProtectionProvider), nameof(share.LoginKeys), (provider, type) =>
-            type.Assembly == typeof(XmlKeyManager).Assembly && LoginKeys.HasNoStore(provider.GetRequiredService<IOptions<KeyManagementOptions>>().Value));
-        Array.ForEach(hubs, hub => Watch(share.SignalR, hub, nameof(share.SignalR), (_, type) => Is(type, typeof(DefaultHubLifetimeManager<>))));
+            type.Assembly == typeof(XmlKeyManager).Assembly
+            && LoginKeys.HasNoStore(provider.GetRequiredService<IOptions<KeyManagementOptions>>().Value));
+        Array.ForEach(hubs, hub =>
+            Watch(share.SignalR, hub, nameof(share.SignalR), (_, type) => Is(type, typeof(DefaultHubLifetimeManager<>))));
 
         void Watch(bool isOn, Type part, string name, Func<IServiceProvider, Type, bool> isLocal)
         {
@@ -56,19 +62,20 @@ internal sealed partial class WrapperCheck(Type part, string name, Func<IService
     private static bool Is(Type type, Type definition) => type.IsGenericType && type.GetGenericTypeDefinition() == definition;
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Without the fields, there is only no warning.")]
-    private static FieldInfo[] FieldsOf(Type? type) => type is null ? [] :
-        [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly), .. FieldsOf(type.BaseType)];
+    private static FieldInfo[] FieldsOf(Type? type) => type is null ? [] : [.. type.GetFields(OwnFields), .. FieldsOf(type.BaseType)];
 
     /// <summary>A factory is never called for this: it may connect to a server, or need a request.</summary>
     private void Watch(IServiceCollection services, ServiceDescriptor service)
     {
         if (service.ImplementationFactory is { } create)
         {
-            services[services.IndexOf(service)] = new ServiceDescriptor(part, provider => Look(provider, create(provider)), service.Lifetime);
+            services[services.IndexOf(service)] =
+                new ServiceDescriptor(part, provider => Look(provider, create(provider)), service.Lifetime);
         }
         else
         {
-            HostedPart.Add(services, Options.DefaultName, (provider, hosted) => hosted.On(HostStep.StartWork, () => LookAtStart(provider, service)));
+            HostedPart.Add(services, Options.DefaultName, (provider, hosted) =>
+                hosted.On(HostStep.StartWork, () => LookAtStart(provider, service)));
         }
     }
 
@@ -115,16 +122,22 @@ internal sealed partial class WrapperCheck(Type part, string name, Func<IService
             return true;
         }
 
-        object[] wrapped = [.. FieldsOf(service.GetType()).Select(field => field.GetValue(service)).Where(part.IsInstanceOfType).OfType<object>()];
-        return wrappers > 0 && !service.GetType().IsOfGossip() && wrapped.Length > 0 && wrapped.All(inner => EndsLocally(provider, inner, wrappers - 1));
+        object[] wrapped =
+            [.. FieldsOf(service.GetType()).Select(field => field.GetValue(service)).Where(part.IsInstanceOfType).OfType<object>()];
+        return wrappers > 0 && !service.GetType().IsOfGossip() && wrapped.Length > 0
+            && wrapped.All(inner => EndsLocally(provider, inner, wrappers - 1));
     }
 
     private void Warn(IServiceProvider provider, Type wrapper) => NotShared(
-        provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"), part.Name.Split('`')[0], wrapper.Name.Split('`')[0], name);
+        provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"),
+        part.Name.Split('`')[0],
+        wrapper.Name.Split('`')[0],
+        name);
 
     [LoggerMessage(
         8, LogLevel.Warning,
-        "The {Service} is not shared: {Wrapper} wraps the framework's local one in a way that Gossip cannot see through. Register the decorator "
-        + "with Scrutor, Autofac or Lamar (docs/web-applications.md#decorators). If this is intended, set Gossip:Share:{Switch} to false")]
+        "The {Service} is not shared: {Wrapper} wraps the framework's local one in a way that Gossip cannot see through. Register the "
+        + "decorator with Scrutor, Autofac or Lamar (docs/web-applications.md#decorators). If this is intended, set "
+        + "Gossip:Share:{Switch} to false")]
     private static partial void NotShared(ILogger logger, string service, string wrapper, string @switch);
 }

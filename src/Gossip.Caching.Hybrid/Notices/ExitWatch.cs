@@ -1,8 +1,8 @@
 namespace Gossip.Caching.Notices;
 
 /// <summary>
-/// Reports changes that still wait for the start when the process ends. A command often returns without disposing its host, and then nothing
-/// flushes the log. So the text also goes to the standard error.
+/// Reports changes that still wait for the start when the process ends. A command often returns without disposing its host, and then
+/// nothing flushes the log. So the text also goes to the standard error.
 /// </summary>
 internal sealed class ExitWatch : IDisposable
 {

@@ -5,8 +5,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Gossip.Hosting.Registry;
 
 /// <summary>
-/// The key that Gossip has made for one developer. Instances with two such keys can never join, so they do not wait for each other in a registry that
-/// they share. The id of an entry carries a mark of the key. That needs no new column, and earlier versions read it as any other id.
+/// The key that Gossip has made for one developer. Instances with two such keys can never join, so they do not wait for each other in a
+/// registry that they share. The id of an entry carries a mark of the key. That needs no new column, and earlier versions read it as any
+/// other id.
 /// </summary>
 internal sealed class DevelopmentKey
 {

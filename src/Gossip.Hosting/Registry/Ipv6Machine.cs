@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace Gossip.Hosting.Registry;
 
 /// <summary>
-/// Makes a node reachable on a machine that has only IPv6. A seed would tell it which address to use, but the first instance in a registry has none.
-/// It listens on one more address, and not on all: another interface may be public.
+/// Makes a node reachable on a machine that has only IPv6. A seed would tell it which address to use, but the first instance in a
+/// registry has none. It listens on one more address, and not on all: another interface may be public.
 /// </summary>
 internal static class Ipv6Machine
 {

@@ -1,8 +1,8 @@
 namespace Gossip.Jobs.Schedules;
 
 /// <summary>
-/// A span of due times in which a job has run. A job whose progress is far ahead of the clock continues from now, and cannot tell which of the two is
-/// wrong. Its stretches keep it from repeating a due time in either case.
+/// A span of due times in which a job has run. A job whose progress is far ahead of the clock continues from now, and cannot tell which
+/// of the two is wrong. Its stretches keep it from repeating a due time in either case.
 /// </summary>
 /// <param name="From">The first due time.</param>
 /// <param name="To">The last one.</param>

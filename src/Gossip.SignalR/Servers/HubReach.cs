@@ -36,7 +36,8 @@ internal sealed class HubReach(IServiceProvider services, string cluster)
         services.OpenWithMessenger((provider, messenger) => provider.GetRequiredService<HubReach>().Answer(messenger), cluster);
         HostedPart.Add(services, cluster, (provider, part) =>
         {
-            part.On(HostStep.Publish, () => part.StartLoop("checks that hubs are served", provider.GetRequiredService<HubReach>().RunAsync));
+            part.On(HostStep.Publish, () =>
+                part.StartLoop("checks that hubs are served", provider.GetRequiredService<HubReach>().RunAsync));
             part.On(HostStep.StopWork, part.StopLoopsAsync);
         });
     }
@@ -44,7 +45,8 @@ internal sealed class HubReach(IServiceProvider services, string cluster)
     /// <summary>Notes the first message of a hub that has had no client here.</summary>
     public void Check(Type hub) => _used.Writer.TryWrite(hub);
 
-    private static Request<string, string> RequestOf(Messenger messenger) => messenger.Request<string, string>(RequestName, MessageScope.Application);
+    private static Request<string, string> RequestOf(Messenger messenger) =>
+        messenger.Request<string, string>(RequestName, MessageScope.Application);
 
     private void Answer(Messenger messenger) =>
         RequestOf(messenger).Answer((hub, _, _) => ValueTask.FromResult(!_hasStarted || IsMapped(hub) ? "maybe" : No));
@@ -57,9 +59,11 @@ internal sealed class HubReach(IServiceProvider services, string cluster)
             Messenger messenger = services.GetRequiredClusterService<Messenger>(cluster);
             string label = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).Label;
             string application = services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(cluster).Application;
-            if (AreNamesInDoubt(messenger, label, application) && !IsMapped($"{hub}") && !await MayOthersServeAsync(messenger, hub, stopping))
+            if (AreNamesInDoubt(messenger, label, application) && !IsMapped($"{hub}")
+                && !await MayOthersServeAsync(messenger, hub, stopping))
             {
-                new SignalRLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(SignalRLog.Category)).NotServed(hub.Name, label, application);
+                ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(SignalRLog.Category);
+                new SignalRLog(logger).NotServed(hub.Name, label, application);
             }
         }
     }
@@ -74,7 +78,8 @@ internal sealed class HubReach(IServiceProvider services, string cluster)
     }
 
     private bool IsMapped(string hub) =>
-        services.GetService<EndpointDataSource>()?.Endpoints.Any(endpoint => $"{endpoint.Metadata.GetMetadata<HubMetadata>()?.HubType}" == hub) == true;
+        services.GetService<EndpointDataSource>()?.Endpoints
+            .Any(endpoint => $"{endpoint.Metadata.GetMetadata<HubMetadata>()?.HubType}" == hub) == true;
 
     private static async Task<bool> MayOthersServeAsync(Messenger messenger, Type hub, CancellationToken stopping)
     {

@@ -23,7 +23,8 @@ public sealed class LeavingClientTests
         await using var farm = new Farm { Map = app => app.UseWebSockets().Map("/socket", branch => branch.Run(CountAsync)) };
         (WebApplication owner, WebApplication entry) = await farm.StartPairAsync();
         string id = await farm.IdOfAsync(owner);
-        const string Upgrade = "Connection: Upgrade\nUpgrade: websocket\nSec-WebSocket-Version: 13\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==";
+        const string Upgrade =
+            "Connection: Upgrade\nUpgrade: websocket\nSec-WebSocket-Version: 13\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==";
         byte[] burst = [.. Enumerable.Repeat(Message, Messages).SelectMany(bytes => bytes), .. Close];
 
         for (int round = 0; round < 50; round++)
@@ -49,7 +50,8 @@ public sealed class LeavingClientTests
             int count = 0;
             try
             {
-                while (await socket.ReceiveAsync(new byte[2048], CancellationToken.None) is { MessageType: not WebSocketMessageType.Close } part)
+                while (await socket.ReceiveAsync(new byte[2048], CancellationToken.None)
+                    is { MessageType: not WebSocketMessageType.Close } part)
                 {
                     count += part.EndOfMessage ? 1 : 0;
                 }
@@ -93,7 +95,8 @@ public sealed class LeavingClientTests
     {
         var client = new TcpClient();
         await client.ConnectAsync(server.At("/").Host, server.At("/").Port);
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{head}\nHost: shop\n{Farm.IdHeader}: {id}\n\n".ReplaceLineEndings("\r\n")));
+        await client.GetStream().WriteAsync(
+            Encoding.ASCII.GetBytes($"{head}\nHost: shop\n{Farm.IdHeader}: {id}\n\n".ReplaceLineEndings("\r\n")));
         return client;
     }
 }
