@@ -1,3 +1,4 @@
+using System.Globalization;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Messaging;
@@ -24,6 +25,7 @@ public sealed class BroadcastQueue
 
     private readonly TransmitLimitedQueue _queue;
     private readonly LatestSet<ulong> _heard = new(Remembered);
+    private readonly BroadcastKeys _keys;
     private readonly Func<ulong> _drawNumber;
     private readonly Lock _gate = new();
     private readonly int _depth;
@@ -37,6 +39,7 @@ public sealed class BroadcastQueue
         _depth = depth;
         _relay = relay;
         _drawNumber = drawNumber;
+        _keys = new BroadcastKeys(drawNumber, Remembered);
         _diagnostics = diagnostics;
         MaximumMessageLength = maximumMessageLength;
     }
@@ -50,11 +53,24 @@ public sealed class BroadcastQueue
     /// </summary>
     public int MaximumMessageLength { get; }
 
+    /// <summary>
+    /// Decides which queued broadcasts a new one replaces, in addition to those with its key. It applies to this node's own broadcasts and to
+    /// relayed ones. <see langword="null"/> by default.
+    /// </summary>
+    /// <remarks>
+    /// Called once for each queued broadcast, on the thread that queues the new one, and never in the protocol's loops. If it throws, the
+    /// exception is logged, and the new broadcast replaces no further ones.
+    /// </remarks>
+    public BroadcastReplacement? Replaces { get; set; }
+
+    /// <summary>The maximum length of a broadcast with its number and key. A key that does not fit is not sent.</summary>
+    internal int PacketCapacity { get; init; }
+
     /// <summary>Queues a message.</summary>
     /// <param name="message">1 to <see cref="MaximumMessageLength"/> bytes; copied.</param>
     /// <param name="key">
-    /// The subject of the message: a newer message with the same key replaces an older one. <see langword="null"/> for a message that
-    /// neither replaces another nor is replaced.
+    /// The subject of the message: a newer message of this process with the same key replaces an older one, here and at the members that
+    /// pass it on. <see langword="null"/> for a message that neither replaces another nor is replaced.
     /// </param>
     /// <returns>A task that completes when the message is no longer sent, with the reason. It does not fault.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="message"/> is empty or longer than <see cref="MaximumMessageLength"/>.</exception>
@@ -83,27 +99,41 @@ public sealed class BroadcastQueue
         }
 
         AnnounceToRelay(message.Span);
-        ulong number;
+        TaskCompletionSource<BroadcastOutcome> ended = Completions.New<BroadcastOutcome>();
+        Broadcast? added;
         lock (_gate)
         {
-            number = _drawNumber();
+            ulong number = _drawNumber();
             _heard.Add(number);
+            added = Add(message.Span, number, key is null ? null : _keys.Next(key), ended);
         }
 
-        return Add(message.Span, number, key, isRelayed: false);
+        MakeRoomFor(added);
+        return ended;
     }
 
     /// <summary>Passes on a message that came from another node.</summary>
-    internal void Relay(UserMessage message) => _ = Add(message.Payload.Span, message.BroadcastNumber, key: null, isRelayed: true);
+    internal void Relay(UserMessage message)
+    {
+        Broadcast? added;
+        lock (_gate)
+        {
+            added = Add(message.Payload.Span, message.BroadcastNumber, message.BroadcastKey, ended: null);
+        }
+
+        MakeRoomFor(added);
+    }
 
     /// <summary>Records a broadcast that has arrived.</summary>
     /// <param name="number">Its number.</param>
-    /// <returns>Whether it is new to this node.</returns>
-    internal bool IsNew(ulong number)
+    /// <param name="key">Its key, if it has one.</param>
+    /// <returns>Whether it is new to this node, and no newer one with its key has arrived before it.</returns>
+    internal bool IsNew(ulong number, BroadcastKey? key = null)
     {
         lock (_gate)
         {
-            return _heard.Add(number);
+            bool isNewest = key is not { } value || _keys.Add(value);
+            return _heard.Add(number) && isNewest;
         }
     }
 
@@ -133,34 +163,69 @@ public sealed class BroadcastQueue
         }
     }
 
-    private TaskCompletionSource<BroadcastOutcome> Add(ReadOnlySpan<byte> message, ulong number, string? key, bool isRelayed)
+    /// <summary>Queues a message, under the lock. Only this node's own have a caller that waits for their end.</summary>
+    /// <returns>The broadcast, unless the node is shutting down.</returns>
+    private Broadcast? Add(ReadOnlySpan<byte> message, ulong number, BroadcastKey? key, TaskCompletionSource<BroadcastOutcome>? ended)
     {
-        TaskCompletionSource<BroadcastOutcome> ended = Completions.New<BroadcastOutcome>();
+        if (_isClosed)
+        {
+            ended?.TrySetResult(BroadcastOutcome.Dropped);
+            return null;
+        }
+
+        string? series = key?.Series.ToString(CultureInfo.InvariantCulture);
+        return _queue.Enqueue(series, Encode(message, number, key), sent: null, ended, isRelayed: ended is null);
+    }
+
+    private byte[] Encode(ReadOnlySpan<byte> message, ulong number, BroadcastKey? key)
+    {
         int start = number == 0 ? 0 : NumberedBroadcast.Overhead;
         byte[] encoded = new byte[start + 1 + message.Length];
         encoded[start] = (byte)MessageType.User;
         message.CopyTo(encoded.AsSpan(start + 1));
-        if (number != 0)
+        if (number == 0)
         {
-            NumberedBroadcast.WriteStart(encoded, number);
+            return encoded;
         }
 
-        lock (_gate)
+        NumberedBroadcast.WriteStart(encoded, number);
+        bool hasRoomForKey = encoded.Length + KeyedBroadcast.Overhead <= PacketCapacity;
+        return key is { } value && hasRoomForKey ? KeyedBroadcast.AddKey(encoded, value) : encoded;
+    }
+
+    /// <summary>
+    /// Ends the broadcasts that a new one replaces, and those beyond the depth of the queue. Calls the application, so no lock is held.
+    /// </summary>
+    private void MakeRoomFor(Broadcast? added)
+    {
+        try
         {
-            if (_isClosed)
+            if (added is not null && Replaces is { } replaces)
             {
-                ended.TrySetResult(BroadcastOutcome.Dropped);
-            }
-            else
-            {
-                _queue.Enqueue(key, encoded, sent: null, ended, isRelayed: isRelayed);
-                _queue.Prune(_depth);
+                ReadOnlySpan<byte> payload = KeyedBroadcast.PayloadOf(added.Message);
+                foreach (Broadcast queued in _queue.FindOlder(added))
+                {
+                    if (replaces(payload, KeyedBroadcast.PayloadOf(queued.Message)))
+                    {
+                        _queue.Replace(queued);
+                    }
+                }
             }
         }
+        catch (Exception exception)
+        {
+            _diagnostics.PolicyFailed(nameof(Replaces), exception);
+        }
 
-        return ended;
+        _queue.Prune(_depth);
     }
 }
+
+/// <summary>Decides whether a new broadcast makes a queued one needless; see <see cref="BroadcastQueue.Replaces"/>.</summary>
+/// <param name="added">The bytes of the broadcast that is being queued.</param>
+/// <param name="queued">The bytes of one that was queued before.</param>
+/// <returns>Whether to stop sending <paramref name="queued"/>.</returns>
+public delegate bool BroadcastReplacement(ReadOnlySpan<byte> added, ReadOnlySpan<byte> queued);
 
 /// <summary>Why a broadcast is no longer sent.</summary>
 public enum BroadcastOutcome
@@ -170,7 +235,7 @@ public enum BroadcastOutcome
     /// </summary>
     Sent,
 
-    /// <summary>A newer broadcast with the same key replaced it.</summary>
+    /// <summary>A newer broadcast replaced it, by its key or by <see cref="BroadcastQueue.Replaces"/>.</summary>
     Replaced,
 
     /// <summary>

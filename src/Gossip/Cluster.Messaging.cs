@@ -75,8 +75,8 @@ public sealed partial class Cluster
     /// </summary>
     /// <param name="message">1 to <see cref="BroadcastQueue.MaximumMessageLength"/> bytes; copied.</param>
     /// <param name="key">
-    /// The subject of the message: a newer message with the same key replaces an older one. <see langword="null"/> for a message that
-    /// neither replaces another nor is replaced.
+    /// The subject of the message: a newer message of this process with the same key replaces an older one, here and at the members that
+    /// pass it on. <see langword="null"/> for a message that neither replaces another nor is replaced.
     /// </param>
     /// <param name="cancellationToken">Stops waiting; the message is still sent.</param>
     /// <returns>A task that completes when this node no longer sends the message, with the reason.</returns>

@@ -193,7 +193,8 @@ public sealed partial class Cluster : IAsyncDisposable
     /// A slow reader never slows the protocol down. Its unread events are merged for each member, so they need no more memory than there
     /// are members. The reader may miss intermediate states, but never the last one.
     /// </remarks>
-    public IAsyncEnumerable<NodeEvent> WatchAsync(CancellationToken cancellationToken = default) => ReadEventsAsync(wantsSuspicions: false, cancellationToken);
+    public IAsyncEnumerable<NodeEvent> WatchAsync(CancellationToken cancellationToken = default) =>
+        ReadEventsAsync(wantsSuspicions: false, marksEnd: false, cancellationToken);
 
     /// <summary>
     /// Watches the membership like <see cref="WatchAsync"/>, with <see cref="MemberSuspected"/> and <see cref="MemberRefuted"/>
@@ -202,7 +203,16 @@ public sealed partial class Cluster : IAsyncDisposable
     /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The events, until the node shuts down.</returns>
     public IAsyncEnumerable<NodeEvent> WatchWithSuspicionsAsync(CancellationToken cancellationToken = default) =>
-        ReadEventsAsync(wantsSuspicions: true, cancellationToken);
+        ReadEventsAsync(wantsSuspicions: true, marksEnd: false, cancellationToken);
+
+    /// <summary>
+    /// Watches the membership like <see cref="WatchAsync"/>, with one <see cref="MembersListed"/> after the current members and before the changes.
+    /// </summary>
+    /// <param name="withSuspicions">Whether to report suspicions like <see cref="WatchWithSuspicionsAsync"/>.</param>
+    /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The events, until the node shuts down.</returns>
+    public IAsyncEnumerable<NodeEvent> WatchWithMarkerAsync(bool withSuspicions = false, CancellationToken cancellationToken = default) =>
+        ReadEventsAsync(withSuspicions, marksEnd: true, cancellationToken);
 
     /// <summary>
     /// Leaves the cluster, so that the other members see this node as left and not as failed. The node keeps running until it is shut down.
@@ -395,9 +405,10 @@ public sealed partial class Cluster : IAsyncDisposable
         });
     }
 
-    private async IAsyncEnumerable<NodeEvent> ReadEventsAsync(bool wantsSuspicions, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<NodeEvent> ReadEventsAsync(
+        bool wantsSuspicions, bool marksEnd, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        EventSubscription subscription = _node.Membership.Events.Subscribe(wantsSuspicions);
+        EventSubscription subscription = _node.Membership.Events.Subscribe(wantsSuspicions, marksEnd ? LocalMember : null);
         try
         {
             do

@@ -12,6 +12,13 @@ public sealed record GossipLimits
     /// <summary>In bytes. What fits into a UDP datagram.</summary>
     internal const int LargestPacketBuffer = 65_507;
 
+    /// <summary>
+    /// In bytes. What QUIC relies on too: with the headers of IPv6 and UDP it is below 1,280, which every path for IPv6 must carry.
+    /// </summary>
+    private const int SafePacketSize = 1200;
+
+    private int? _packetBufferSize;
+
     /// <summary>Maximum number of members to remember, including failed and departed ones. 100,000. Range 2 to 1,048,576.</summary>
     public int MaximumMembers { get; set; } = 100_000;
 
@@ -37,8 +44,14 @@ public sealed record GossipLimits
     /// </summary>
     public int BroadcastQueueDepth { get; set; } = 10_000;
 
-    /// <summary>The maximum size of a packet, in bytes: what the path carries without fragmentation. 1400. Range 1,200 to 65,507.</summary>
-    public int PacketBufferSize { get; set; } = 1400;
+    /// <summary>
+    /// The maximum size of a packet, in bytes: what the path carries without fragmentation. 1400. Range 1,200 to 65,507. Unless it is set, packets
+    /// are filled only to 1,200 bytes, and a longer message is sent alone.
+    /// </summary>
+    public int PacketBufferSize { get => _packetBufferSize ?? 1400; set => _packetBufferSize = value; }
+
+    /// <summary>The size up to which news and broadcasts share a packet, in bytes.</summary>
+    internal int PacketFillSize => _packetBufferSize ?? SafePacketSize;
 
     /// <summary>Maximum number of concurrent inbound streams. Any beyond this are closed and counted. 2048. Range 1 to 65,535.</summary>
     public int MaximumStreams { get; set; } = 2048;

@@ -101,6 +101,9 @@ public sealed class Member
     /// <summary>The same time as a timestamp, which does not change when the system clock is set.</summary>
     internal long StateChangedTimestamp { get; init; }
 
+    /// <summary>Orders the members by when this node learned that they are at their address. This node itself comes last.</summary>
+    internal uint Arrival { get; init; }
+
     /// <summary>Tags and metadata, as they are sent.</summary>
     internal byte[] MetadataArray => _metadata;
 
@@ -112,6 +115,7 @@ public sealed class Member
     {
         StateChangedAt = state == State ? StateChangedAt : timeProvider.GetUtcNow(),
         StateChangedTimestamp = state == State ? StateChangedTimestamp : timeProvider.GetTimestamp(),
+        Arrival = Arrival,
     };
 }
 

@@ -46,14 +46,17 @@ public sealed class MemberSnapshot : IReadOnlyList<Member>
     /// </summary>
     public IEnumerable<Member> Departed => _known.Between(Count, KnownCount);
 
-    /// <summary>Finds the live member that listens on an endpoint. Searches all members.</summary>
+    /// <summary>
+    /// Finds the live member that listens on an endpoint. Searches all members. If a process has taken the address of one whose end is not known
+    /// yet, both are listed there, and the newer one is found.
+    /// </summary>
     /// <param name="endPoint">The endpoint, such as the <see cref="UserMessage.Source"/> of a packet.</param>
     /// <param name="member">The member.</param>
     /// <returns>Whether there is one.</returns>
     public bool TryFind(IPEndPoint endPoint, [NotNullWhen(true)] out Member? member)
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        member = this.FirstOrDefault(candidate => candidate.EndPoint.Equals(endPoint));
+        member = this.Where(candidate => candidate.EndPoint.Equals(endPoint)).MaxBy(candidate => candidate.Arrival);
         return member is not null;
     }
 
@@ -65,6 +68,9 @@ public sealed class MemberSnapshot : IReadOnlyList<Member>
 
     /// <summary>The maximum number of bytes that all known members take in a push/pull.</summary>
     internal long EncodedLength { get; }
+
+    /// <summary>Stays the same from one snapshot of a table to the next while only metadata and incarnations change.</summary>
+    internal long Roster { get; init; }
 
     /// <summary>Gets a live member. The order has no meaning.</summary>
     /// <param name="index">0 to <see cref="Count"/> − 1.</param>

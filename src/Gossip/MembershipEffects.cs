@@ -49,6 +49,8 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
         return false;
     }
 
+    public void AskWhetherBack(in AliveNews news, in NewsOrigin origin) => detection.Returns.Start(news, origin);
+
     public void Doubted(Member member) => detection.Crashes.Confirm(member);
 
     public void Witnessed(Member member) => detection.Crashes.Believe(member);
@@ -153,5 +155,5 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
 
     public void Forgotten(string name) => announcements.Forget(name);
 
-    public void Refused(string name, RefusalReason reason) => node.Diagnostics.NewsRefused(name, reason);
+    public void Refused(string name, RefusalReason reason) => node.Refuse(name, reason);
 }

@@ -41,8 +41,8 @@ internal sealed class Node
 
         Network = new NetworkParts(Context, transport, _mailbox, _errands);
         Detection = new DetectionParts(Context, Network, _mailbox, _errands);
-        Membership = new MembershipParts(Context, Network, Detection, _mailbox);
-        Joining = new JoiningParts(Context, Network, Membership, _mailbox, _errands);
+        Membership = new MembershipParts(Context, Network, Detection, _mailbox, _errands);
+        Joining = new JoiningParts(Context, Network, Detection, Membership, _mailbox, _errands);
         Messages = new MessageParts(Context, Network);
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
         Detection.Crashes.Restarted += member => Joining.Syncer.ExchangeSoon(member);

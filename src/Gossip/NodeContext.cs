@@ -34,7 +34,9 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
 
     public NewsFlood Flood => Differences.Flood;
 
-    /// <summary>Whether this node is short of processor time while many members change. It then leaves checks and others' accusations to other nodes.</summary>
+    /// <summary>
+    /// Whether this node is short of processor time during a flood. It then leaves checks and others' accusations to other nodes.
+    /// </summary>
     public bool IsOverloaded => Lateness.IsRecent && Flood.IsOn;
 
     public ViewDifferences Differences { get; } = new(Table, Options);
@@ -58,6 +60,13 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
 
     /// <summary>The nodes that have answered a push/pull after they had left, until a messenger takes them. The table does not list them.</summary>
     public Channel<Member> Draining { get; } = Channel.CreateBounded<Member>(new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropOldest });
+
+    /// <summary>Notes that news of a member was not believed. Any thread may call it.</summary>
+    public void Refuse(string name, RefusalReason reason)
+    {
+        Differences.UnderWay.AddRefused(name);
+        Diagnostics.NewsRefused(name, reason);
+    }
 
     /// <summary>Notes the end of a wait on the thread pool. The prober's timers do not show that it is busy, which a large cluster's work can cause.</summary>
     public void NoteWait(long due) => Lateness.Add(Table.Count > NewsFlood.Few ? Time.GetElapsedTime(due) : TimeSpan.Zero);

@@ -19,6 +19,14 @@ public abstract record NodeEvent(Member Member, DateTimeOffset Time);
 public sealed record MemberJoined(Member Member, DateTimeOffset Time) : NodeEvent(Member, Time);
 
 /// <summary>
+/// The watcher has read all members that were there when the watch began. What follows are changes. Only
+/// <see cref="Cluster.WatchWithMarkerAsync"/> returns this event, once.
+/// </summary>
+/// <param name="Member">This node.</param>
+/// <param name="Time">When the watch began.</param>
+public sealed record MembersListed(Member Member, DateTimeOffset Time) : NodeEvent(Member, Time);
+
+/// <summary>
 /// A member changed its metadata or its address. The address changes if the node moves while it runs, or restarts elsewhere before it is
 /// missed.
 /// </summary>

@@ -61,6 +61,7 @@ internal sealed class DetectionParts
     public readonly SuspicionTimers SuspicionTimers;
     public readonly SuspectCheck Suspects;
     public readonly ClaimVerifier Claims;
+    public readonly ReturnCheck Returns;
     public readonly CrashCheck Crashes;
     public readonly MemberWatches Watches;
     public readonly IndirectPinger IndirectPinger;
@@ -79,6 +80,7 @@ internal sealed class DetectionParts
         };
         Suspects = new SuspectCheck(node, network.Pinger, errands);
         Claims = new ClaimVerifier(node, mailbox, network.Pinger, errands);
+        Returns = new ReturnCheck(node, mailbox, network.Pinger, errands);
         Crashes = new CrashCheck(node, mailbox, network.Pinger, network.Links, errands);
         network.Links.Broken += Crashes.CheckBroken;
         Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);
@@ -106,13 +108,14 @@ internal sealed class MembershipParts
     public readonly Gossiper Gossiper;
     public readonly Neighbours Neighbours;
 
-    public MembershipParts(NodeContext node, NetworkParts network, DetectionParts detection, MembershipMailbox mailbox)
+    public MembershipParts(NodeContext node, NetworkParts network, DetectionParts detection, MembershipMailbox mailbox, Errands errands)
     {
         Events = new EventHub(node.Table, node.Time) { ReportsSuspicions = node.Options.ReportSuspicions };
         Events.Changed += network.Links.Update;
         Events.Changed += detection.Watches.LookSoon;
         Neighbours = new Neighbours(node, network.Links.IsForeign, node.NewRandom());
-        var announcements = new Announcements(node, network.Queues.News, network.Sender, Neighbours);
+        var pusher = new NewsPusher(node, network.Sender, Neighbours, errands);
+        var announcements = new Announcements(node, network.Queues.News, network.Sender, pusher);
         var effects = new MembershipEffects(node, announcements, detection, Events);
         var rules = new MembershipRules(node.Table, node.Local, effects, node.Options);
         News = new NewsReader(node.Table, node.Local);
@@ -136,7 +139,9 @@ internal sealed class JoiningParts
     public readonly PeerRecorder PeerRecorder;
     public readonly MemberFinder Finder;
 
-    public JoiningParts(NodeContext node, NetworkParts network, MembershipParts membership, MembershipMailbox mailbox, Errands errands)
+    public JoiningParts(
+        NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, MembershipMailbox mailbox,
+        Errands errands)
     {
         var seeds = new KnownSeeds(node);
         var introductions = new Introductions(node.Options.GossipToTheDeadTime, node.Time);
@@ -146,8 +151,8 @@ internal sealed class JoiningParts
         {
             SeedWait = new SeedWait(node, network.Queues.News, network.Pinger, mailbox, errands),
         };
-        var doubted = new DoubtedMembers(node, network.Pause, membership.Absent, network.Pinger, mailbox);
-        Pull = new MemberPull(node, network.Transport, network.Codec, members, doubted);
+        var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailbox);
+        Pull = new MemberPull(node, network.Transport, network.Codec, members, detection.Returns);
         Syncer = new PushPullSyncer(node, PushPull, node.NewRandom());
         Joiner = new Joiner(node, PushPull, seeds, new OwnAddresses(node.Local, () => network.Transport.LocalEndPoints), network.Pinger);
         LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, network.Links, node.NewRandom());
@@ -171,7 +176,11 @@ internal sealed class MessageParts
         int longest = network.Sender.Capacity - 1 - Math.Max(NumberedBroadcast.Overhead, options.Keyring is null ? 0 : DirectHeader.Length);
         Func<ulong> numbers = Instances.Numbers(options.RandomSeed + 1);
         Inbox = new MessageInbox(options.Limits.InboxDepth, options.Limits.MaximumInboxBytes);
-        Broadcasts = new BroadcastQueue(network.Queues.Messages, longest, options.Limits.BroadcastQueueDepth, options.MessageRelay, numbers, node.Diagnostics);
+        Broadcasts = new BroadcastQueue(
+            network.Queues.Messages, longest, options.Limits.BroadcastQueueDepth, options.MessageRelay, numbers, node.Diagnostics)
+        {
+            PacketCapacity = network.Sender.Capacity,
+        };
         Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
         Sender = new MessageSender(node, network.Transport, network.Sender, network.Codec, network.Instances, network.Pinger)
         {

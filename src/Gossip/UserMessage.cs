@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Wire;
 
 namespace Gossip;
 
@@ -32,6 +33,9 @@ public sealed class UserMessage
 
     /// <summary>The number that identifies the copies of a broadcast; 0 if it has none.</summary>
     internal ulong BroadcastNumber { get; init; }
+
+    /// <summary>The key of a broadcast, if it has come with one.</summary>
+    internal BroadcastKey? BroadcastKey { get; init; }
 
     /// <inheritdoc />
     public override string ToString() => $"{Payload.Length} bytes from {Source} ({Delivery})";

@@ -12,6 +12,11 @@ public sealed record LinkConditions
     /// <summary>The probability that a packet is lost.</summary>
     public double PacketLoss { get; init; }
 
+    /// <summary>
+    /// The length of the largest packet that arrives, in bytes. Longer ones are lost silently, as in some tunnels. No limit by default.
+    /// </summary>
+    public int LargestPacket { get; init; } = int.MaxValue;
+
     /// <summary>The probability that a stream segment or a connection request is lost. It is sent again, with increasing delays.</summary>
     public double StreamLoss { get; init; }
 
@@ -34,6 +39,7 @@ public sealed record LinkConditions
         RequireProbability(StreamLoss, nameof(StreamLoss));
         RequireProbability(Duplication, nameof(Duplication));
         RequireProbability(Reordering, nameof(Reordering));
+        ArgumentOutOfRangeException.ThrowIfNegative(LargestPacket);
         ArgumentNullException.ThrowIfNull(Latency);
         ArgumentOutOfRangeException.ThrowIfLessThan(ReorderingDelay, TimeSpan.Zero);
         return this;

@@ -27,7 +27,7 @@ internal sealed class PacketRouter(InMemoryNetwork network, Random random)
         }
 
         LinkConditions conditions = network.ConditionsOf(sender, receiver);
-        if (Happens(conditions.PacketLoss))
+        if (payload.Length > conditions.LargestPacket || Happens(conditions.PacketLoss))
         {
             network.Statistics.PacketsLost++;
             return;

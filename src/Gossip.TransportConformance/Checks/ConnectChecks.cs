@@ -22,6 +22,7 @@ internal static class ConnectChecks
     [
         new("A connection arrives at every local endpoint with the address it came from", ArrivesAsync),
         new("Connecting to an unused address throws a transport exception that names it", UnusedAddressAsync),
+        new("Connecting to an address at which nothing listens reports a refused connection", RefusedAsync),
         new("Connecting with a cancelled token throws", CancelledAsync),
         new("Cancelling a connection attempt ends it with a stream or a cancellation", CancelledMeanwhileAsync),
         new("Cancelling ends an unanswered connection attempt", CancelledSilenceAsync),
@@ -45,6 +46,26 @@ internal static class ConnectChecks
 
     private static async Task UnusedAddressAsync(CheckRun run)
     {
+        (TransportException refusal, NodeAddress unused) = await ConnectToUnusedAsync(run);
+
+        run.Expect(
+            refusal.Message.Contains($"{unused.EndPoint}", StringComparison.Ordinal),
+            $"the message to name {unused.EndPoint}",
+            $"it was \"{refusal.Message}\"");
+    }
+
+    private static async Task RefusedAsync(CheckRun run)
+    {
+        (TransportException refusal, _) = await ConnectToUnusedAsync(run);
+
+        run.Expect(
+            refusal.IsConnectionRefused,
+            "IsConnectionRefused to be set, or an inner SocketException with ConnectionRefused",
+            $"\"{refusal.Message}\" had neither");
+    }
+
+    private static async Task<(TransportException Refusal, NodeAddress Unused)> ConnectToUnusedAsync(CheckRun run)
+    {
         Peer alice = await run.StartAsync();
         NodeAddress unused = alice.Address;
 
@@ -58,10 +79,7 @@ internal static class ConnectChecks
             }
         });
 
-        run.Expect(
-            refusal.Message.Contains($"{unused.EndPoint}", StringComparison.Ordinal),
-            $"the message to name {unused.EndPoint}",
-            $"it was \"{refusal.Message}\"");
+        return (refusal, unused);
     }
 
     private static async Task CancelledAsync(CheckRun run)

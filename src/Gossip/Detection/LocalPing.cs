@@ -12,11 +12,13 @@ internal static class LocalPing
 
     public static void Write(
         IBufferWriter<byte> output, uint sequenceNumber, string target, LocalNode local, bool asksInstance = false, (byte[]? Secret, LinkKind Kind) link = default,
-        uint? digest = null)
+        uint? digest = null, MemberMask? mask = null)
     {
         Span<byte> source = stackalloc byte[LongestAddress];
         int length = NetworkAddresses.Write(local.EndPoint.Address, source);
-        PingMessage.Write(output, sequenceNumber, target, source[..length], (ushort)local.EndPoint.Port, local.Name, asksInstance, link.Secret, link.Kind, digest);
+        PingMessage.Write(
+            output, sequenceNumber, target, source[..length], (ushort)local.EndPoint.Port, local.Name,
+            asksInstance, link.Secret, link.Kind, digest, mask);
     }
 
     public static void WriteIndirect(IBufferWriter<byte> output, uint sequenceNumber, Member target, bool wantsNack, LocalNode local)

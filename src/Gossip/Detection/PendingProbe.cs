@@ -1,6 +1,7 @@
 using System.Net;
 using System.Threading.Tasks.Sources;
 using Gossip.Scheduling;
+using Gossip.Wire;
 
 namespace Gossip.Detection;
 
@@ -51,6 +52,9 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
 
     /// <summary>The digest in the ack, if it contains one. Valid only once acknowledged.</summary>
     public uint? Digest { get; private set; }
+
+    /// <summary>The answer to the ping's mask, if the ack contains one. Valid only once acknowledged.</summary>
+    public MaskedDigest? Masked { get; private set; }
 
     /// <summary>Whether to keep the payload that the other node's application put into the ack.</summary>
     public bool KeepsPayload { get; init; }
@@ -159,8 +163,10 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
     /// <param name="payload">The payload that the other node's application put into it.</param>
     /// <param name="instance">The instance of the answering node, or 0 if the ack contains none.</param>
     /// <param name="digest">The digest in the ack.</param>
+    /// <param name="masked">The answer to the ping's mask.</param>
     public void Acknowledge(
-        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null)
+        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0,
+        uint? digest = null, MaskedDigest? masked = null)
     {
         lock (_gate)
         {
@@ -173,6 +179,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
             AcknowledgedTimestamp = timestamp;
             _acknowledgedBy = source;
             (Instance, Digest) = (instance, digest);
+            Masked = masked;
             Payload = KeepsPayload ? payload.ToArray() : [];
             if (!TryEndWait())
             {

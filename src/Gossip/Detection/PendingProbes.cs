@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Gossip.Wire;
 
 namespace Gossip.Detection;
 
@@ -68,10 +69,11 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
 
     /// <returns>Whether a ping was waiting for it.</returns>
     public bool TryAcknowledge(
-        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null)
+        uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0,
+        uint? digest = null, MaskedDigest? masked = null)
     {
         PendingProbe? probe = Find(sequenceNumber);
-        probe?.Acknowledge(sequenceNumber, timestamp, source, payload, instance, digest);
+        probe?.Acknowledge(sequenceNumber, timestamp, source, payload, instance, digest, masked);
         return probe is not null;
     }
 

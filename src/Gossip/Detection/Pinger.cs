@@ -1,4 +1,5 @@
 using Gossip.Dissemination;
+using Gossip.Members;
 using Gossip.Wire;
 
 namespace Gossip.Detection;
@@ -102,19 +103,26 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         },
         cancellationToken);
 
-    /// <summary>Tells a node the digest of this node's view, and gets its own, if it has one.</summary>
-    public Task<(bool IsAnswered, uint? Digest)> CompareAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
+    /// <summary>Compares this node's view with another's, without the news that is under way.</summary>
+    /// <returns>The result, or <see langword="null"/> if the node does not answer.</returns>
+    public Task<ViewComparison?> CompareAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
         address,
         async probe =>
         {
             const int Pings = 3;
-            for (int i = 0; i < Pings && !probe.IsAcknowledged; i++)
+            List<(uint Salt, MemberSnapshot View)> asked = [];
+            while (asked.Count < Pings && !probe.IsAcknowledged)
             {
-                Send(address, probe, digest: node.Differences.Own);
+                var mask = new MemberMask(salt: unchecked(probe.SequenceNumber + (uint)asked.Count));
+                node.Differences.UnderWay.Mark(mask);
+                asked.Add((mask.Salt, node.Table.Snapshot));
+                Send(address, probe, digest: node.Differences.Own, mask: mask);
                 await probe.WaitAsync(node.Health.Stretch(node.Options.ProbeTimeout) / 2);
             }
 
-            return (probe.IsAcknowledged, probe.Digest);
+            // A mask fits only the view of its moment, and a slow answer may belong to an earlier ping.
+            MemberSnapshot view = asked.Find(ping => ping.Salt == probe.Masked?.Mask.Salt).View ?? node.Table.Snapshot;
+            return probe.IsAcknowledged ? new ViewComparison(view, probe.Digest, probe.Masked) : null;
         },
         cancellationToken);
 
@@ -127,11 +135,12 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         sender.Send(receiver.Address, receiver.Versions.ProtocolMaximum);
     }
 
-    /// <summary>Tells one node that a member has not answered.</summary>
+    /// <summary>Tells one node that a member has failed, and does not answer now either.</summary>
+    /// <remarks>memberlist would believe a verdict unchecked. So this is a suspicion, and only nodes of this library read it as a verdict.</remarks>
     public void SendSuspicion(Member silent, NodeAddress receiver)
     {
         sender.Begin();
-        AccusationMessage.Write(sender.Message, MessageType.Suspect, silent.Incarnation, silent.Name, node.Local.Name);
+        AccusationMessage.Write(sender.Message, MessageType.Suspect, silent.Incarnation, silent.Name, node.Local.Name, isWitnessed: true);
         sender.AddMessage();
         sender.Send(receiver, node.Table.Find(receiver)?.Versions.ProtocolMaximum ?? 0);
     }
@@ -200,7 +209,9 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         return (await streamAnswer).IsAnswered || acknowledged;
     }
 
-    private bool Send(in NodeAddress address, PendingProbe probe, bool asksInstance = false, bool withGoodbye = false, bool asDatagram = false, uint? digest = null)
+    private bool Send(
+        in NodeAddress address, PendingProbe probe, bool asksInstance = false, bool withGoodbye = false, bool asDatagram = false,
+        uint? digest = null, MemberMask? mask = null)
     {
         sender.Begin();
         if (withGoodbye)
@@ -209,7 +220,7 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
             sender.AddMessage();
         }
 
-        LocalPing.Write(sender.Message, probe.SequenceNumber, address.Name, node.Local, asksInstance, digest: digest);
+        LocalPing.Write(sender.Message, probe.SequenceNumber, address.Name, node.Local, asksInstance, digest: digest, mask: mask);
         sender.AddMessage();
         return sender.Send(address, protocolMaximum: 0, asDatagram);
     }

@@ -8,9 +8,9 @@ namespace Gossip.Dissemination;
 
 /// <summary>
 /// Announces what the membership rules have decided: to all members through gossip, to an accused node or its accuser directly. That a member is
-/// alive or dead, or that this node has seen its process end, is also pushed to the neighbours immediately.
+/// alive or dead, or that this node has seen its process end, is also pushed to the neighbours.
 /// </summary>
-internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue, PacketSender sender, Neighbours neighbours)
+internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue, PacketSender sender, NewsPusher pusher)
 {
     private const int CostOfAccusation = 4;
 
@@ -19,14 +19,13 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
     /// <summary>The messages for single nodes, which are sent when the change behind them has been published.</summary>
     private readonly List<(NodeAddress Receiver, byte ProtocolMaximum, byte[] Message)> _direct = [];
 
-    private readonly List<(string Subject, byte[] Message)> _pushed = [];
     private Member? _lastOwn;
 
     public void Alive(Member member, TaskCompletionSource? sent)
     {
         if (node.Flood.Seed is { } seed && node.Local.Is(member.Name))
         {
-            sender.SendAll([Write(member).ToArray()], seed);
+            TellAlive(member, seed);
             sent?.TrySetResult();
             return;
         }
@@ -42,7 +41,7 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
         if (node.Lateness.IsRecent && node.Table.Count > NewsFlood.Few)
         {
             // For a late node, an accusation costs as much as several other changes.
-            node.Flood.Add(CostOfAccusation * queue.Count);
+            node.Flood.Add(CostOfAccusation * queue.CountWhere(IsAccusation, NewsFlood.Few));
         }
 
         if (!node.IsOverloaded || node.Local.Is(accusation.Accuser))
@@ -51,7 +50,11 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
         }
     }
 
-    public void Forget(string name) => queue.Remove(name);
+    public void Forget(string name)
+    {
+        queue.Remove(name);
+        pusher.Remove(name);
+    }
 
     public void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint) =>
         _direct.Add((new NodeAddress(accusation.Name, endPoint), 0, Write(accusation, dead).ToArray()));
@@ -69,35 +72,22 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
         }
 
         _direct.Clear();
-        if (_pushed.Count > 0)
-        {
-            Push();
-        }
+        pusher.Flush();
     }
+
+    private static bool IsAccusation(ReadOnlySpan<byte> message) => (MessageType)message[0] != MessageType.Alive;
 
     private void Announce(string subject, ReadOnlySpan<byte> message, bool pushes, TaskCompletionSource? sent = null)
     {
-        queue.Enqueue(subject, message, sent);
-        // With a longer queue, gossip sends full packets anyway.
-        if (pushes && node.Options.Rules.PushNews && queue.Count <= NewsFlood.Few && (node.Local.Is(subject) || sender.Pause?.HasJustEnded() != true))
-        {
-            _pushed.RemoveAll(older => older.Subject == subject);
-            _pushed.Add((subject, message.ToArray()));
-        }
-    }
+        bool isOwn = node.Local.Is(subject);
+        bool isPushed = pushes && node.Options.Rules.PushNews && (isOwn || sender.Pause?.HasJustEnded() != true);
 
-    private void Push()
-    {
-        Member[] usual = neighbours.For(node.Local.Name);
-        foreach (IGrouping<Member, byte[]> packet in
-            from news in _pushed
-            from receiver in usual.Any(member => member.Name == news.Subject) ? neighbours.For(news.Subject) : usual
-            group news.Message by receiver)
+        // In a busy cluster, gossip cannot carry everything. It first takes what is not pushed, and what a caller waits for.
+        queue.Enqueue(subject, message, sent, isRelayed: isPushed && !isOwn);
+        if (isPushed)
         {
-            sender.SendAll(packet, packet.Key);
+            pusher.Add(subject, message, isUrgent: isOwn || IsAccusation(message));
         }
-
-        _pushed.Clear();
     }
 
     private ReadOnlySpan<byte> Write(in Accusation accusation, bool dead)

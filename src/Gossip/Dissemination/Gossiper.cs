@@ -73,7 +73,9 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         foreach (Member receiver in receivers)
         {
             sender.Begin();
-            sender.Piggyback();
+
+            // Short-lived members can outnumber the live ones, and would use up the sendings of a broadcast.
+            sender.Piggyback(countsMessages: receiver.IsLive || node.Table.Snapshot.Count <= 1);
             if (sender.IsEmpty)
             {
                 return;

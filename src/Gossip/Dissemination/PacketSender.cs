@@ -22,6 +22,11 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     private const int AnswersWithNews = 4;
 
     private readonly PacketWriter _writer = new(node.Options.Limits.PacketBufferSize, node.Layers);
+
+    /// <summary>Without gossip, a long message never has a packet of its own, and has to fit beside a ping.</summary>
+    private readonly int _fillSize =
+        node.Options.GossipInterval > TimeSpan.Zero ? node.Options.Limits.PacketFillSize : node.Options.Limits.PacketBufferSize;
+
     private int _messageCredit;
     private long _lastAnswer;
 
@@ -41,7 +46,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     public void Begin()
     {
         Message.ResetWrittenCount();
-        _writer.Begin(node.Options.Limits.PacketBufferSize);
+        _writer.Begin(node.Options.Limits.PacketBufferSize, _fillSize);
     }
 
     /// <summary>Adds the message in <see cref="Message"/>, and clears that buffer.</summary>
@@ -57,17 +62,18 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     public int Capacity => node.Options.Limits.PacketBufferSize - _writer.Overhead;
 
     /// <summary>Fills the remaining space with news of members and application messages.</summary>
-    public void Piggyback()
+    /// <param name="countsMessages">Whether the packet counts as a sending of the application messages in it.</param>
+    public void Piggyback(bool countsMessages = true)
     {
         int limit = ClusterScale.RetransmitLimit(node.Options.RetransmitMultiplier, node.Table.Snapshot.Count);
-        FillWithMessagesFirst(limit);
+        FillWithMessagesFirst(limit, countsMessages);
         if (queues.News.Count > 0 && Pause?.HasJustEnded() == true)
         {
             queues.News.RemoveAllBut(node.Options.NodeName);
         }
 
         queues.News.Fill(_writer, limit);
-        queues.Messages.Fill(_writer, limit);
+        queues.Messages.Fill(_writer, limit, counts: countsMessages);
     }
 
     /// <summary>Sends messages to a member, in as many packets as they need.</summary>
@@ -76,11 +82,13 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
         Begin();
         foreach (byte[] message in messages)
         {
-            while (!_writer.TryAdd(message) && !IsEmpty)
+            if (message.Length > _writer.RemainingToFill && !IsEmpty)
             {
                 Send(receiver.Address, receiver.Versions.ProtocolMaximum);
                 Begin();
             }
+
+            _writer.TryAdd(message);
         }
 
         if (!IsEmpty)
@@ -108,7 +116,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     /// While application messages wait, they get a share of every packet. Space that they cannot use is added in the next packet, so that news
     /// never starves a message, however long it is.
     /// </summary>
-    private void FillWithMessagesFirst(int limit)
+    private void FillWithMessagesFirst(int limit, bool counts)
     {
         if (queues.Messages.Count == 0)
         {
@@ -116,8 +124,8 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
             return;
         }
 
-        _messageCredit = Math.Min(Capacity, _messageCredit + (Capacity / MessageShare));
-        _messageCredit -= queues.Messages.Fill(_writer, limit, _messageCredit);
+        _messageCredit = Math.Min(Capacity, _messageCredit + ((_fillSize - _writer.Overhead) / MessageShare));
+        _messageCredit -= queues.Messages.Fill(_writer, limit, _messageCredit, counts);
     }
 
     /// <summary>

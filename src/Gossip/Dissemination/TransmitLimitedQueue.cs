@@ -25,7 +25,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     /// <param name="sent">Completed when the message has been sent once, or will not be sent.</param>
     /// <param name="ended">Completed with the reason when the message will not be sent again.</param>
     /// <param name="isRelayed">Whether it goes after this node's own messages that have been sent equally often.</param>
-    public void Enqueue(
+    public Broadcast Enqueue(
         string? key,
         ReadOnlySpan<byte> message,
         TaskCompletionSource? sent = null,
@@ -53,6 +53,38 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
             {
                 filled?.Set();
             }
+
+            return broadcast;
+        }
+    }
+
+    /// <summary>Returns the messages that were queued before one.</summary>
+    public List<Broadcast> FindOlder(Broadcast newer)
+    {
+        lock (_gate)
+        {
+            return _inOrder.FindAll(broadcast => broadcast.Place.Id < newer.Place.Id);
+        }
+    }
+
+    /// <summary>Ends a message as replaced, if it is still queued.</summary>
+    public void Replace(Broadcast broadcast)
+    {
+        lock (_gate)
+        {
+            if (CollectionsMarshal.AsSpan(_inOrder).BinarySearch(broadcast.Place) >= 0)
+            {
+                End(broadcast, BroadcastOutcome.Replaced);
+            }
+        }
+    }
+
+    /// <summary>Counts the messages of a kind, up to a maximum.</summary>
+    public int CountWhere(Func<ReadOnlySpan<byte>, bool> isOfKind, int maximum)
+    {
+        lock (_gate)
+        {
+            return _inOrder.Where(broadcast => isOfKind(broadcast.Message)).Take(maximum).Count();
         }
     }
 
@@ -93,7 +125,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     /// bytes are left for the next message, they are saved for it and not spent on shorter ones.
     /// </summary>
     /// <returns>The number of message bytes added.</returns>
-    public int Fill(PacketWriter packet, int transmitLimit, int maximumBytes = int.MaxValue)
+    public int Fill(PacketWriter packet, int transmitLimit, int maximumBytes = int.MaxValue, bool counts = true)
     {
         lock (_gate)
         {
@@ -108,9 +140,9 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
                 }
             }
 
-            foreach (Broadcast broadcast in _taken)
+            for (int i = 0; counts && i < _taken.Count; i++)
             {
-                CountTransmit(broadcast, transmitLimit);
+                CountTransmit(_taken[i], transmitLimit);
             }
 
             _taken.Clear();
@@ -133,7 +165,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     /// </summary>
     private int FindFitting(int position, PacketWriter packet)
     {
-        int room = packet.Remaining;
+        int room = packet.RemainingToFill;
         while (position < _inOrder.Count && _inOrder[position].Message.Length > room)
         {
             position = PositionOf(_inOrder[position].Place with { Length = room, Id = long.MaxValue });

@@ -60,7 +60,9 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
     }
 
     /// <summary>Adds a watcher. It gets the current members first, then each change.</summary>
-    public EventSubscription Subscribe(bool wantsSuspicions = false)
+    /// <param name="wantsSuspicions">Whether it gets suspicions and refutations in any case.</param>
+    /// <param name="marker">This node, if the watcher wants a <see cref="MembersListed"/> between the two.</param>
+    public EventSubscription Subscribe(bool wantsSuspicions = false, Member? marker = null)
     {
         var subscription = new EventSubscription { WantsSuspicions = wantsSuspicions };
         lock (_gate)
@@ -68,6 +70,11 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
             // A change that is in the snapshot but not yet flushed is offered twice; the subscription merges the two.
             DateTimeOffset now = timeProvider.GetUtcNow();
             subscription.Offer(table.Snapshot.Select(member => new MemberJoined(member, now)));
+            if (marker is not null)
+            {
+                subscription.Offer([new MembersListed(marker, now)]);
+            }
+
             if (_joinState is not null)
             {
                 subscription.Offer([_joinState]);

@@ -65,6 +65,7 @@ internal sealed class EventSubscription
     {
         NameConflict => Kind.Conflict,
         JoinStateChanged => Kind.Join,
+        MembersListed => Kind.Marker,
         _ => Kind.Membership,
     };
 
@@ -163,5 +164,6 @@ internal sealed class EventSubscription
         Membership,
         Conflict,
         Join,
+        Marker,
     }
 }

@@ -15,6 +15,11 @@ namespace Gossip.Links;
 /// </summary>
 internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, MembershipMailbox mailbox)
 {
+    /// <summary>
+    /// How often a node of another implementation is asked again if its incarnation keeps rising, as it does with each change of a tag.
+    /// </summary>
+    private static readonly TimeSpan ForeignPause = TimeSpan.FromMinutes(1);
+
     /// <summary>With this many links, a node accepts only those that it needs itself.</summary>
     private const int Maximum = 1024;
 
@@ -49,7 +54,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         _partners.GetValueOrDefault(address.Name)?.Link is { IsOpen: true } link && link.Member.EndPoint.Equals(address.EndPoint) ? link : null;
 
     /// <summary>Whether a member is known to be of another implementation. With a new incarnation, it may be another program.</summary>
-    public bool IsForeign(Member member) => _partners.GetValueOrDefault(member.Name)?.ForeignIncarnation == member.Incarnation;
+    public bool IsForeign(Member member) => _partners.GetValueOrDefault(member.Name) is { ForeignIncarnation: { } foreign } partner
+        && (foreign == member.Incarnation || node.Time.GetTimestamp() < partner.ForeignUntil);
 
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
     public async Task KeepAsync(string name, LinkUse use, CancellationToken cancellationToken)
@@ -178,6 +184,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         try
         {
             (FrameStream? frames, ulong? instance) = await handshake.AskAsync(member, LinkKind.Link, needed.Token);
+            bool isStillForeign = instance is Instances.None && partner.ForeignIncarnation is not null;
+            partner.ForeignUntil = isStillForeign ? node.Time.After(node.Time.GetTimestamp(), ForeignPause) : long.MinValue;
             partner.ForeignIncarnation = instance is Instances.None ? member.Incarnation : null;
             if (frames is null)
             {
@@ -373,6 +381,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
         /// <summary>The incarnation with which the member answered as a node of another implementation.</summary>
         public uint? ForeignIncarnation { get; set; }
+
+        /// <summary>Until when a newer incarnation is no reason to ask it again.</summary>
+        public long ForeignUntil { get; set; }
 
         /// <summary>Cancelled when there is a new link or a new address, which ends attempts and pauses.</summary>
         public CancellationToken Changed => Change.Token;

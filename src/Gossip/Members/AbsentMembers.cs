@@ -75,9 +75,8 @@ internal sealed class AbsentMembers(GossipOptions options)
         return true;
     }
 
-    /// <summary>Whether news is about a member that has failed at that address and is forgotten, and is no newer than its failure.</summary>
-    public bool HasFailed(in AliveNews news) =>
-        _lost.TryGetValue(news.Name, out AbsentMember? lost) && news.Incarnation <= lost.Incarnation && lost.Address.EndPoint.Equals(news.EndPoint);
+    /// <summary>Whether a member has failed and is forgotten. Those that this node has not met in this run have not.</summary>
+    public bool HasFailed(string name) => _lost.GetValueOrDefault(name) is { Incarnation: > 0 };
 
     /// <summary>Whether the goodbye of a node came before any other news of it, and no such news has been answered yet.</summary>
     public bool HasUntoldGoodbye(string name) => FindLeft(name) is { Told: 0 } member && ReferenceEquals(member, _strangers.GetValueOrDefault(name));

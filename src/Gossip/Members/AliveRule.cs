@@ -3,6 +3,8 @@ namespace Gossip.Members;
 /// <summary>Applies alive messages (SWIM §4.2: alive overrides suspicion of a lower incarnation; protocol section 6).</summary>
 internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule claims, AbsentMembers absent)
 {
+    private uint _arrivals;
+
     /// <summary>Applies this node's own alive message: at start, and when its metadata or address changes.</summary>
     /// <param name="sent">Completed when the news has been sent once, or will not be sent.</param>
     public void ApplyOwn(TaskCompletionSource? sent = null)
@@ -16,9 +18,8 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
 
     /// <summary>Applies an alive message from a packet or a push/pull.</summary>
     /// <param name="news">The message.</param>
-    /// <param name="together">The number of changes in the push/pull.</param>
-    /// <param name="isVerified">Whether another node's check of a new address counts in place of this node's.</param>
-    public void Apply(in AliveNews news, int together = 1, bool isVerified = false)
+    /// <param name="origin">The state that it came in; <see langword="default"/> for a packet.</param>
+    public void Apply(in AliveNews news, in NewsOrigin origin = default)
     {
         bool isLocal = node.Local.Is(news.Name);
         if (isLocal && node.Local.IsLeaving)
@@ -62,6 +63,12 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
                 return;
             }
 
+            if (node.Rules.RepairViews && absent.HasFailed(news.Name) && !origin.IsFrom(news))
+            {
+                node.Effects.AskWhetherBack(news, origin);
+                return;
+            }
+
             record = Add(news);
         }
         else if (!IsPlausible(record.Current, news.Incarnation))
@@ -70,7 +77,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             return;
         }
 
-        if (!record.Current.EndPoint.Equals(news.EndPoint) && !claims.Passes(record, news, isVerified))
+        if (!record.Current.EndPoint.Equals(news.EndPoint) && !claims.Passes(record, news, origin.HasVerifiedMoves))
         {
             return;
         }
@@ -104,7 +111,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             return;
         }
 
-        TakeOver(record, news, sent: null, together);
+        TakeOver(record, news, sent: null, origin.Together);
     }
 
     /// <summary>Applies the result of verifying a name that was claimed at a second address.</summary>
@@ -169,6 +176,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
         {
             StateChangedAt = before.State == MemberState.Alive ? before.StateChangedAt : now,
             StateChangedTimestamp = before.State == MemberState.Alive ? before.StateChangedTimestamp : node.Time.GetTimestamp(),
+            Arrival = node.Local.Is(news.Name) ? uint.MaxValue : news.IsArrival(before) ? ++_arrivals : before.Arrival,
         };
         node.Table.Update(record, after);
         if (!before.EndPoint.Equals(after.EndPoint))
@@ -176,9 +184,8 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             record.RoundTrip.Forget();
         }
 
-        // A refutation is never withheld: suspicions would expire meanwhile.
         bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
-        if (node.Local.Is(after.Name) || (before.IsLive && !isUpdated) || !node.Effects.Withholds(after.Name, together))
+        if (node.Local.Is(after.Name) || !news.IsArrival(before) || !node.Effects.Withholds(after.Name, together))
         {
             node.Effects.BroadcastAlive(after, sent);
         }

@@ -11,12 +11,12 @@ internal interface IMembershipEffects
     /// </summary>
     void BroadcastAlive(Member member, TaskCompletionSource? sent = null);
 
-    /// <summary>Whether members change too fast to be announced one by one.</summary>
+    /// <summary>Whether members join, return or move too fast to be announced one by one.</summary>
     bool IsFlooded { get; }
 
-    /// <summary>Counts a change of a member, and returns whether others have to fetch it because too many come.</summary>
+    /// <summary>Counts a member that joins, returns or moves, and returns whether others have to fetch it because too many come.</summary>
     /// <param name="name">The member.</param>
-    /// <param name="together">The number of changes in the state that has brought it.</param>
+    /// <param name="together">The number of such members in the state that has brought it.</param>
     bool Withholds(string name, int together);
 
     /// <summary>Gossips that a member is suspect, or that it is dead or has left. This replaces older news about it.</summary>
@@ -33,6 +33,11 @@ internal interface IMembershipEffects
     /// </summary>
     /// <returns>Whether the verification has started; <see langword="false"/> when too many are in progress.</returns>
     bool VerifyClaim(Member holder, Member claimant);
+
+    /// <summary>
+    /// Finds out whether a member that has failed and is forgotten runs again. If it does, the result is a <see cref="MembershipCommand.Return"/>.
+    /// </summary>
+    void AskWhetherBack(in AliveNews news, in NewsOrigin origin);
 
     /// <summary>
     /// Called when another member declared a live one failed. If the process has ended, the result is a

@@ -61,7 +61,8 @@ internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbo
             return DropReason.Malformed;
         }
 
-        return mailbox.TryPostSuspect(accusation) ? null : DropReason.Overload;
+        bool hasRoom = message.IsWitnessed ? mailbox.TryPostDead(accusation) : mailbox.TryPostSuspect(accusation);
+        return hasRoom ? null : DropReason.Overload;
     }
 
     /// <summary>Also finds out whether the member itself says that it leaves.</summary>
@@ -116,7 +117,7 @@ internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbo
             return true;
         }
 
-        node.Diagnostics.NewsRefused(news.Name, RefusalReason.ForbiddenNetwork);
+        node.Refuse(news.Name, RefusalReason.ForbiddenNetwork);
         return false;
     }
 
@@ -145,7 +146,7 @@ internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbo
             }
         }
 
-        node.Diagnostics.NewsRefused(news.Name, RefusalReason.Filtered);
+        node.Refuse(news.Name, RefusalReason.Filtered);
         return false;
     }
 }

@@ -19,6 +19,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     private readonly List<Member> _order = [];
     private volatile MemberSnapshot _snapshot = MemberSnapshot.Empty;
     private long _encodedLength;
+    private long _roster;
     private bool _hasChanged;
 
     public MemberSnapshot Snapshot => _snapshot;
@@ -68,6 +69,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
         }
 
         _encodedLength += LengthOf(member);
+        _roster++;
         _hasChanged = true;
         changed?.Invoke(null, member);
         return record;
@@ -83,6 +85,11 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
         if (member.IsLive != before.IsLive)
         {
             ChangeSides(record);
+        }
+
+        if (member.State != before.State || member.Versions != before.Versions || !member.EndPoint.Equals(before.EndPoint))
+        {
+            _roster++;
         }
 
         _hasChanged = true;
@@ -105,7 +112,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     {
         if (_hasChanged)
         {
-            _snapshot = new MemberSnapshot(CollectionsMarshal.AsSpan(_order), LiveCount, _encodedLength, _snapshot);
+            _snapshot = new MemberSnapshot(CollectionsMarshal.AsSpan(_order), LiveCount, _encodedLength, _snapshot) { Roster = _roster };
             _hasChanged = false;
         }
     }

@@ -24,8 +24,12 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     public sealed record Adopt(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
 
     /// <summary>Merges another node's state. Completes with the reason why it was refused, or <see langword="null"/>.</summary>
-    public sealed record Merge(List<RemoteMember> Remote, TaskCompletionSource<string?> Done, string? Partner = null)
+    public sealed record Merge(
+        List<RemoteMember> Remote, TaskCompletionSource<string?> Done, NodeAddress? Sender = null, bool IsFetched = false)
         : MembershipCommand(() => Done.TrySetCanceled());
+
+    /// <summary>Applies the news of a forgotten member, which has answered a ping.</summary>
+    public sealed record Return(AliveNews News, int Together, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
 
     /// <summary>Suspects a member because of this node's own evidence.</summary>
     public sealed record SuspectUnresponsive(string Name, uint Incarnation, SuspicionReason Reason) : MembershipCommand;

@@ -15,7 +15,7 @@ internal sealed class MembershipRules
         Absent = new AbsentMembers(options);
         Dead = new DeadRule(_node, refute, Suspect, Absent);
         Alive = new AliveRule(_node, refute, new ClaimRule(_node, refute, Suspect), Absent);
-        Merge = new PushPullMerge(_node, Alive, Suspect, Dead);
+        Merge = new PushPullMerge(_node, Alive, Suspect, Dead, Absent);
     }
 
     public AliveRule Alive { get; }
@@ -83,9 +83,13 @@ internal sealed class MembershipRules
                 adopt.Done.TrySetResult();
                 break;
             case MembershipCommand.Merge merge:
-                string? fault = Merge.Apply(CollectionsMarshal.AsSpan(merge.Remote), merge.Partner);
+                string? fault = Merge.Apply(CollectionsMarshal.AsSpan(merge.Remote), merge.Sender, merge.IsFetched);
                 _node.Table.Publish();
                 merge.Done.TrySetResult(fault);
+                break;
+            case MembershipCommand.Return back:
+                Alive.Apply(back.News, new NewsOrigin(new NodeAddress(back.News.Name, back.News.EndPoint), back.Together));
+                back.Done.TrySetResult();
                 break;
             case MembershipCommand.SuspectUnresponsive suspect:
                 Suspect.Apply(new Accusation(suspect.Name, _node.Local.Name, suspect.Incarnation) { Reason = suspect.Reason });

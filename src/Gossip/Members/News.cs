@@ -10,9 +10,25 @@ namespace Gossip.Members;
 /// <param name="Incarnation">Its incarnation, which it raises for each new announcement.</param>
 internal readonly record struct AliveNews(string Name, IPEndPoint EndPoint, byte[] Metadata, MemberVersions? Versions, uint Incarnation)
 {
+    /// <summary>Whether the member joins, returns or moves. Only such news can be part of a flood.</summary>
+    public bool IsArrival(Member known) => !known.IsLive || !known.EndPoint.Equals(EndPoint);
+
     /// <summary>Creates the member as it would be if the news were believed.</summary>
     public Member ToMember(MemberState state, TimeProvider timeProvider) =>
         new(Name, EndPoint, Metadata, Versions ?? default, Incarnation, state) { StateChangedAt = timeProvider.GetUtcNow() };
+}
+
+/// <summary>The state in which an alive message came.</summary>
+/// <param name="Sender">The node that sent the state, if it is known.</param>
+/// <param name="Together">The number of members that join, return or move with that state.</param>
+/// <param name="HasVerifiedMoves">Whether the sender's check of a new address counts in place of this node's.</param>
+internal readonly record struct NewsOrigin(NodeAddress? Sender, int Together, bool HasVerifiedMoves = false)
+{
+    /// <summary>Whether the sender suspects the member. The news then cannot make it join.</summary>
+    public bool IsSuspected { get; init; }
+
+    /// <summary>Whether the news is about the sender itself, which evidently runs.</summary>
+    public bool IsFrom(in AliveNews news) => Sender is { } sender && sender.Name == news.Name;
 }
 
 /// <summary>The news that a member is suspect, or dead. Both contain the same facts.</summary>

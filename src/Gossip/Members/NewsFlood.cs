@@ -3,7 +3,7 @@ using Gossip.Scheduling;
 namespace Gossip.Members;
 
 /// <summary>
-/// Decides whether members join, return or change too fast to be announced one by one, which costs every node more than a dozen messages for each.
+/// Decides whether members join, return or move too fast to be announced one by one, which costs every node more than a dozen messages for each.
 /// Such news is withheld, and others fetch it in batches (protocol section 10).
 /// </summary>
 internal sealed class NewsFlood(MemberTable table, GossipOptions options)
@@ -49,7 +49,9 @@ internal sealed class NewsFlood(MemberTable table, GossipOptions options)
 
     private TimeProvider Time => options.TimeProvider;
 
-    /// <summary>Counts a change of another member. Withheld changes count too, so a flood lasts for as long as they come too fast.</summary>
+    /// <summary>
+    /// Counts a member that joins, returns or moves. Withheld changes count too, so a flood lasts for as long as they come too fast.
+    /// </summary>
     /// <param name="together">The number of changes that have come with it.</param>
     /// <returns>Whether it is part of a flood.</returns>
     public bool Add(int together)

@@ -1,4 +1,5 @@
 using Gossip.Scheduling;
+using Gossip.Wire;
 
 namespace Gossip.Members;
 
@@ -19,6 +20,16 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
     /// <summary>In this many probe intervals, every member is almost certain to probe or be probed.</summary>
     private const int IntervalsUnsettled = 5;
 
+    /// <summary>The number of streams that may follow each other on a guess.</summary>
+    private const int Guesses = 10;
+
+    /// <summary>
+    /// In stream timeouts: the time for each further such stream. On a local network, that is the interval of push/pulls.
+    /// </summary>
+    private const int TimeoutsPerGuess = 3;
+
+    private readonly Pace _guesses = new(options.TimeProvider, TimeoutsPerGuess * options.StreamTimeout, Guesses);
+
     /// <summary>The differences that a fetch has not changed, the least recently tried first.</summary>
     private readonly OrderedDictionary<uint, (int Tries, long Next)> _lasting = [];
 
@@ -32,6 +43,8 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
     private (NodeAddress Partner, uint? Batch)? _next;
 
     public NewsFlood Flood { get; } = new(table, options);
+
+    public NewsUnderWay UnderWay { get; } = new(options);
 
     /// <summary>Set when there is a node to ask, or news for the neighbours.</summary>
     public Signal Found { get; } = new();
@@ -54,6 +67,12 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
     /// <summary>Whether to exchange the whole state with a node that sends no digest.</summary>
     public bool NeedsExchange(NodeAddress partner) => IsUnsettled && !_settled.Contains(partner);
 
+    /// <summary>
+    /// Counts a stream to a node that cannot tell whether news is lost: one without a digest, or one of 0.5 while news flows.
+    /// </summary>
+    /// <returns>Whether to open it.</returns>
+    public bool TryGuess() => _guesses.TryTake();
+
     /// <summary>Notes an exchange of the whole state during which this node's view has not changed.</summary>
     public void Settle(NodeAddress partner)
     {
@@ -64,14 +83,31 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
     }
 
     /// <summary>Whether to ask a node that has sent this digest, or none.</summary>
-    public bool Differs(uint? digest) => digest is not { } other
-        ? IsUnsettled
-        : other != table.Digest && other != Collecting && !Flood.IsCollecting
-            && (!_lasting.TryGetValue(DifferenceTo(other), out var known) || Time.GetTimestamp() >= known.Next);
+    public bool Differs(uint? digest) =>
+        digest is not { } other ? IsUnsettled : other != Collecting && IsWorthFetching(DifferenceTo(other));
 
-    /// <summary>Returns the digest for an ack. After giving up, this node repeats that of the ping, so that the other node stops asking too.</summary>
-    public uint? AnswerTo(uint? digest) =>
-        digest is not { } other ? null : _lasting.GetValueOrDefault(DifferenceTo(other)).Tries >= MostTries ? other : Own;
+    /// <summary>Whether there is a difference, and a fetch may remove it.</summary>
+    public bool IsWorthFetching(uint difference) =>
+        difference != 0 && !Flood.IsCollecting && (!_lasting.TryGetValue(difference, out var known) || Time.GetTimestamp() >= known.Next);
+
+    /// <summary>
+    /// Returns the digests for an ack. After giving up, this node repeats that of the ping, so that the other node stops asking too.
+    /// </summary>
+    public (uint? Digest, MaskedDigest? Masked) AnswerTo(uint? digest, MemberMask? mask = null)
+    {
+        if (digest is not { } other || _lasting.GetValueOrDefault(DifferenceTo(other)).Tries >= MostTries)
+        {
+            return (digest, null);
+        }
+
+        if (mask is null || Own is null or Collecting)
+        {
+            return (Own, null);
+        }
+
+        UnderWay.Mark(mask);
+        return (Own, new MaskedDigest(mask, mask.DigestOfRest(table.Snapshot)));
+    }
 
     /// <summary>Notes the node to ask next. One that offers a new batch comes first.</summary>
     public void Ask(NodeAddress partner, uint? batch = null)
@@ -101,18 +137,18 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
         }
     }
 
-    /// <summary>Notes that a fetch has changed nothing. One that was not answered does not count as a try.</summary>
-    public void Remains(uint digest, bool isAnswered)
+    /// <summary>Notes that a fetch has not changed a difference. One that was not answered does not count as a try.</summary>
+    public void Remains(uint difference, bool isAnswered)
     {
-        _lasting.Remove(DifferenceTo(digest), out var known);
+        _lasting.Remove(difference, out var known);
         int tries = known.Tries + (isAnswered ? 1 : 0);
         long next = tries >= MostTries ? long.MaxValue : Time.After(Time.GetTimestamp(), options.ProbeInterval * (1 << known.Tries));
-        _lasting.Add(DifferenceTo(digest), (tries, next));
+        _lasting.Add(difference, (tries, next));
         if (_lasting.Count > MostRemembered)
         {
             _lasting.RemoveAt(0);
         }
     }
 
-    private uint DifferenceTo(uint digest) => unchecked(table.Digest - digest);
+    public uint DifferenceTo(uint digest) => unchecked(table.Digest - digest);
 }

@@ -40,16 +40,20 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
         }
     }
 
-    /// <summary>Receives a message from a packet. Never waits. A broadcast may have a number.</summary>
-    public void Receive(ReadOnlySpan<byte> payload, IPEndPoint source, ulong broadcastNumber = 0)
+    /// <summary>Receives a message from a packet. Never waits. A broadcast may have a number, and then a key.</summary>
+    public void Receive(ReadOnlySpan<byte> payload, IPEndPoint source, ulong broadcastNumber = 0, BroadcastKey? key = null)
     {
-        if (broadcastNumber != 0 && !broadcasts.IsNew(broadcastNumber))
+        if (broadcastNumber != 0 && !broadcasts.IsNew(broadcastNumber, key))
         {
             diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
             return;
         }
 
-        var message = new UserMessage(payload.ToArray(), source, Delivery.BestEffort) { BroadcastNumber = broadcastNumber };
+        var message = new UserMessage(payload.ToArray(), source, Delivery.BestEffort)
+        {
+            BroadcastNumber = broadcastNumber,
+            BroadcastKey = key,
+        };
         if (options.MessageRelay is null)
         {
             Deliver(message);

@@ -32,6 +32,7 @@ internal sealed class PacketReceiver(
     private bool _heardGoodbye;
     private int _pings;
     private ulong _broadcastNumber;
+    private BroadcastKey? _broadcastKey;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -59,13 +60,16 @@ internal sealed class PacketReceiver(
     public void Handle(MessageType type, ReadOnlyMemory<byte> body)
     {
         bool isNumber = NumberedBroadcast.TryReadNumber(type, body.Span, out ulong number);
-        TrafficKind kind = isNumber ? TrafficKind.User : TrafficKinds.Of(type);
+        BroadcastKey? key = KeyedBroadcast.ReadKey(type, body.Span);
+        TrafficKind kind = isNumber || key is not null ? TrafficKind.User : TrafficKinds.Of(type);
         _packetKind = _packetKind == TrafficKind.Unread ? kind : _packetKind;
         ulong broadcastNumber = _broadcastNumber;
+        BroadcastKey? broadcastKey = broadcastNumber == 0 ? null : _broadcastKey;
+        _broadcastKey = isNumber && broadcastNumber == 0 ? _broadcastKey : key;
         _broadcastNumber = number;
-        if (isNumber)
+        if (isNumber || key is not null)
         {
-            return; // it belongs to the message that follows
+            return; // a key belongs to the number that follows, and that to the next message
         }
 
         DropReason? fault = type switch
@@ -78,7 +82,7 @@ internal sealed class PacketReceiver(
             MessageType.Alive => news.OnAlive(body),
             MessageType.Suspect => news.OnSuspect(body),
             MessageType.Dead => news.OnDead(body, ref _heardGoodbye),
-            MessageType.User => OnMessage(body, broadcastNumber),
+            MessageType.User => OnMessage(body, broadcastNumber, broadcastKey),
             MessageType.Direct => OnDirect(body),
             _ => DropReason.Malformed,
         };
@@ -88,9 +92,9 @@ internal sealed class PacketReceiver(
         }
     }
 
-    private DropReason? OnMessage(ReadOnlyMemory<byte> body, ulong broadcastNumber)
+    private DropReason? OnMessage(ReadOnlyMemory<byte> body, ulong broadcastNumber, BroadcastKey? key = null)
     {
-        messages.Receive(body.Span, _source, broadcastNumber);
+        messages.Receive(body.Span, _source, broadcastNumber, key);
         return null;
     }
 
@@ -143,6 +147,7 @@ internal sealed class PacketReceiver(
         _heardGoodbye = false;
         _pings = 0;
         _broadcastNumber = 0;
+        _broadcastKey = null;
         _packetKind = TrafficKind.Unread;
         if (node.Networks.Allows(_source.Address))
         {

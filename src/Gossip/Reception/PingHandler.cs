@@ -44,7 +44,8 @@ internal sealed class PingHandler(
         Member? member = node.Table.Find(asker);
         sender.Begin();
         ulong instance = ping.AsksInstance ? instances.Own : Instances.None;
-        AckMessage.Write(sender.Message, ping.SequenceNumber, member is null ? default : node.Local.AckPayload, instance, node.Differences.AnswerTo(ping.Digest));
+        (uint? digest, MaskedDigest? masked) = node.Differences.AnswerTo(ping.Digest, MemberMask.Read(ping.Mask));
+        AckMessage.Write(sender.Message, ping.SequenceNumber, member is null ? default : node.Local.AckPayload, instance, digest, masked);
         sender.AddMessage();
         if (member is not null)
         {
@@ -99,7 +100,8 @@ internal sealed class PingHandler(
             return DropReason.WrongNode;
         }
 
-        if (!pendingProbes.TryAcknowledge(ack.SequenceNumber, receivedTimestamp, source, ack.Payload, ack.Instance, ack.Digest))
+        if (!pendingProbes.TryAcknowledge(
+            ack.SequenceNumber, receivedTimestamp, source, ack.Payload, ack.Instance, ack.Digest, ack.ReadMasked()))
         {
             instances.Correct(ack.Instance);
         }

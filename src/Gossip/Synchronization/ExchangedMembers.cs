@@ -119,6 +119,27 @@ internal sealed class ExchangedMembers(
         }
     }
 
+    /// <summary>
+    /// Returns the node that has sent its state over a connection that it opened. The source has no useful port, and memberlist and versions
+    /// up to 0.5 do not say which member they are. Such a node is recognised if it lists no other, or no other at its IP address.
+    /// </summary>
+    public static NodeAddress? FindDialler(in PushPullHeader header, List<RemoteMember> members, IPAddress source)
+    {
+        List<RemoteMember> alive = members.FindAll(member => member.State == MemberState.Alive);
+        List<RemoteMember> candidates = header.IsSenderFirst || alive.Count == 1
+            ? [.. alive.Take(1)]
+            : alive.FindAll(member => IsAt(member.News, new IPEndPoint(source, member.News.EndPoint.Port)));
+        return candidates is [{ News: var only }] ? new NodeAddress(only.Name, only.EndPoint) : null;
+    }
+
+    /// <summary>
+    /// Returns the node that has answered at an address. Behind NAT its state has another one, as that of a dialler does.
+    /// </summary>
+    private static NodeAddress? FindListener(in PushPullHeader header, List<RemoteMember> members, in NodeAddress destination) =>
+        !header.IsSenderFirst && NamesAt(members, destination.EndPoint) is [var name]
+            ? new NodeAddress(name, destination.EndPoint)
+            : FindDialler(header, members, destination.EndPoint.Address);
+
     /// <summary>Returns the names of the members that the other side believes to be alive at an address.</summary>
     private static List<string> NamesAt(List<RemoteMember> members, IPEndPoint endPoint) =>
         members.FindAll(member => member.State == MemberState.Alive && IsAt(member.News, endPoint)).ConvertAll(member => member.News.Name);
@@ -138,19 +159,21 @@ internal sealed class ExchangedMembers(
 
     /// <summary>Merges the state that a node has answered with.</summary>
     /// <exception cref="MergeRefusedException">The members are not compatible with this node's.</exception>
-    public async Task MergeAnswerAsync(PushPullState state, List<RemoteMember> members, long asked, CancellationToken cancellationToken)
+    public async Task MergeAnswerAsync(
+        PushPullState state, List<RemoteMember> members, NodeAddress destination, long asked, CancellationToken cancellationToken)
     {
-        ThrowIfRefused(await TryMergeAsync(members, partner: null, cancellationToken));
+        ThrowIfRefused(await TryMergeAsync(members, FindListener(state.Header, members, destination), isFetched: false, cancellationToken));
         pause.Heard(state.Nodes, asked);
     }
 
     /// <summary>Merges members of a state. Those that are not admitted are counted, and removed from the list.</summary>
     /// <returns>The reason why the state was refused, or <see langword="null"/>.</returns>
-    public async Task<string?> TryMergeAsync(List<RemoteMember> members, string? partner, CancellationToken cancellationToken)
+    public async Task<string?> TryMergeAsync(
+        List<RemoteMember> members, NodeAddress? sender, bool isFetched, CancellationToken cancellationToken)
     {
         _ = node.Options.MemberFilter is null ? RemoveRefused(members) : await Aside.CallAsync(() => RemoveRefused(members));
         TaskCompletionSource<string?> done = Completions.New<string?>();
-        mailbox.Post(new MembershipCommand.Merge(members, done, partner));
+        mailbox.Post(new MembershipCommand.Merge(members, done, sender, isFetched));
         return await done.AwaitAsync(cancellationToken);
     }
 

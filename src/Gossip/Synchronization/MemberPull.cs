@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Transports;
@@ -7,7 +8,7 @@ using Gossip.Wire;
 namespace Gossip.Synchronization;
 
 /// <summary>Gets members from another node over a stream, without sending it any. The application's state is not exchanged.</summary>
-internal sealed class MemberPull(NodeContext node, ITransport transport, StreamCodec codec, ExchangedMembers members, DoubtedMembers doubted)
+internal sealed class MemberPull(NodeContext node, ITransport transport, StreamCodec codec, ExchangedMembers members, ReturnCheck returns)
 {
     /// <summary>Gets the state of a node that is sent no members, and so does not learn of this one.</summary>
     public static ValueTask<PushPullState> AskAsync(Stream stream, MessageStreamReader reader, StreamCodec codec, CancellationToken cancellationToken) =>
@@ -22,7 +23,8 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
         TryPullAsync(
             suspect,
             WriteNoMembers,
-            received => members.TryMergeAsync(received.FindAll(member => member.News.Name == suspect.Name), partner: null, cancellationToken),
+            received => members.TryMergeAsync(
+                received.FindAll(member => member.News.Name == suspect.Name), suspect, isFetched: false, cancellationToken),
             cancellationToken);
 
     /// <summary>Gets the members that another node knows differently. That node must have sent a digest.</summary>
@@ -37,8 +39,11 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
 
         async Task<string?> MergeAsync(List<RemoteMember> received)
         {
-            await doubted.RemoveDeadAsync(received, partner, cancellationToken);
-            return await members.TryMergeAsync(received, partner.Name, cancellationToken);
+            string? fault = await members.TryMergeAsync(received, partner, isFetched: true, cancellationToken);
+
+            // A batch that was passed on now would lack the members that return.
+            await returns.WaitAsync(received, cancellationToken);
+            return fault;
         }
     }
 

@@ -118,7 +118,7 @@ internal sealed class PushPullExchange(
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
         SeedWait.Begin(destination, received);
-        await members.MergeAnswerAsync(state, received, asked, cancellationToken);
+        await members.MergeAnswerAsync(state, received, destination, asked, cancellationToken);
         NoteJoin(join && own.Members.Count > 1, asked);
         members.NoteIfDraining(received, destination);
         introductions.Remove(destination);
@@ -134,7 +134,8 @@ internal sealed class PushPullExchange(
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
         List<RemoteMember> received = members.Read(state);
         before = before with { Goodbyes = members.FindGoodbyes(received) };
-        string? fault = await members.TryMergeAsync(received, partner: null, cancellationToken);
+        NodeAddress? sender = ExchangedMembers.FindDialler(state.Header, received, connection.Source.Address);
+        string? fault = await members.TryMergeAsync(received, sender, isFetched: false, cancellationToken);
         // A wave is not gossiped. Nodes that are merged together must hear of each other, or they would stay alone if this node ended now.
         OutgoingState own = join && node.Flood.IsOn ? before with { Members = members.ToTell() } : before;
         // Sent even if the merge was refused: the other side finds the same fault in this state.
@@ -192,7 +193,7 @@ internal sealed class PushPullExchange(
     private async ValueTask SendStateAsync(StreamRole role, OutgoingState state, Func<MessageStreamWriter, ValueTask> send)
     {
         MessageStreamWriter writer = codec.Writer(role);
-        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join);
+        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, node.Local.Name);
         try
         {
             await send(writer);
@@ -200,7 +201,7 @@ internal sealed class PushPullExchange(
         catch (WireException exception) when (exception.Fault == WireFault.TooLong && !state.UserState.IsEmpty)
         {
             _application.Withheld(state.UserState.Length, exception.Message);
-            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join);
+            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, node.Local.Name);
             await send(writer);
         }
     }

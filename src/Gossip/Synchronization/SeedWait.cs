@@ -53,14 +53,13 @@ internal sealed class SeedWait(NodeContext node, TransmitLimitedQueue news, Ping
         }
 
         // A seed that is busy may be silent once.
-        uint? digest = await pinger.CompareAsync(seed.Address, cancellationToken) is (true, var first)
-            ? first
-            : (await pinger.CompareAsync(seed.Address, cancellationToken)).Digest;
-        if (digest is not (null or ViewDifferences.Collecting) && digest != node.Table.Digest)
+        ViewComparison? comparison = await pinger.CompareAsync(seed.Address, cancellationToken)
+            ?? await pinger.CompareAsync(seed.Address, cancellationToken);
+        if (comparison is not null && comparison.FindDifference() != 0)
         {
-            node.Differences.Ask(seed.Address, batch: digest); // its offer has not come through
+            node.Differences.Ask(seed.Address, batch: comparison.Digest); // its offer has not come through
         }
 
-        return digest == ViewDifferences.Collecting;
+        return comparison?.Digest == ViewDifferences.Collecting;
     }
 }

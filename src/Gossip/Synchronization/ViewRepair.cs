@@ -44,46 +44,90 @@ internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours nei
 
     private async Task CompareAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
-        // News that is under way arrives meanwhile. The ping then brings a current digest.
+        // In a quiet cluster, news that is under way arrives meanwhile. The ping then brings a current digest.
+        long started = node.Time.GetTimestamp();
         await node.Time.DelayAsync(Flood.Step, cancellationToken);
-        if (await pinger.CompareAsync(partner, cancellationToken) is not (true, var digest))
+        if (await pinger.CompareAsync(partner, cancellationToken) is not { } comparison)
         {
             return;
         }
 
-        if (digest is { } other && Differences.Differs(other))
+        bool isInconclusive = false;
+        if (comparison.Digest is null)
         {
-            uint before = node.Table.Digest;
-            bool isAnswered = await FetchAsync(partner, isBatch: false, cancellationToken);
-            if (node.Table.Digest == before)
-            {
-                Differences.Remains(other, isAnswered);
-            }
-            else if (Flood.IsOn)
-            {
-                Offer(node.Table.Digest);
-            }
+            await ExchangeAsync(partner, cancellationToken);
         }
-        else if (digest is null && node.Table.Find(partner) is not { IsLive: true })
+        else if (Differences.Differs(comparison.Digest))
         {
-            await pull.AskAboutItselfAsync(partner, cancellationToken);
-        }
-        else if (digest is null && Differences.NeedsExchange(partner))
-        {
-            syncer.ExchangeSoon(partner); // memberlist, and versions before 0.5, can only exchange everything
+            isInconclusive = !await TryRepairAsync(partner, comparison, cancellationToken);
         }
 
         await doubted.AskAfterPauseAsync(cancellationToken);
+        if (isInconclusive)
+        {
+            // The news that was under way has then arrived, or is lost.
+            await node.Time.DelayUntilAsync(node.Time.After(started, Differences.UnderWay.TravelTime), cancellationToken);
+        }
+    }
+
+    /// <summary>memberlist, and versions before 0.5, can only exchange everything.</summary>
+    private async Task ExchangeAsync(NodeAddress partner, CancellationToken cancellationToken)
+    {
+        if (node.Table.Find(partner) is not { IsLive: true })
+        {
+            await pull.AskAboutItselfAsync(partner, cancellationToken);
+        }
+        else if (Differences.NeedsExchange(partner) && Differences.TryGuess())
+        {
+            syncer.ExchangeSoon(partner);
+        }
+    }
+
+    /// <summary>Fetches from a node whose digest differs, unless news under way or refused news explains that.</summary>
+    /// <returns>Whether this node has fetched.</returns>
+    private async Task<bool> TryRepairAsync(NodeAddress partner, ViewComparison comparison, CancellationToken cancellationToken)
+    {
+        uint difference = comparison.FindDifference();
+        if (difference == 0 && Differences.UnderWay.HasOnlyRefused())
+        {
+            Differences.Remains(Differences.DifferenceTo(comparison.Digest!.Value), isAnswered: true);
+        }
+
+        bool isFlowing = Differences.UnderWay.IsFlowing;
+        if (!Differences.IsWorthFetching(difference) || (isFlowing && comparison.Masked is null && !Differences.TryGuess()))
+        {
+            return false;
+        }
+
+        if (isFlowing)
+        {
+            Differences.UnderWay.AddFetch();
+        }
+
+        bool isAnswered = await FetchAsync(partner, isBatch: false, cancellationToken);
+        if (!comparison.HasChanged(node.Table.Snapshot))
+        {
+            Differences.Remains(difference, isAnswered);
+        }
+        else if (Flood.IsOn)
+        {
+            Offer(node.Table.Digest);
+        }
+
+        return true;
     }
 
     private async Task FetchBatchAsync(NodeAddress partner, uint batch, CancellationToken cancellationToken)
     {
         uint before = node.Table.Digest;
+        long? lastArrival = Flood.LastChange;
         if (before == batch || (await IsThereAsync(partner, cancellationToken) && await FetchAsync(partner, isBatch: true, cancellationToken)))
         {
             // A node that knew more than the batch has still to get that to its seed.
             Flood.Seed = node.Table.Digest == batch ? null : Flood.Seed;
-            if (before == batch || node.Table.Digest != before)
+
+            // Other news changes the digest too, but it is pushed.
+            if (before == batch || Flood.LastChange != lastArrival)
             {
                 Offer(batch);
             }
@@ -115,7 +159,7 @@ internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours nei
 
     /// <summary>A forged source must not cause a stream to a third party, so a stranger has to answer a ping first.</summary>
     private async Task<bool> IsThereAsync(NodeAddress partner, CancellationToken cancellationToken) =>
-        node.Table.Find(partner) is { IsLive: true } || (await pinger.CompareAsync(partner, cancellationToken)).IsAnswered;
+        node.Table.Find(partner) is { IsLive: true } || await pinger.CompareAsync(partner, cancellationToken) is not null;
 
     /// <summary>Pushes a batch in place of its news. It is named by the digest of the node that offered it first.</summary>
     private void Offer(uint batch)

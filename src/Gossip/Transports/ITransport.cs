@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Threading.Channels;
 
 namespace Gossip.Transports;
@@ -88,7 +89,8 @@ public interface ITransport : IAsyncDisposable
     /// </returns>
     /// <exception cref="TransportException">
     /// The connection was refused or cannot be made, or the transport does not listen or was disposed in the meantime. The message names
-    /// the address and the reason.
+    /// the address and the reason. <see cref="TransportException.IsConnectionRefused"/> must be true if the other machine has answered that
+    /// nothing listens at the address, and only then. With it, members know of a crash within a second; without it, after several.
     /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken);
@@ -138,6 +140,8 @@ public sealed record StreamConnection(Stream Stream, IPEndPoint Source)
 /// </summary>
 public sealed class TransportException : Exception
 {
+    private readonly bool? _isConnectionRefused;
+
     /// <summary>Creates the exception.</summary>
     /// <param name="message">The address and the reason.</param>
     /// <param name="innerException">What the network reported, if anything.</param>
@@ -148,10 +152,18 @@ public sealed class TransportException : Exception
 
     /// <summary>
     /// Whether the other machine answered that nothing listens at the address. The process that did has then ended, and a node that watches it
-    /// does not wait for it any longer.
+    /// does not wait for it any longer. Unless it is set, it is true if an inner <see cref="SocketException"/> says so.
     /// </summary>
-    public bool IsConnectionRefused { get; init; }
+    public bool IsConnectionRefused { get => _isConnectionRefused ?? SaysRefused(InnerException); init => _isConnectionRefused = value; }
 
     /// <summary>Whether another node answered, and one of the two refused the other.</summary>
     internal bool IsRefusal { get; init; }
+
+    private static bool SaysRefused(Exception? cause) => cause switch
+    {
+        null => false,
+        SocketException socket => socket.SocketErrorCode == SocketError.ConnectionRefused,
+        TransportException transport => transport.IsConnectionRefused,
+        _ => SaysRefused(cause.InnerException),
+    };
 }

@@ -61,7 +61,10 @@ internal ref struct AccusationMessage : IFields
     /// <summary>The accusing member. The same as <see cref="Node"/> in a dead message when the member left on purpose.</summary>
     public ReadOnlySpan<byte> From;
 
-    /// <summary>Dead messages only: whether the member's links broke before it fell silent. An extension of this library; others ignore it.</summary>
+    /// <summary>
+    /// In a dead message, whether the member's links broke before it fell silent. In a suspect message, whether the accuser has seen it fail
+    /// earlier. An extension of this library; others ignore it.
+    /// </summary>
     public bool IsWitnessed;
 
     public static bool TryRead(ReadOnlyMemory<byte> body, out AccusationMessage message) => FieldReader.TryRead(body.Span, out message, out _);

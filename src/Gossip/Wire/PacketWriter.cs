@@ -29,6 +29,7 @@ internal sealed class PacketWriter
     /// <summary>The finished packet. The label at its start never changes.</summary>
     private readonly byte[] _packet;
     private int _sizeLimit;
+    private int _unfilled;
     private int _messageBytes;
 
     /// <summary>Creates a writer for packets of 1 to 65,535 bytes at most.</summary>
@@ -70,12 +71,20 @@ internal sealed class PacketWriter
         }
     }
 
-    /// <summary>Starts an empty packet, with this maximum length with all layers. Up to <see cref="Overhead"/>, no message fits.</summary>
-    public void Begin(int sizeLimit)
+    /// <summary>
+    /// The maximum length of another message that could as well wait for the next packet. The first may use the whole packet.
+    /// </summary>
+    public int RemainingToFill => MessageCount == 0 ? Remaining : Math.Max(0, Remaining - _unfilled);
+
+    /// <summary>Starts an empty packet.</summary>
+    /// <param name="sizeLimit">Its maximum length with all layers. Up to <see cref="Overhead"/>, no message fits.</param>
+    /// <param name="fillLimit">The length for <see cref="RemainingToFill"/>, if that is less.</param>
+    public void Begin(int sizeLimit, int fillLimit = int.MaxValue)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(sizeLimit);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(sizeLimit, _packetBufferSize);
         _sizeLimit = Math.Max(0, sizeLimit - Overhead);
+        _unfilled = Math.Max(0, sizeLimit - fillLimit);
         _messageBytes = 0;
         MessageCount = 0;
         PacketNumber++;

@@ -28,6 +28,9 @@ internal ref struct PingMessage : IFields
     /// <summary>The digest of the sender's view, which asks for the receiver's. An extension of this library; others ignore it.</summary>
     public uint? Digest;
 
+    /// <summary>The <see cref="MemberMask"/> of a comparison, if it is not empty. An extension of this library; others ignore it.</summary>
+    public ReadOnlySpan<byte> Mask;
+
     /// <summary>Streams only: asks to keep the stream as a link, if it is not empty. An extension of this library; others ignore it.</summary>
     public ReadOnlySpan<byte> LinkSecret;
 
@@ -51,6 +54,7 @@ internal ref struct PingMessage : IFields
         : key.SequenceEqual("SourcePort"u8) ? reader.TryReadInteger(out SourcePort)
         : key.SequenceEqual("Sum"u8) ? reader.TryReadOptional(out Digest)
         : key.SequenceEqual("Who"u8) ? reader.TryReadBoolean(out AsksInstance)
+        : key.SequenceEqual("Mask"u8) ? reader.TryReadRaw(out Mask)
         : key.SequenceEqual("Target"u8) ? reader.TryReadAddress(out Target)
         : key.SequenceEqual("Port"u8) ? reader.TryReadInteger(out Port)
         : key.SequenceEqual("Nack"u8) ? reader.TryReadBoolean(out WantsNack)
@@ -69,10 +73,16 @@ internal ref struct PingMessage : IFields
         bool asksInstance = false,
         ReadOnlySpan<byte> linkSecret = default,
         LinkKind linkKind = LinkKind.Link,
-        uint? digest = null)
+        uint? digest = null,
+        MemberMask? mask = null)
     {
         int fields = 2 + CountSource(sourceAddress, sourcePort, sourceNode) + (asksInstance ? 1 : 0) + (linkSecret.IsEmpty ? 0 : 1) + (digest is null ? 0 : 1);
-        var writer = FieldWriter.Start(output, MessageType.Ping, fields);
+        var writer = FieldWriter.Start(output, MessageType.Ping, fields + (mask is null ? 0 : 1));
+        if (mask is not null)
+        {
+            writer.Write("Mask"u8, mask.Bytes);
+        }
+
         writer.Write("Node"u8, node);
         writer.Write("SeqNo"u8, sequenceNumber);
         WriteSource(ref writer, sourceAddress, sourcePort, sourceNode);
@@ -161,6 +171,8 @@ internal enum LinkKind
 internal ref struct AckMessage : IFields
 {
     private ReadOnlySpan<byte> _instance;
+    private ReadOnlySpan<byte> _mask;
+    private uint _digestOfRest;
     public uint SequenceNumber;
 
     /// <summary>The data added by the application of the answering node.</summary>
@@ -178,6 +190,9 @@ internal ref struct AckMessage : IFields
     /// <summary>The instance of the answering node if the ping asked for it, otherwise 0. An extension of this library; others ignore it.</summary>
     public readonly ulong Instance => _instance.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(_instance) : 0;
 
+    /// <summary>Copies the answer to a ping's mask, if there is one. An extension of this library; others ignore it.</summary>
+    public readonly MaskedDigest? ReadMasked() => MemberMask.Read(_mask) is { } mask ? new MaskedDigest(mask, _digestOfRest) : null;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out AckMessage message) => FieldReader.TryRead(body.Span, out message, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
@@ -185,14 +200,25 @@ internal ref struct AckMessage : IFields
         : key.SequenceEqual("SeqNo"u8) ? reader.TryReadInteger(out SequenceNumber)
         : key.SequenceEqual("Sum"u8) ? reader.TryReadOptional(out Digest)
         : key.SequenceEqual("Who"u8) ? reader.TryReadRaw(out _instance)
+        : key.SequenceEqual("Mask"u8) ? reader.TryReadRaw(out _mask)
+        : key.SequenceEqual("Rest"u8) ? reader.TryReadInteger(out _digestOfRest)
         : key.SequenceEqual("Offer"u8) ? reader.TryReadName(out OfferedBy)
         : key.SequenceEqual("Witness"u8) ? reader.TryReadBoolean(out IsWitness)
         : reader.TrySkip();
 
     /// <summary>Encodes an ack. A <see langword="default"/> payload is written as nil. An instance of 0 is omitted.</summary>
-    public static void Write(IBufferWriter<byte> output, uint sequenceNumber, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null)
+    public static void Write(
+        IBufferWriter<byte> output, uint sequenceNumber, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null,
+        MaskedDigest? masked = null)
     {
-        var writer = FieldWriter.Start(output, MessageType.Ack, (instance == 0 ? 2 : 3) + (digest is null ? 0 : 1));
+        var writer = FieldWriter.Start(
+            output, MessageType.Ack, (instance == 0 ? 2 : 3) + (digest is null ? 0 : 1) + (masked is null ? 0 : 2));
+        if (masked is not null)
+        {
+            writer.Write("Mask"u8, masked.Mask.Bytes);
+            writer.Write("Rest"u8, masked.Digest);
+        }
+
         writer.Write("Payload"u8, payload);
         writer.Write("SeqNo"u8, sequenceNumber);
         if (digest is { } sum)

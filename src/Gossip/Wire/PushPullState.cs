@@ -24,22 +24,31 @@ internal record struct PushPullHeader(int NodeCount, int UserStateLength, bool J
     public int UserStateLength = UserStateLength;
     public bool Join = Join;
 
+    /// <summary>Whether the first node record is the sender's own. An extension of this library; others ignore it.</summary>
+    public bool IsSenderFirst;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out PushPullHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Join"u8) ? reader.TryReadBoolean(out Join)
         : key.SequenceEqual("Nodes"u8) ? reader.TryReadCount(WireLimits.MaximumPushPullNodes, out NodeCount)
+        : key.SequenceEqual("Self"u8) ? reader.TryReadBoolean(out IsSenderFirst)
         : key.SequenceEqual("UserStateLen"u8) ? reader.TryReadCount(WireLimits.MaximumUserState, out UserStateLength)
         : reader.TrySkip();
 
     /// <summary>Encodes a header. The node records and the application state must follow.</summary>
-    public static void Write(IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join)
+    public static void Write(IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join, bool isSenderFirst = false)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodeCount, WireLimits.MaximumPushPullNodes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(userStateLength, WireLimits.MaximumUserState);
-        var writer = FieldWriter.Start(output, MessageType.PushPull, 3);
+        var writer = FieldWriter.Start(output, MessageType.PushPull, isSenderFirst ? 4 : 3);
         writer.Write("Join"u8, join);
         writer.WriteCount("Nodes"u8, nodeCount);
+        if (isSenderFirst)
+        {
+            writer.Write("Self"u8, true);
+        }
+
         writer.WriteCount("UserStateLen"u8, userStateLength);
         writer.Flush();
     }

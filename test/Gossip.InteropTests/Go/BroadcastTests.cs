@@ -55,6 +55,17 @@ internal sealed class BroadcastTests : MemberlistTest
         Assert.That(node.Messages.ToList().Select(message => Text(message.Payload)), Is.EquivalentTo(messages));
     }
 
+    [Test]
+    public async Task A_peer_receives_a_broadcast_with_a_key_unchanged()
+    {
+        (GossipNode far, _, MemberlistPeer peer) = await StartChainAsync();
+        byte[] message = RandomBytes.Create(500);
+
+        await far.Cluster.BroadcastAsync(message, key: "price");
+
+        await peer.WaitForMessageAsync(message, Soon);
+    }
+
     /// <summary>The far node takes nothing from where the peer is, so that only the relay can bring it the peer's broadcast.</summary>
     [Test]
     public async Task A_relay_passes_on_a_broadcast_of_a_peer_to_a_node_that_cannot_hear_it()

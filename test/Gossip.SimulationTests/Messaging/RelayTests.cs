@@ -41,6 +41,21 @@ public sealed class RelayTests
     }
 
     [Test]
+    public void Members_that_have_left_do_not_use_up_the_sendings_of_a_broadcast()
+    {
+        using VirtualCluster cluster = Joined(20);
+        List<UserMessage> received = cluster.Read(cluster.Nodes[1]);
+        Array.ForEach([.. cluster.Nodes.Skip(2)], node => node.Leave());
+
+        for (int i = 0; i < 3; i++)
+        {
+            cluster.Run(() => cluster.Nodes[0].Cluster.BroadcastAsync(Bytes($"{i}")));
+        }
+
+        Assert.That(received, Has.Count.EqualTo(3));
+    }
+
+    [Test]
     public void A_message_is_not_passed_on_without_a_relay()
     {
         using VirtualCluster cluster = Joined(3);

@@ -89,8 +89,8 @@ public sealed class PacketSenderTests : IDisposable
             SendOne();
         }
 
-        Assert.That(_transport.BytesOf('n'), Is.GreaterThan(0.6 * 1_395 * 100));
-        Assert.That(_transport.BytesOf('m'), Is.GreaterThan(0.2 * 1_395 * 100).And.LessThan(0.3 * 1_395 * 100));
+        Assert.That(_transport.BytesOf('n'), Is.GreaterThan(0.6 * 1_195 * 100));
+        Assert.That(_transport.BytesOf('m'), Is.GreaterThan(0.2 * 1_195 * 100).And.LessThan(0.3 * 1_195 * 100));
     }
 
     [Test]
@@ -108,7 +108,7 @@ public sealed class PacketSenderTests : IDisposable
             _sender.Send(_anyNode, 2);
         }
 
-        Assert.That(_transport.BytesOf('m'), Is.EqualTo(13 * 100 * 10));
+        Assert.That(_transport.BytesOf('m'), Is.EqualTo(11 * 100 * 10));
     }
 
     [Test]

@@ -33,11 +33,13 @@ public sealed class AbsentMembersTests
     }
 
     [Test]
-    public void A_forgotten_failed_member_returns_with_its_old_incarnation()
+    public void A_forgotten_failed_member_returns_with_its_old_incarnation_once_it_answers()
     {
         Forget(MemberState.Failed);
 
         _node.Hear(Alive("b"));
+        Assert.That(_node.Knows("b"), Is.False);
+        _node.HearAnswer();
 
         Assert.That(_node["b"].State, Is.EqualTo(MemberState.Alive));
     }

@@ -37,7 +37,8 @@ public sealed class MemberMemoryTests
         var network = new NetworkParts(node, transport: null!, mailbox, errands);
         var detection = new DetectionParts(node, network, mailbox, errands);
         _probeOrder = detection.Order;
-        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1))), detection, events);
+        var pusher = new NewsPusher(node, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1)), errands);
+        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, pusher), detection, events);
         _rules = new MembershipRules(_table, local, _effects, _options);
     }
 

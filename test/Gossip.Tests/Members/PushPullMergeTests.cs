@@ -139,7 +139,7 @@ public sealed class PushPullMergeTests
     }
 
     [Test]
-    public void A_member_forgotten_during_the_merge_joins_again()
+    public void A_member_forgotten_during_the_merge_joins_again_once_it_answers()
     {
         RuleFixture node = new RuleFixture().With("b");
         RemoteMember line = Known(node, "b");
@@ -149,6 +149,8 @@ public sealed class PushPullMergeTests
         Assert.That(node.Knows("b"), Is.False);
 
         node.Merge(line);
+        Assert.That(node.Knows("b"), Is.False);
+        node.HearAnswer();
 
         Assert.That(node["b"].State, Is.EqualTo(MemberState.Alive));
     }

@@ -77,6 +77,8 @@ public sealed class ReapTests
         node.Happened();
 
         node.Hear(Alive("b", incarnation: 1, at: "10.9.9.9:1"));
+        Assert.That(node.Happened(), Is.EqualTo(["ask whether b runs at 10.9.9.9:1"]));
+        node.HearAnswer();
 
         Assert.That(node.Happened(), Is.EquivalentTo(["tell alive b 1", "b to be probed", "MemberJoined b"]));
     }

@@ -51,6 +51,14 @@ internal sealed class RecordedEffects : IMembershipEffects
         return HasRoomForClaims;
     }
 
+    public AliveNews LastAsked { get; private set; }
+
+    public void AskWhetherBack(in AliveNews news, in NewsOrigin origin)
+    {
+        LastAsked = news;
+        _lines.Add($"ask whether {news.Name} runs at {news.EndPoint}");
+    }
+
     public void Doubted(Member member) => _lines.Add($"ask whether the process of {member.Name} has ended");
 
     public void Witnessed(Member member) => _lines.Add($"believe the witnesses of the end of {member.Name}");

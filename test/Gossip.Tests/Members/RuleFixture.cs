@@ -81,6 +81,9 @@ internal sealed class RuleFixture
 
     public void Do(MembershipCommand command) => Rules.Apply(command);
 
+    /// <summary>The forgotten member that the rules have last asked about answers.</summary>
+    public void HearAnswer() => Do(new MembershipCommand.Return(Effects.LastAsked, Together: 1, new TaskCompletionSource()));
+
     /// <summary>Reports which nodes answer to a claimed name.</summary>
     public void Settle(string name, ClaimOutcome outcome, IPEndPoint? asked = null) =>
         Do(new MembershipCommand.SettleClaim(name, asked ?? this[name].EndPoint, outcome));

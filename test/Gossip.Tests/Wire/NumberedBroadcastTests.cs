@@ -32,6 +32,20 @@ public sealed class NumberedBroadcastTests
         Assert.That(
             NumberedBroadcast.TryReadNumber((MessageType)Convert.FromHexString(type)[0], Convert.FromHexString(body), out _), Is.EqualTo(expected));
 
+    [Test]
+    public void A_key_comes_before_the_number_which_stays_directly_before_the_message()
+    {
+        byte[] keyed = KeyedBroadcast.AddKey(Broadcast(0x0102030405060708), new BroadcastKey(Series: 0x11, Order: 0x22));
+
+        List<byte[]> parts = RecordingHandler.Read(keyed).Messages;
+        Assert.That(parts.Select(Convert.ToHexString), Is.EqualTo(
+            ["0281A34B6579B0" + "0000000000000011" + "0000000000000022", "0281A24964A80102030405060708", "08AABB"]));
+        Assert.That(KeyedBroadcast.ReadKey(MessageType.Ack, parts[0].AsSpan(1)), Is.EqualTo(new BroadcastKey(0x11, 0x22)));
+        Assert.That(KeyedBroadcast.PayloadOf(keyed).ToArray(), Is.EqualTo(new byte[] { 0xaa, 0xbb }));
+        Assert.That(AckMessage.TryRead(parts[0].AsMemory(1), out AckMessage ack), Is.True);
+        Assert.That(ack.SequenceNumber, Is.Zero, "peers read an ack without a ping");
+    }
+
     private static byte[] Broadcast(ulong number)
     {
         byte[] broadcast = [.. new byte[NumberedBroadcast.Overhead], (byte)MessageType.User, 0xaa, 0xbb];

@@ -14,6 +14,14 @@ internal static class MessageSamples
         #endregion
     }
 
+    public static void Replace(Cluster cluster)
+    {
+        #region replace broadcasts
+        // The first byte names the subject.
+        cluster.Broadcasts.Replaces = (added, queued) => added[0] == queued[0];
+        #endregion
+    }
+
     public static async Task<(BroadcastOutcome Older, BroadcastOutcome Newer)> BroadcastAsync(GossipOptions options, CancellationToken cancellationToken)
     {
         #region broadcast

@@ -43,6 +43,47 @@ public sealed class SampleRunTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_node_joins_through_the_transport_that_an_application_feeds(CancellationToken cancellationToken)
+    {
+        InMemoryTransport shared = _network.CreateTransport();
+        var fed = new FedTransport(shared);
+        await shared.StartAsync(cancellationToken);
+        Task routing = Task.WhenAll(RoutePacketsAsync(), RouteConnectionsAsync());
+        await using (Cluster routed = await Cluster.StartAsync(
+            Options(1) with { Label = "shop", SkipInboundLabelCheck = true, Transport = fed }, cancellationToken))
+        {
+            await using Cluster other = await Cluster.StartAsync(Options(2) with { NodeName = "other", Label = "shop" }, cancellationToken);
+
+            await other.JoinAsync([$"{shared.EndPoint}"], cancellationToken);
+            await other.SendAsync(routed.LocalMember, new byte[] { 7 }, Delivery.BestEffort, cancellationToken);
+
+            UserMessage received = await routed.ReceiveAsync(cancellationToken).FirstAsync(cancellationToken);
+            Assert.That(received.Payload.ToArray(), Is.EqualTo(new byte[] { 7 }));
+            Assert.That(routed.AliveCount, Is.EqualTo(2));
+        }
+
+        await shared.DisposeAsync();
+        await routing;
+
+        async Task RoutePacketsAsync()
+        {
+            await foreach (Packet packet in shared.Packets.ReadAllAsync(cancellationToken))
+            {
+                RoutingSamples.Route(packet.Payload, packet.Source, fed);
+                packet.Return();
+            }
+        }
+
+        async Task RouteConnectionsAsync()
+        {
+            await foreach (StreamConnection connection in shared.Connections.ReadAllAsync(cancellationToken))
+            {
+                await RoutingSamples.RouteAsync(connection.Stream, connection.Source, fed, cancellationToken);
+            }
+        }
+    }
+
+    [Test]
     public async Task Members_are_found_by_their_tags(CancellationToken cancellationToken) =>
         Assert.That(await LifecycleSamples.TagsAsync(Options(1) with { NodeName = "web-1" }, cancellationToken), Is.EqualTo((string[])["web-1"]));
 

@@ -24,6 +24,7 @@ public class BrokenTransportTests
     [TestCase(typeof(UndyingTransport), "After disposal, sending, connecting and starting fail", "it returned true")]
     [TestCase(typeof(UndyingTransport), "An address is free again after disposal", "uses this port")]
     [TestCase(typeof(LeakingTransport), "Connecting to an unused address throws a transport exception that names it", "SocketException")]
+    [TestCase(typeof(VagueTransport), "Connecting to an address at which nothing listens reports a refused connection", "had neither")]
     [TestCase(typeof(DeafTransport), "Connecting with a cancelled token throws", "nothing was thrown")]
     [TestCase(typeof(DeafTransport), "A waiting read can be cancelled", "not happened after")]
     [Category("Medium")]

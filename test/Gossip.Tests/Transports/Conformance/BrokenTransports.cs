@@ -155,6 +155,22 @@ public sealed class LeakingTransport(ITransport inner) : TransportWrapper(inner)
     }
 }
 
+/// <summary>Does not say why a connection has failed.</summary>
+public sealed class VagueTransport(ITransport inner) : TransportWrapper(inner)
+{
+    public override async ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await base.ConnectAsync(destination, cancellationToken);
+        }
+        catch (TransportException exception)
+        {
+            throw new TransportException(exception.Message);
+        }
+    }
+}
+
 /// <summary>Does not listen to the tokens of reads.</summary>
 public sealed class DeafTransport(ITransport inner) : TransportWrapper(inner)
 {

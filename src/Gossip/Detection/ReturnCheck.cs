@@ -1,0 +1,128 @@
+using Gossip.Diagnostics;
+using Gossip.Members;
+using Gossip.Scheduling;
+using Gossip.Wire;
+
+namespace Gossip.Detection;
+
+/// <summary>
+/// Keeps dead members from coming back out of an old table. If news comes of a member that has failed and is forgotten, the member
+/// itself is asked. It joins if it answers. Otherwise the node that lists it is told. The membership loop does not wait for the result.
+/// </summary>
+internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, Pinger pinger, Errands errands)
+{
+    private const int AskedConcurrently = 256;
+
+    /// <summary>One check for each name and address. Only absent members are checked.</summary>
+    private readonly Dictionary<NodeAddress, Check> _open = [];
+    private readonly Queue<Check> _waiting = [];
+    private int _askers;
+
+    /// <summary>Starts to check a member. If it answers, a <see cref="MembershipCommand.Return"/> is posted.</summary>
+    public void Start(in AliveNews news, in NewsOrigin origin)
+    {
+        if (!node.Networks.Allows(news.EndPoint.Address))
+        {
+            return; // only news of live members has been admitted
+        }
+
+        var address = new NodeAddress(news.Name, news.EndPoint);
+        if (_open.TryGetValue(address, out Check? open))
+        {
+            if (!origin.IsSuspected && (open.Origin.IsSuspected || news.Incarnation > open.News.Incarnation))
+            {
+                open.News = news;
+                open.Origin = origin;
+            }
+
+            return;
+        }
+
+        if (_open.Count == AbsentMembers.Maximum)
+        {
+            node.Diagnostics.Metrics.Dropped(DropReason.Overload, TrafficKind.Alive);
+            return;
+        }
+
+        var check = new Check(address) { News = news, Origin = origin };
+        _open.Add(address, check);
+        _waiting.Enqueue(check);
+        if (_askers < AskedConcurrently)
+        {
+            _askers++;
+            errands.Start("asking a forgotten member", AskAllAsync);
+        }
+    }
+
+    /// <summary>Waits until the members of a state have joined or stayed silent, as far as they are being checked.</summary>
+    public async Task WaitAsync(List<RemoteMember> state, CancellationToken cancellationToken)
+    {
+        foreach (RemoteMember member in state)
+        {
+            if (_open.TryGetValue(new NodeAddress(member.News.Name, member.News.EndPoint), out Check? check))
+            {
+                await check.Ended.AwaitAsync(cancellationToken);
+            }
+        }
+    }
+
+    private async Task AskAllAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (_waiting.TryDequeue(out Check? check))
+            {
+                try
+                {
+                    await AskAsync(check, cancellationToken);
+                }
+                finally
+                {
+                    _open.Remove(check.Address);
+                    check.Ended.TrySetResult();
+                }
+            }
+        }
+        finally
+        {
+            _askers--;
+        }
+    }
+
+    private async Task AskAsync(Check check, CancellationToken cancellationToken)
+    {
+        Member member = check.News.ToMember(MemberState.Alive, node.Time);
+        bool answers = await pinger.AnswersAsync(member, thoroughly: true, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (answers && !check.Origin.IsSuspected)
+        {
+            TaskCompletionSource done = Completions.New();
+            mailbox.Post(new MembershipCommand.Return(check.News, check.Origin.Together, done));
+            await done.AwaitAsync(cancellationToken);
+            OfferIfMany(check.Origin);
+        }
+        else if (!answers && check.Origin.Sender is { } lister)
+        {
+            pinger.SendSuspicion(member, lister);
+        }
+    }
+
+    /// <summary>The exchange that brought the members has ended before they joined, so it could not offer them as a batch.</summary>
+    private void OfferIfMany(in NewsOrigin origin)
+    {
+        if (origin.Together > NewsFlood.Few && !node.Flood.IsFetching)
+        {
+            node.Flood.AddJoin(TimeSpan.Zero);
+            node.Differences.Found.Set();
+        }
+    }
+
+    private sealed record Check(NodeAddress Address)
+    {
+        public required AliveNews News { get; set; }
+
+        public required NewsOrigin Origin { get; set; }
+
+        public TaskCompletionSource Ended { get; } = Completions.New();
+    }
+}
