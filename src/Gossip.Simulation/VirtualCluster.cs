@@ -196,7 +196,9 @@ public sealed class VirtualCluster : IDisposable
     /// <summary>
     /// Turns on the invariants for nodes that are added from now on. If one breaks, the call that advances the time throws.
     /// </summary>
-    internal InvariantMonitor CheckInvariants() => Invariants ??= new InvariantMonitor(this);
+    /// <param name="more">Invariants to check besides the usual ones.</param>
+    internal InvariantMonitor CheckInvariants(params Invariant[] more) =>
+        Invariants ??= new InvariantMonitor(this, [.. InvariantMonitor.All(), .. more]);
 
     /// <summary>Removes all data of a stopped node. In a long run, there are thousands of them.</summary>
     internal void Forget(VirtualNode node)

@@ -26,6 +26,7 @@ internal sealed class ActiveConditions(InMemoryNetwork network)
     {
         LinkConditions conditions = LinkConditions.Default with
         {
+            LargestPacket = network.Conditions.LargestPacket,
             PacketLoss = Combined(FaultKind.Loss),
             StreamLoss = Combined(FaultKind.StreamLoss),
             Duplication = Combined(FaultKind.Duplicate),

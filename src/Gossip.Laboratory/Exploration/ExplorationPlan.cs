@@ -46,6 +46,9 @@ internal sealed record ExplorationPlan
     /// </summary>
     public bool Rejoin { get; init; } = true;
 
+    /// <summary>What goes on during the last 30 s of the faults, and again when the views have become equal.</summary>
+    public PlannedLoad Load { get; init; } = PlannedLoad.None;
+
     /// <summary>The faults, in any order.</summary>
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
@@ -74,7 +77,7 @@ internal sealed record ExplorationPlan
     public GossipOptions OptionsOf(int node)
     {
         GossipOptions preset = LocalPreset ? GossipOptions.Local() : GossipOptions.Lan();
-        return preset with
+        GossipOptions options = preset with
         {
             EnableCompression = Compression,
             AllowStreamPing = StreamPings ? null : _ => false,
@@ -82,6 +85,7 @@ internal sealed record ExplorationPlan
             DeadNodeReclaimTime = TimeSpan.FromSeconds(Reclaim),
             Limits = new() { PacketBufferSize = PacketSize, HandoffQueueDepth = QueueDepth },
         };
+        return Load.ApplyTo(options, node);
     }
 
     /// <summary>Returns the options of a node, with the values that the simulation has assigned to it.</summary>
@@ -100,7 +104,7 @@ internal sealed record ExplorationPlan
         $"""
         seed {Seed}, nodes {Nodes}, starters {Starters}, seconds {Seconds}, local-preset {LocalPreset}, compression {Compression}
         stream-pings {StreamPings}, mixed-protocols {MixedProtocols}, reclaim {Reclaim}, packet-size {PacketSize}, queue-depth {QueueDepth}
-        rejoin {Rejoin}
+        rejoin {Rejoin}, {Load}
         {string.Join('\n', Faults)}
         """);
 
@@ -130,7 +134,7 @@ internal sealed record ExplorationPlan
         "packet-size" => this with { PacketSize = Integer(value) },
         "queue-depth" => this with { QueueDepth = Integer(value) },
         "rejoin" => this with { Rejoin = bool.Parse(value) },
-        _ => throw new FormatException($"'{name}' is not a setting of a plan."),
+        _ => this with { Load = Load.With(name, value) ?? throw new FormatException($"'{name}' is not a setting of a plan.") },
     };
 
     private static int Integer(string value) => int.Parse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);

@@ -26,18 +26,22 @@ internal sealed class ExplorationRun : IDisposable
     /// </summary>
     private const int MostRejoins = 8;
 
+    /// <summary>In seconds: how long before the end of the faults the load begins. Hours of it would take too long to simulate.</summary>
+    private const double LoadSeconds = 30;
+
     private readonly ExplorationPlan _plan;
     private readonly VirtualCluster _cluster;
     private readonly InvariantMonitor _monitor;
     private readonly FaultInjector _injector;
     private TimeSpan _equalSince;
     private int _rejoins;
+    private RunningLoad? _load;
 
     private ExplorationRun(ExplorationPlan plan, Func<int, GossipOptions, GossipOptions>? tamper)
     {
         _plan = plan;
         _cluster = new VirtualCluster(plan.Seed);
-        _monitor = _cluster.CheckInvariants();
+        _monitor = _cluster.CheckInvariants(new NoGhosts());
         _injector = new FaultInjector(plan, _cluster, tamper);
     }
 
@@ -62,6 +66,7 @@ internal sealed class ExplorationRun : IDisposable
             InjectFaults();
             stopped = _cluster.Elapsed;
             Converge();
+            CheckLoad();
             ShutDown();
         }
         catch (InvariantBrokenException)
@@ -96,9 +101,29 @@ internal sealed class ExplorationRun : IDisposable
         }
 
         AdvanceTo(_plan.Seconds);
+        _load?.End();
+    }
+
+    private void CheckLoad()
+    {
+        if (_plan.Load != PlannedLoad.None && _monitor.Breach is null && _injector.Running.Count() > 1)
+        {
+            new LoadBounds(_cluster, _plan, _injector, _monitor).Check();
+        }
     }
 
     private void AdvanceTo(double seconds)
+    {
+        if (_load is null && _plan.Load != PlannedLoad.None && seconds >= _plan.Seconds - LoadSeconds)
+        {
+            RunTo(_plan.Seconds - LoadSeconds);
+            _load = new RunningLoad(_cluster, _plan, _injector);
+        }
+
+        RunTo(seconds);
+    }
+
+    private void RunTo(double seconds)
     {
         TimeSpan rest = TimeSpan.FromSeconds(seconds) - _cluster.Elapsed;
         if (rest > TimeSpan.Zero)

@@ -18,6 +18,9 @@ internal sealed record ExplorationSettings
     /// <summary>The maximum number of nodes.</summary>
     public int MostNodes { get; init; } = 15;
 
+    /// <summary>The share of the plans that have a load, from 0 to 1.</summary>
+    public double LoadShare { get; init; } = 0.25;
+
     /// <summary>The maximum number of faults.</summary>
     public int MostFaults { get; init; } = 40;
 

@@ -34,6 +34,11 @@ internal sealed class FaultInjector
     /// <summary>Starts the initial nodes and joins them.</summary>
     public void Begin()
     {
+        if (_plan.Load.Datagram > 0)
+        {
+            _cluster.Network.Conditions = _cluster.Network.Conditions with { LargestPacket = _plan.Load.Datagram };
+        }
+
         foreach (PlannedNode node in _nodes.Take(_plan.Starters))
         {
             Start(node, moved: true);

@@ -31,6 +31,7 @@ internal static class PlanGenerator
             QueueDepth = random.Next(3) == 0 ? 16 : 1024,
             Rejoin = settings.Rejoin,
             Faults = DrawFaults(random, nodes, settings),
+            Load = random.NextDouble() < settings.LoadShare ? PlannedLoad.Draw(random) : PlannedLoad.None,
         };
     }
 

@@ -1,7 +1,7 @@
 namespace Gossip.Laboratory.Exploration;
 
 /// <summary>
-/// Shrinks a failing plan by delta debugging (Zeller): removes chunks of faults, then single faults, then shortens faults, then removes
+/// Shrinks a failing plan by delta debugging (Zeller): removes the kinds of load, then chunks of faults, then single faults, then shortens faults, then removes
 /// nodes, as long as the same invariant breaks. Each attempt is a separate run.
 /// </summary>
 internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute, int mostRuns = 300)
@@ -14,6 +14,7 @@ internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute
     public ExplorationOutcome Shrink(ExplorationOutcome failing)
     {
         ExplorationOutcome best = StopAtTheBreach(failing);
+        best = LeaveOutLoad(best);
         int size;
         do
         {
@@ -37,6 +38,25 @@ internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute
             Seconds = end,
             Faults = [.. failing.Plan.Faults.Where(fault => fault.At <= end)],
         }) ?? failing;
+    }
+
+    private ExplorationOutcome LeaveOutLoad(ExplorationOutcome best)
+    {
+        Func<PlannedLoad, PlannedLoad>[] removals =
+        [
+            load => load with { Changes = 0 },
+            load => load with { Workers = 0 },
+            load => load with { Broadcasts = 0 },
+            load => load with { Filter = false },
+            load => load with { Datagram = 0 },
+        ];
+        foreach (Func<PlannedLoad, PlannedLoad> remove in removals)
+        {
+            PlannedLoad less = remove(best.Plan.Load);
+            best = less == best.Plan.Load ? best : Better(best, best.Plan with { Load = less }) ?? best;
+        }
+
+        return best;
     }
 
     private ExplorationOutcome LeaveOutFaults(ExplorationOutcome best)

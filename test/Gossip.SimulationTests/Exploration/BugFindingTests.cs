@@ -93,6 +93,74 @@ public sealed class BugFindingTests
     }
 
     [Test]
+    public void News_that_is_not_pushed_is_found_and_shrunk_to_the_changes()
+    {
+        ExplorationOutcome smallest = FindAndShrink(
+            (_, options) => options with { GossipInterval = TimeSpan.FromSeconds(2), Rules = options.Rules with { PushNews = false } },
+            seed => ExplorationPlan.Parse($"seed {seed}, nodes 4, starters 4, seconds 1, changes 5, broadcasts 1, filter True"));
+
+        Assert.That(smallest.Breach!.Invariant, Is.EqualTo(LoadBounds.Times));
+        Assert.That(smallest.Plan.Load, Is.EqualTo(new PlannedLoad { Changes = 5 }));
+    }
+
+    [Test]
+    public void Too_many_connections_under_load_are_found()
+    {
+        ExplorationOutcome outcome = ExplorationRun.Execute(
+            ExplorationPlan.Parse("seed 1, nodes 4, starters 4, seconds 1, changes 1"),
+            (_, options) => options with { PushPullInterval = TimeSpan.FromSeconds(1) });
+
+        Assert.That(outcome.Breach?.Invariant, Is.EqualTo(LoadBounds.Traffic), $"{outcome}");
+    }
+
+    [Test]
+    public void Packets_that_are_too_full_for_the_path_are_found()
+    {
+        ExplorationPlan plan = ExplorationPlan.Parse(
+            "seed 1, nodes 12, starters 12, seconds 1, compression False, broadcasts 20, datagram 1280");
+
+        ExplorationOutcome outcome = ExplorationRun.Execute(
+            plan, (_, options) => options with { Limits = new() { PacketBufferSize = 1600 } });
+
+        Assert.That(outcome.Breach?.Invariant, Is.AnyOf(LoadBounds.Traffic, LoadBounds.Broadcasts), $"{outcome}");
+        Assert.That(ExplorationRun.Execute(plan).Breach, Is.Null);
+    }
+
+    [Test]
+    public void Broadcasts_that_do_not_arrive_are_found()
+    {
+        ExplorationOutcome outcome = ExplorationRun.Execute(
+            ExplorationPlan.Parse("seed 1, nodes 4, starters 4, seconds 1, broadcasts 2"),
+            (_, options) => options with { MessageRelay = new Relay(_ => RelayDecision.Discard) });
+
+        Assert.That(outcome.Breach?.Invariant, Is.EqualTo(LoadBounds.Broadcasts), $"{outcome}");
+    }
+
+    [Test]
+    [Category("Medium")]
+    public void A_ghost_is_found_if_nodes_believe_old_tables()
+    {
+        // The node that is cut off does not probe, so it still lists the ended member when it returns.
+        ExplorationPlan plan = ExplorationPlan.Parse("""
+            seed 1, nodes 4, starters 4, seconds 200
+            at 10 for 100 partition 3
+            at 12 crash 2
+            """);
+
+        ExplorationOutcome believing = ExplorationRun.Execute(plan, (number, options) => Configure(number, options, checks: false));
+
+        Assert.That(believing.Breach?.Invariant, Is.EqualTo("no ghost appears"));
+        Assert.That(ExplorationRun.Execute(plan, (number, options) => Configure(number, options, checks: true)).Breach, Is.Null);
+
+        static GossipOptions Configure(int number, GossipOptions options, bool checks) =>
+            options with
+            {
+                ProbeInterval = number == 3 ? TimeSpan.Zero : options.ProbeInterval,
+                Rules = options.Rules with { RepairViews = checks },
+            };
+    }
+
+    [Test]
     public void A_failure_is_explained_with_the_seed_the_smallest_plan_and_the_command()
     {
         var explorer = new Explorer(Settings, Tampered((_, payload) => [[.. payload, .. new byte[1400]]]));

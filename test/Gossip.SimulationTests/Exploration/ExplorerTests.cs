@@ -18,6 +18,14 @@ public sealed class ExplorerTests
     [Category("Long")]
     public void Two_hundred_seeds_break_nothing() => Explore(Enumerable.Range(1, 200));
 
+    /// <summary>Only clusters of more than 32 have floods.</summary>
+    [TestCase(3, Category = "Long")]
+    [TestCase(60, Category = "Exhaustive")]
+    public void Busy_clusters_of_about_forty_break_nothing(int seeds) =>
+        Explore(
+            Enumerable.Range(1, seeds),
+            new ExplorationSettings { FewestNodes = 36, MostNodes = 48, Seconds = 90, MostFaults = 8, LoadShare = 1 });
+
     /// <summary>GOSSIP_EXPLORE_SEEDS=first..last says which; the first 3,000 without it.</summary>
     [Test]
     [Category("Exhaustive")]
@@ -40,9 +48,9 @@ public sealed class ExplorerTests
         });
     }
 
-    private static void Explore(IEnumerable<int> seeds)
+    private static void Explore(IEnumerable<int> seeds, ExplorationSettings? settings = null)
     {
-        var explorer = new Explorer(SettingsOfTheEnvironment());
+        var explorer = new Explorer(settings ?? SettingsOfTheEnvironment());
         long started = Stopwatch.GetTimestamp();
         IReadOnlyList<ExplorationOutcome> outcomes = explorer.Explore(seeds, Environment.ProcessorCount, outcome =>
         {
