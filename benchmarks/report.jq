@@ -150,8 +150,14 @@ def news:
   "The time until every member knows of a change. In turn, metadata changes, a member joins, and it leaves. All nodes run in one process, with real sockets",
   "and the defaults for a LAN. The views are checked every 4 ms, for up to 120 s.",
   heading(["", "changes", "median, ms", "longest, ms", "over a second"]),
-  (each(.n) as $n | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n) | .known_s * 1000]
+  (each(select(.rate == null) | .n) as $n | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == null) | .known_s * 1000]
     | ["\($n) members, \(names[$who])", (length | grouped), (median | short), (max | short), (map(select(. > 1000)) | length | grouped)] | line),
+  "",
+  "Under steady change, random members change their metadata all the time. A change counts as known when every member has it or a later one.",
+  "The processor time is that of the whole process, including the checks, divided by the members.",
+  heading(["", "changes a second", "median, ms", "longest, ms", "processor time of a member, ms a second"]),
+  (each(select(.rate != null) | [.n, .rate]) as [$n, $rate] | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == $rate)]
+    | ["\($n) members, \(names[$who])", ($rate | grouped), (map(.known_s * 1000) | (median, max) | short), (map(.cpu_ms) | median | short)] | line),
   source(cluster_versions);
 
 def joins: (["memberlist"] + with_akka) as $peers |

@@ -7,4 +7,5 @@ RootCommand root = ClusterCommand.Create("Gossip, with the LAN preset,", static 
 root.Add(AckCommands.Load());
 root.Add(AckCommands.Node());
 root.Add(NewsCommand.Create());
+root.Add(SteadyCommand.Create());
 return await root.Parse(args).InvokeAsync();

@@ -27,7 +27,8 @@ internal static class NewsCommand
         return command;
     }
 
-    private static async Task<List<double>> MeasureAsync(int count, int rounds, int seed)
+    /// <summary>Starts a cluster, and lets it come to rest.</summary>
+    public static async Task<List<Cluster>> FormAsync(int count, int seed)
     {
         List<Cluster> nodes = [await StartAsync($"node-{seed}-0")];
         while (nodes.Count < count)
@@ -39,6 +40,12 @@ internal static class NewsCommand
         // A second join gives each node all members, as in the peer's program.
         await Task.WhenAll(nodes.Skip(1).Select(node => JoinAsync(node, nodes[0])));
         await Task.Delay(TimeSpan.FromSeconds(5));
+        return nodes;
+    }
+
+    private static async Task<List<double>> MeasureAsync(int count, int rounds, int seed)
+    {
+        List<Cluster> nodes = await FormAsync(count, seed);
         var random = new Random(seed);
         List<double> times = [];
         for (int round = 0; round < rounds; round++)

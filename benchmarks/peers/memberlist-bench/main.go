@@ -20,6 +20,10 @@ func main() {
 		news(os.Args[2:])
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "steady" {
+		steady(os.Args[2:])
+		return
+	}
 	if len(os.Args) > 1 && os.Args[1] == "micro" {
 		testing.Init()
 		exitOn(flag.CommandLine.Parse(os.Args[2:])) // such as -test.benchtime

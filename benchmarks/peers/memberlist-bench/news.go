@@ -63,8 +63,8 @@ func news(arguments []string) {
 	all.Wait()
 }
 
-func measureNews(count, rounds, seed int) {
-	var nodes []*observer
+// form starts a cluster, and lets it come to rest.
+func form(count, seed int) (nodes []*observer) {
 	for i := 0; i < count; i++ {
 		nodes = append(nodes, observe(fmt.Sprintf("node-%d-%d", seed, i)))
 	}
@@ -75,7 +75,11 @@ func measureNews(count, rounds, seed int) {
 		}
 	}
 	time.Sleep(5 * time.Second)
+	return nodes
+}
 
+func measureNews(count, rounds, seed int) {
+	nodes := form(count, seed)
 	random := rand.New(rand.NewSource(int64(seed)))
 	timeChange := func(change func() error, subject *observer, wanted interface{}) {
 		time.Sleep(time.Duration(600+random.Intn(400)) * time.Millisecond)
