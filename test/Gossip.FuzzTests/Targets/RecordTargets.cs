@@ -39,7 +39,7 @@ internal static class RecordTargets
         Promise.Holds(header.NodeCount is >= 0 and <= WireLimits.MaximumPushPullNodes, "A count is within its limit");
         Promise.Holds(header.UserStateLength is >= 0 and <= WireLimits.MaximumUserState, "A length is within its limit");
         var output = new ArrayBufferWriter<byte>();
-        PushPullHeader.Write(output, header.NodeCount, header.UserStateLength, header.Join);
+        PushPullHeader.Write(output, header.NodeCount, header.UserStateLength, header.Join, header.IsSenderFirst);
         Promise.Holds(PushPullHeader.TryRead(output.WrittenMemory[1..], out PushPullHeader again) && again == header, "Encoded again it says the same");
     }
 
