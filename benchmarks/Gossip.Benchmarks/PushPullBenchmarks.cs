@@ -82,9 +82,10 @@ public class PushPullBenchmarks
         var mailbox = new MembershipMailbox(options.Limits.HandoffQueueDepth);
         var errands = new Errands(node.Diagnostics.PartFailed);
         var network = new NetworkParts(node, transport: null!, mailbox, errands);
+        var pusher = new NewsPusher(node, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1)), errands);
         var effects = new MembershipEffects(
             node,
-            new Announcements(node, network.Queues.News, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1))),
+            new Announcements(node, network.Queues.News, network.Sender, pusher),
             new DetectionParts(node, network, mailbox, errands),
             new EventHub(table, TimeProvider.System));
         return new MembershipRules(table, local, effects, options).Merge;
