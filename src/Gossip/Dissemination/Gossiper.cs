@@ -16,6 +16,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
 
     private readonly bool _gossips = node.Options.GossipInterval > TimeSpan.Zero;
     private readonly TimeSpan _interval = node.Options.GossipInterval > TimeSpan.Zero ? node.Options.GossipInterval : IdleInterval;
+    private readonly HashSet<string> _hadTurn = new(StringComparer.Ordinal);
 
     /// <summary>
     /// A node that is short of processor time leaves a backlog of news to its probes. Otherwise it would starve its streams, and spend its time on news that
@@ -52,13 +53,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
 
     private void PassOn()
     {
-        Member[] receivers =
-        [
-            .. node.Table.Snapshot.All.InRandomOrder(random)
-                .Where(member => !node.Local.IsHere(member)
-                    && (member.IsLive || node.Time.GetElapsedTime(member.StateChangedTimestamp) <= node.Options.GossipToTheDeadTime))
-                .Take(Yields ? 1 : node.Options.GossipNodes),
-        ];
+        Member[] receivers = ChooseReceivers(Yields ? 1 : node.Options.GossipNodes);
         if (receivers.Length == 0)
         {
             queues.News.ReleaseWaiters();
@@ -83,5 +78,30 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
 
             sender.Send(receiver.Address, receiver.Versions.ProtocolMaximum);
         }
+    }
+
+    /// <summary>
+    /// While application messages wait, the members take turns. Nothing repairs a broadcast that gossip has missed, so none of its sendings
+    /// should go to a member that has had it from this node.
+    /// </summary>
+    private Member[] ChooseReceivers(int count)
+    {
+        IEnumerable<Member> candidates = node.Table.Snapshot.All.InRandomOrder(random).Where(member => !node.Local.IsHere(member)
+            && (member.IsLive || node.Time.GetElapsedTime(member.StateChangedTimestamp) <= node.Options.GossipToTheDeadTime));
+        if (queues.Messages.Count == 0)
+        {
+            _hadTurn.Clear();
+            return [.. candidates.Take(count)];
+        }
+
+        Member[] receivers = [.. candidates.Where(member => !_hadTurn.Contains(member.Name)).Take(count)];
+        if (receivers.Length < count || _hadTurn.Count >= node.Table.Snapshot.KnownCount)
+        {
+            _hadTurn.Clear();
+            receivers = [.. receivers.Union(candidates).Take(count)];
+        }
+
+        _hadTurn.UnionWith(receivers.Select(member => member.Name));
+        return receivers;
     }
 }

@@ -41,6 +41,18 @@ public sealed class RelayTests
     }
 
     [Test]
+    public void Gossip_gives_a_broadcast_to_another_member_with_each_sending([Range(1, 5)] int seed)
+    {
+        using var cluster = new VirtualCluster(seed, GossipOptions.Lan() with { ProbeInterval = TimeSpan.Zero });
+        List<UserMessage>[] received = [.. cluster.AddAcquainted([.. Enumerable.Range(0, 10).Select(i => $"node-{i}")]).Select(cluster.Read)];
+
+        cluster.Run(() => cluster.Nodes[0].Cluster.BroadcastAsync(Bytes("to eight")));
+        cluster.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.That(received.Sum(each => each.Count), Is.EqualTo(8), $"seed {seed}");
+    }
+
+    [Test]
     public void Members_that_have_left_do_not_use_up_the_sendings_of_a_broadcast()
     {
         using VirtualCluster cluster = Joined(20);
