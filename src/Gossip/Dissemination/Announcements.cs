@@ -41,7 +41,7 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
         if (node.Lateness.IsRecent && node.Table.Count > NewsFlood.Few)
         {
             // For a late node, an accusation costs as much as several other changes.
-            node.Flood.Add(CostOfAccusation * queue.CountWhere(IsAccusation, NewsFlood.Few));
+            node.Flood.Add(CostOfAccusation * queue.AccusationCount);
         }
 
         if (!node.IsOverloaded || node.Local.Is(accusation.Accuser))
@@ -75,18 +75,20 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
         pusher.Flush();
     }
 
-    private static bool IsAccusation(ReadOnlySpan<byte> message) => (MessageType)message[0] != MessageType.Alive;
-
     private void Announce(string subject, ReadOnlySpan<byte> message, bool pushes, TaskCompletionSource? sent = null)
     {
         bool isOwn = node.Local.Is(subject);
-        bool isPushed = pushes && node.Options.Rules.PushNews && (isOwn || sender.Pause?.HasJustEnded() != true);
+
+        // In a wave of restarts, each verdict would make every node check a member that is about to return.
+        bool isRestartWave = queue.AccusationCount > NewsFlood.Few && node.Flood.IsOn;
+        bool mayPassOn = !isRestartWave && sender.Pause?.HasJustEnded() != true;
+        bool isPushed = pushes && node.Options.Rules.PushNews && (isOwn || mayPassOn);
 
         // In a busy cluster, gossip cannot carry everything. It first takes what is not pushed, and what a caller waits for.
-        queue.Enqueue(subject, message, sent, isRelayed: isPushed && !isOwn);
+        Broadcast queued = queue.Enqueue(subject, message, sent, isRelayed: isPushed && !isOwn);
         if (isPushed)
         {
-            pusher.Add(subject, message, isUrgent: isOwn || IsAccusation(message));
+            pusher.Add(subject, message, isUrgent: isOwn || queued.IsAccusation);
         }
     }
 

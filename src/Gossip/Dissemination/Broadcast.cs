@@ -18,6 +18,8 @@ internal sealed class Broadcast
 
     public required BroadcastPlace Place { get; set; }
 
+    public bool IsAccusation => Message is [(byte)MessageType.Suspect or (byte)MessageType.Dead, ..];
+
     /// <summary>Whether it is already in the packet that is being written.</summary>
     public bool IsIn(PacketWriter packet) => ReferenceEquals(_lastWriter, packet) && _lastPacket == packet.PacketNumber;
 

@@ -19,6 +19,9 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
 
     public int Count => _inOrder.Count;
 
+    /// <summary>The number of suspect and dead messages.</summary>
+    public int AccusationCount { get; private set; }
+
     /// <summary>Queues a message. It replaces the queued message with the same key.</summary>
     /// <param name="key">The subject of the message, or <see langword="null"/> if it neither replaces a message nor is replaced by one.</param>
     /// <param name="message">The message with its type byte; copied.</param>
@@ -49,6 +52,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
             }
 
             _inOrder.Insert(PositionOf(broadcast.Place), broadcast);
+            AccusationCount += broadcast.IsAccusation ? 1 : 0;
             if (_inOrder.Count == 1)
             {
                 filled?.Set();
@@ -76,15 +80,6 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
             {
                 End(broadcast, BroadcastOutcome.Replaced);
             }
-        }
-    }
-
-    /// <summary>Counts the messages of a kind, up to a maximum.</summary>
-    public int CountWhere(Func<ReadOnlySpan<byte>, bool> isOfKind, int maximum)
-    {
-        lock (_gate)
-        {
-            return _inOrder.Where(broadcast => isOfKind(broadcast.Message)).Take(maximum).Count();
         }
     }
 
@@ -200,6 +195,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     private void End(Broadcast broadcast, BroadcastOutcome outcome)
     {
         _inOrder.RemoveAt(PositionOf(broadcast.Place));
+        AccusationCount -= broadcast.IsAccusation ? 1 : 0;
         if (broadcast.Key is not null)
         {
             _byKey.Remove(broadcast.Key);
