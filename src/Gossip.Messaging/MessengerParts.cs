@@ -32,7 +32,12 @@ internal sealed class MessengerParts
         var serializer = new PlainOrSerialized(context.Options.Serializer);
         Codec = new MessageCodec(serializer);
         Peers = new Peers(context.Time, context.Options.Application.Trim());
-        Mesh = new Mesh(context, Peers) { ClusterEnded = End, SelfLeft = Drain, IsStarting = () => Life!.State == MessengerState.Starting };
+        Mesh = new Mesh(context, Peers)
+        {
+            ClusterEnded = End,
+            SelfLeft = Drain,
+            IsStarting = () => Life!.State == MessengerState.Starting || _leases!.HasNewCopy,
+        };
         Life = new LifeCycle(context, Mesh);
         Peers.Exchanges[ExchangeKind.Leases] = _leases = new Leases(context, Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);

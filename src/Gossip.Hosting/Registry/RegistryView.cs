@@ -59,8 +59,9 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
             return round.Incomplete is null && !round.Alive.Any(other => other.IsElder);
         }
 
-        Sighting[] admitted = [.. round.Alive.Where(other => other.Row.Entry!.IsAdmitted)];
-        if (!admitted.Any(other => other.IsElder) || admitted.Any(other => met.Contains(other.Row.Entry!.Name)))
+        // An entry says only with its next renewal that its instance is admitted. So any elder that has not been met may be serving.
+        ILookup<bool, Sighting> byMet = round.Alive.ToLookup(other => met.Contains(other.Row.Entry!.Name));
+        if (!byMet[false].Any(other => other.IsElder) || byMet[true].Any(other => other.Row.Entry!.IsAdmitted))
         {
             _belongs = true;
         }

@@ -12,6 +12,9 @@ internal sealed partial class Mesh
     /// <summary>How long a member that has left gets links, to serve its last clients. A host drains for ten minutes at most.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromMinutes(15);
 
+    /// <summary>The members that have left during the start, once they are guests.</summary>
+    private readonly HashSet<string> _leftDuringStart = new(StringComparer.Ordinal);
+
     /// <summary>Links with a member that a peer knows, and the membership may not: one of the two has left.</summary>
     public void Invite(Member guest) => context.Errands.Start("inviting a member", _ => Task.FromResult(TryAddGuest(guest)));
 
@@ -25,15 +28,48 @@ internal sealed partial class Mesh
         return _neighbours.GetValueOrDefault(guest.Name);
     }
 
+    /// <summary>A member that drains may still serve, so the start waits for a link with it, or for its end.</summary>
     private void InviteDraining()
     {
         while (context.Node.TakeDraining() is { } guest)
         {
-            if (TryAddGuest(guest) is { HasLeft: true, IsNeeded: false, IsSettled: false } neighbour && IsStarting())
+            Need(guest, TryAddGuest(guest));
+        }
+
+        foreach (Member member in FindLeftDuringStart())
+        {
+            Need(member, peers.FindLatest(member.Name) is null ? TryAddGuest(member) : Find(member.Name));
+            lock (_gate)
             {
-                neighbour.IsNeeded = true;
-                context.Errands.Start("waiting for a member that drains", stopping => AwaitGuestAsync(neighbour, guest, stopping));
+                _leftDuringStart.Add(member.Name);
             }
+        }
+    }
+
+    private void Need(Member guest, Neighbour? neighbour)
+    {
+        if (neighbour is { IsNeeded: false, IsSettled: false } && IsStarting())
+        {
+            neighbour.IsNeeded = true;
+            context.Errands.Start("waiting for a member that drains", stopping => AwaitGuestAsync(neighbour, guest, stopping));
+        }
+    }
+
+    /// <summary>Asks the node, because its list of members changes before the event about that arrives here.</summary>
+    private Member[] FindLeftDuringStart()
+    {
+        if (!IsOpen || !IsStarting())
+        {
+            return [];
+        }
+
+        lock (_gate)
+        {
+            return
+            [
+                .. context.Cluster.Members.Departed.Where(member =>
+                    member.State == MemberState.Left && member.Name != context.Name && !_leftDuringStart.Contains(member.Name)),
+            ];
         }
     }
 
@@ -50,6 +86,15 @@ internal sealed partial class Mesh
         while (!neighbour.IsSettled && !neighbour.Gone.IsCancellationRequested)
         {
             await HasEndedAsync(neighbour, guest, stopping);
+        }
+
+        // A guest that was given up may only be cut off.
+        if (!neighbour.IsSettled && IsOpen && !neighbour.HasCrashed && !context.Options.ServeWhenCutOff)
+        {
+            lock (_gate)
+            {
+                _unmet[guest.Name] = neighbour.Since;
+            }
         }
 
         neighbour.IsNeeded = false;

@@ -23,7 +23,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     /// <summary>Whether new links can begin.</summary>
     public bool IsOpen => !_isClosing;
 
-    /// <summary>Tells whether the messenger still starts.</summary>
+    /// <summary>Tells whether the messenger still starts, or has a copy that it has never served. That can outlast the beginning of its stop.</summary>
     public required Func<bool> IsStarting { get; init; }
 
     /// <summary>Called when the cluster has ended.</summary>
@@ -40,11 +40,12 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     }
 
     /// <summary>Returns the members that should be linked by now, and may have a messenger.</summary>
-    public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name).Union(FindNeededGuests())];
+    public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name).Union(FindNeededGuests())
+        .Union(FindLeftDuringStart().Select(member => member.Name))];
 
     /// <summary>
     /// Returns the members that may have what a new instance needs, and have not told it. A member that has failed since counts too, unless another of
-    /// this application is linked, which knows whether that one matters.
+    /// this application is linked that is not new itself, and so knows whether that one matters.
     /// </summary>
     public string[] FindUnmet()
     {
@@ -52,7 +53,9 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
             Find(name) is not { Link.MayStaySilent: true } silent || context.Time.GetElapsedTime(silent.Since) < context.Options.StartTimeout)];
         lock (_gate)
         {
-            return _unmet.Count == 0 || peers.Connections.Any(connection => connection.Peer.IsOfApplication) ? unsettled : [.. unsettled.Union(_unmet.Keys)];
+            return _unmet.Count == 0 || peers.Connections.Any(connection => connection.Peer is { IsOfApplication: true, Contact.IsNew: false })
+                ? unsettled
+                : [.. unsettled.Union(_unmet.Keys)];
         }
     }
 
@@ -201,6 +204,11 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
                 }
 
                 break;
+        }
+
+        if (change is MemberLeft)
+        {
+            InviteDraining();
         }
     }
 

@@ -27,12 +27,17 @@ internal sealed class Contact
     private const long Sight = 4 * Lease;
 
     private volatile bool _isSilent;
+    private volatile bool _isNew;
+    private bool _hasVoted;
 
     /// <summary>Equals <see cref="Heard"/> while the last sign came from another instance.</summary>
     private long _heardOf;
 
     /// <summary>What it has last said of each group.</summary>
     public Dictionary<ulong, Status> Statuses { get; } = [];
+
+    /// <summary>Whether it shares something, and has never served. Can be read from any thread.</summary>
+    public bool IsNew => _isNew;
 
     /// <summary>When this process asked last.</summary>
     public long Asked { get; set; }
@@ -68,6 +73,13 @@ internal sealed class Contact
     public bool IsProbed { get; set; }
 
     public void Hear(RunningClock clock) => (Heard, HeardAt, Paused, IsGivenUp, IsSilent) = (clock.Awake, clock.Now, null, false, false);
+
+    public void Hear(ulong group, Status status)
+    {
+        Statuses[group] = status;
+        _hasVoted |= status.Is(OwnState.Voting);
+        _isNew = !_hasVoted;
+    }
 
     /// <summary>Another instance says that it reaches this peer. Just after the peer has stopped, that may be old news.</summary>
     public void HearOf(RunningClock clock)

@@ -28,6 +28,15 @@ internal sealed class MajorityRule(bool goesOnAlone)
     /// <summary>[NewHasNoVote]</summary>
     public VoteState Vote => ServedUntil == 0 ? VoteState.New : Voters.Exists(voter => voter.MayHaveGoneOn) ? VoteState.Suspended : VoteState.Voting;
 
+    /// <summary>
+    /// The instances that may have served without this one, and have ended before it had their writes. It serves because no other side is left. The
+    /// caller reports them, and clears the list.
+    /// </summary>
+    public List<Voter> Outlived { get; } = [];
+
+    /// <summary>The longest that it serves without deciding again, even if no other instance is known. After a longer pause, one may have started.</summary>
+    public long LongestService { get; init; } = long.MaxValue;
+
     public int StrangerCount => _strangers.Count;
 
     public Voter? Find(ulong instance) => _byInstance.GetValueOrDefault(instance);
@@ -63,6 +72,11 @@ internal sealed class MajorityRule(bool goesOnAlone)
 
         // Backing an excused instance counts it again, which must not cost this one its majority. [BackExcusedOnlyIfSupporting]
         SupportChoice.Choose(Voters, voter => voter.IsReached && (voter.State != VoterState.Excused || voter.Supports(now) || !wasServing), backsAll: goesOnAlone);
+        if ((Self.Birth & Status.Draining) != 0)
+        {
+            Voters.ForEach(voter => voter.TellOfDrain(now));
+        }
+
         if (!isListed && !goesOnAlone)
         {
             Voters.FindAll(voter => !voter.IsOut && voter.Seen.Silence > Contact.Overdue).ForEach(voter => voter.Suspend()); // [UnlistedSuspends]
@@ -81,6 +95,11 @@ internal sealed class MajorityRule(bool goesOnAlone)
         {
             ServedUntil = Math.Min(ServedUntil, now);
             return;
+        }
+
+        if (!wasServing && !goesOnAlone && !Count(until).IsMajority)
+        {
+            Outlived.AddRange(Voters.Where(voter => voter.HasEnded && Counts(voter)));
         }
 
         (bool wasNew, ServedUntil) = (Vote == VoteState.New, until);
@@ -102,7 +121,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
         var tally = default(Tally);
         if (Vote == VoteState.Voting)
         {
-            tally.AddInTouch(Self.Birth, Self.Instance);
+            tally.AddSelf(Self.Birth, Self.Instance);
         }
 
         foreach ((ulong instance, long birth) in _strangers)
@@ -186,19 +205,22 @@ internal sealed class MajorityRule(bool goesOnAlone)
         }
 
         // One that was given up may be running, and may take over during a pause of this process.
-        long latest = Voters.TrueForAll(voter => voter.IsOut && voter.HasEnded) ? long.MaxValue : runsUntil;
+        long latest = Voters.TrueForAll(voter => voter.IsOut && voter.HasEnded) ? now + Math.Min(LongestService, long.MaxValue - now) : runsUntil;
         return HasMajorityUntil(latest) ? latest
             : Voters.Select(voter => voter.SupportsUntil).Where(until => until > now && until < latest).OrderDescending().FirstOrDefault(HasMajorityUntil);
     }
 
-    private bool HasMajorityUntil(long time)
+    private bool HasMajorityUntil(long time) => Count(time).IsMajority || HaveAllOthersEnded(time) || (goesOnAlone && Vote == VoteState.Voting);
+
+    /// <summary>Counts the supporters whose leases last until a time.</summary>
+    private Tally Count(long time)
     {
         Tally tally = StartTally();
         foreach (Voter voter in Voters.Where(Counts))
         {
             if (!voter.Supports(time - 1))
             {
-                tally.AddMissing(voter.Birth, voter.Instance);
+                tally.AddMissing(voter.Birth, voter.Instance, voter.MayKnowOfDrain);
             }
             else if (voter.Said.Is(OwnState.Voting))
             {
@@ -206,7 +228,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
             }
         }
 
-        return tally.IsMajority || HaveAllOthersEnded(time) || (goesOnAlone && Vote == VoteState.Voting);
+        return tally;
     }
 
     /// <summary>No other side is left. [LastOneServes] [LastOneNeedsSight] [LastOneNeedsAllEnded]</summary>

@@ -14,7 +14,11 @@ namespace Gossip.Messaging.Silence;
 /// <param name="sharesData">Whether <see cref="CatchUp"/> and <see cref="Offer"/> are needed.</param>
 internal sealed class Quorum(Leases leases, string what, MessageScope scope, bool sharesData)
 {
-    private readonly MajorityRule _rule = new(leases.GoesOnAlone);
+    private readonly MajorityRule _rule = new(leases.GoesOnAlone)
+    {
+        LongestService = sharesData && leases.CanBeReplaced ? Contact.LongPause : long.MaxValue,
+    };
+
     private readonly Dictionary<Voter, Peer> _peers = [];
 
     /// <summary>The instances that were given up while this one was not sure.</summary>
@@ -24,6 +28,10 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private long? _wasSure;
     private bool _isStarted;
     private string? _withdrawal;
+    private string? _gap;
+
+    /// <summary>The length of a pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
+    private long? _absence;
 
     public ulong Key { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(what));
 
@@ -87,7 +95,14 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         Find(peer)?.Hear(status);
     }
 
-    internal void Resume(long since, long now) => _rule.Resume(since, now);
+    internal void Resume(long since, long now)
+    {
+        _rule.Resume(since, now);
+        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New && leases.MayBeOverlooked)
+        {
+            _absence = now - since;
+        }
+    }
 
     /// <summary>A peer is about to be given up.</summary>
     internal void GiveUp(Peer peer)
@@ -114,13 +129,16 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         string? unmet = isNew ? leases.FindUnmet() : null;
         string? unfound = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting)) ? leases.FirstContact.FindDoubt(_isStarted) : null;
         string? unregistered = isNew ? leases.FindUnregistered() : null;
-        string? doubt = _withdrawal ?? unmet ?? unfound ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
+        _absence = _absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.Said.Is(OwnState.Serving)) ? null : _absence;
+        string? replaced = _absence is null ? null : leases.FindStandIn();
+        string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
         _rule.Decide(now, clock.RunsUntil, leases.IsListed, mayServe: doubt is null);
         bool isSure = _rule.Service == ServiceState.Serving;
         if (isSure)
         {
             _wasSure = now;
             TellGoneOn();
+            NoteGap();
         }
 
         _verdict = (sharesData ? Describe(now) : new Verdict()) with
@@ -128,6 +146,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             SureUntil = isSure ? _rule.ServedUntil : 0,
             Doubt = isSure ? null : doubt ?? Explain(now),
             AwaitsRegistry = doubt is not null && ReferenceEquals(doubt, unregistered),
+            Gap = _gap,
+            IsNewCopy = sharesData && _rule.Vote == VoteState.New,
+            IsListed = leases.IsListed,
             UnsureFor = now - (_wasSure ??= now),
             Awake = clock.Awake,
             RunsUntil = clock.RunsUntil,
@@ -143,6 +164,22 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             leases.TellGoneOn(what, [.. _givenUp.Where(peer => peer.Contact.IsGivenUp).Select(peer => peer.Member.Name).Order(StringComparer.Ordinal)]);
             _givenUp.Clear();
         }
+    }
+
+    private void NoteGap()
+    {
+        if (_rule.Outlived.Count > 0)
+        {
+            string names = string.Join(", ", _rule.Outlived.Select(voter => _peers[voter].Member.Name));
+            _gap = $"{names} may have served without it, and ended before the two had compared their entries.";
+        }
+        else if (_absence is { } absence)
+        {
+            _gap = $"It was paused for {absence / TimeSpan.TicksPerSecond} s, in which another instance may have started and served without it.";
+        }
+
+        _rule.Outlived.Clear();
+        _absence = null;
     }
 
     private void Observe(RunningClock clock)
@@ -197,6 +234,8 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 IsVoting = voter.Said.Is(OwnState.Voting),
                 IsCounted = _rule.Counts(voter),
                 IsAwaited = voter.AwaitedUntil > now,
+                IsExcused = voter.State == VoterState.Excused,
+                MayKnowOfDrain = voter.MayKnowOfDrain,
                 HasJustStopped = voter.HasJustStopped(now),
                 CaughtUpTerm = voter.CaughtUpTerm,
                 NeedsOffer = !voter.IsOffered && voter.Seen.IsInTouch(now),

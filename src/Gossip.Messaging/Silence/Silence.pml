@@ -51,6 +51,7 @@
 #define NewCountsAll 39
 #define BackNoRivals 40
 #define GiveUpNeedsOwnEntry 41
+#define DrainYieldsToThoseTold 42
 #define Rule(condition) (WITHOUT != condition)
 #define If(condition, set) ((condition) -> (set) : 0)
 
@@ -96,6 +97,7 @@ typedef Instance {
     byte Paused, Ended, EndedInSight;          /* Presence */
     byte silent;                               /* not heard of for nearly the patience */
     byte saidVoting, saidSure, saidDraining;
+    byte mayKnowOfDrain;                       /* it has awaited them since it began to drain */
     byte counts;                               /* those of which it needs a majority */
     Status said[N]
 }
@@ -113,7 +115,7 @@ byte faults;
 bool hasLoggedGivingUp, haveFaultsEnded;
 byte receivers;                   /* the instances that have acknowledged the write that is under way */
 byte slowWriter;                  /* the instance of a write that returns later */
-hidden byte a, b, inTouch, missing, both, named, excused, overdue, longEnded, isMajority, isConfirmed;
+hidden byte a, b, inTouch, missing, both, youngest, named, excused, overdue, longEnded, isMajority, isConfirmed;
 hidden int before, isChanged;
 
 #define Sends(i, j) (In(i, running) && In(j, running) && !In(j, cut[i]))
@@ -127,10 +129,11 @@ hidden int before, isChanged;
 
 #define MoveTo(i, State, set) both = (set); Remove(at[i].Counted, both); Remove(at[i].Excused, both); Remove(at[i].GivenUp, both); Add(at[i].State, both)
 
-/* More than half, or half with the oldest. An instance that drains counts as the youngest. */
+/* More than half, or half with the oldest. An instance that drains counts as the youngest, and to itself only against one that may know that. */
 inline Tally(i) {
     both = inTouch | missing;
-    When(both & ~at[i].saidDraining, Remove(both, at[i].saidDraining));
+    youngest = at[i].saidDraining & ~If(!(missing & at[i].mayKnowOfDrain) || !Rule(DrainYieldsToThoseTold), One(i));
+    When(both & ~youngest, Remove(both, youngest));
     isMajority = !missing || Size(inTouch) > Size(missing) || (Size(inTouch) == Size(missing) && ((First(both) & inTouch) || !Rule(OldestBreaksTie)))
 }
 
@@ -174,6 +177,7 @@ inline Listen(i) {
 #define ServesWithout(k, i, j) (In(k, at[i].counts & at[i].saidSure & ~at[i].supporters) && IsLinked(i, k) && Rule(NewWaitsForServing))
 
 inline Decide(i) {
+    Add(at[i].mayKnowOfDrain, If(In(i, at[i].saidDraining), at[i].awaited));
     Remove(at[i].mayHaveGoneOn, If(Rule(SupportRestoresVote), at[i].supporters) | Out(i));
     overdue = If(In(i, unlisted) && Rule(UnlistedSuspends), at[i].silent & ~at[i].GivenUp); Suspend(i);
     Listen(i);
@@ -264,7 +268,7 @@ inline End(i) {
     Stop(i); Add(ended, One(i)); Remove(paused, One(i)); Remove(Voting, One(i));
     copies = If(copies & ~One(i) & ~New, copies & ~One(i));
     at[i].Counted = 0; at[i].Excused = 0; at[i].Dismissed = 0; at[i].GivenUp = 0; at[i].awaited = 0; at[i].mayHaveGoneOn = 0;
-    at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0;
+    at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0; at[i].mayKnowOfDrain = 0;
     Each(b) { at[i].said[b].counted = 0; at[i].said[b].excused = 0; at[i].said[b].awaited = 0 }
     skip
 }

@@ -11,6 +11,15 @@ internal sealed record Verdict
     /// <summary>Why it is not sure, as a sentence; <see langword="null"/> if it is.</summary>
     public string? Doubt { get; init; }
 
+    /// <summary>Why it may have lacked writes when it last began to serve, as a sentence. Each such event has its own object.</summary>
+    public string? Gap { get; init; }
+
+    /// <summary>Whether this instance has a copy of data, and has never served it.</summary>
+    public bool IsNewCopy { get; init; }
+
+    /// <inheritdoc cref="Leases.IsListed"/>
+    public bool IsListed { get; init; } = true;
+
     /// <summary>Whether it waits only for the registry, which may take for ever.</summary>
     public bool AwaitsRegistry { get; init; }
 
@@ -60,7 +69,7 @@ internal sealed record Verdict
 
             if (seat.IsCounted && !(has[i] && Covers(seat, has)))
             {
-                tally.AddMissing(seat.Birth, seat.Peer.Instance);
+                tally.AddMissing(seat.Birth, seat.Peer.Instance, seat.MayKnowOfDrain);
             }
             else if (seat is { IsCounted: true, IsVoting: true })
             {
@@ -113,6 +122,12 @@ internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
     public bool IsCounted { get; init; }
 
     public bool IsAwaited { get; init; }
+
+    /// <inheritdoc cref="VoterState.Excused"/>
+    public bool IsExcused { get; init; }
+
+    /// <inheritdoc cref="Voter.MayKnowOfDrain"/>
+    public bool MayKnowOfDrain { get; init; }
 
     /// <inheritdoc cref="Voter.Birth"/>
     public long Birth { get; init; }

@@ -52,6 +52,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <summary>Whether it is a reason for <see cref="VoteState.Suspended"/>.</summary>
     public bool MayHaveGoneOn { get; private set; }
 
+    /// <summary>Whether it may have held this instance's lease since that began to drain. Only then can it count this one as the youngest.</summary>
+    public bool MayKnowOfDrain { get; private set; }
+
     public bool IsCaughtUp => !sharesData || CaughtUpTerm == Term;
 
     public bool IsOffered => !sharesData || _link >= Link.Offered;
@@ -135,6 +138,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
             _link = Link.Reached;
         }
     }
+
+    /// <summary>This instance drains.</summary>
+    public void TellOfDrain(long now) => MayKnowOfDrain |= AwaitedUntil > now;
 
     /// <summary>Another instance counts or excuses it. [CountNamed]</summary>
     public void CountNamed() => State = State == VoterState.Uncounted ? VoterState.Counted : State;

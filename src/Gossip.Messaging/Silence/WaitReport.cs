@@ -15,6 +15,8 @@ internal sealed class WaitReport(SilenceLog log, string what)
     /// <summary>Why it has not been served for a while; <see langword="null"/> if it is. Can be read from any thread.</summary>
     public string? Reason => _reason;
 
+    public void MayLackWrites(string reason) => log.MayLackWrites(what, reason);
+
     /// <summary>Called by one thread at a time, at least with each beat. The start of the messenger logs its own waits.</summary>
     public void Update(string? doubt, long awake)
     {
@@ -85,4 +87,11 @@ internal sealed partial class SilenceLog(ILogger logger)
         "This instance and {Member} have both served {What} without knowing of each other, so they may have given old answers. They now merge their "
         + "entries, and the last write of each key wins. Set Gossip:Registry to rule that out")]
     public partial void ServedApart(string member, string what);
+
+    [LoggerMessage(
+        228,
+        LogLevel.Error,
+        "Serving {What}, although this instance may lack writes, including logouts. {Reason} For sessions, a store behind the cache rules that out: "
+        + "Gossip:DistributedCache:Store")]
+    public partial void MayLackWrites(string what, string reason);
 }

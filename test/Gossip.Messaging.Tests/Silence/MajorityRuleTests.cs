@@ -99,6 +99,28 @@ public sealed class MajorityRuleTests
     }
 
     [Test]
+    public void One_that_drains_keeps_the_tie_if_the_other_cannot_have_heard_of_that([Values] bool wasCutOff)
+    {
+        var group = new Group(6);
+        group.Cut(wasCutOff ? [6] : []);
+        group.Rule.Self = (5 | Status.Draining, 5);
+        group.Pass(0);
+        group.Cut(6);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(wasCutOff ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void The_last_one_reports_an_instance_that_may_have_served_without_it([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group.Stop(1, Presence.EndedInSight);
+
+        Assert.That((group.Rule.Service, group.Rule.Outlived.Count), Is.EqualTo((ServiceState.Serving, wasCutOff ? 1 : 0)));
+    }
+
+    [Test]
     public void Without_its_entry_it_stops_before_an_excused_one_can_take_over()
     {
         var group = new Group(6) { IsListed = false };
