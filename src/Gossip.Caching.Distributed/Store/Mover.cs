@@ -18,6 +18,9 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
 
     /// <summary>Whether memory had no entries at the start, so that only the store's answer is missing to decide.</summary>
     private volatile bool _awaitsStore;
+
+    /// <summary>Whether the start has ended undecided, so that calls have gone to the store.</summary>
+    private volatile bool _hasUsedStore;
     private volatile string? _failure;
     private long? _refused;
 
@@ -67,6 +70,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             await (entries.Stage == Stage.Undecided ? TryAsync(StepAsync, stopping) : Task.CompletedTask).ConfigureAwait(false);
             if (entries.Stage != Stage.Undecided || !entries.IsSure || _awaitsStore)
             {
+                _hasUsedStore = entries.Stage == Stage.Undecided;
                 return;
             }
 
@@ -110,8 +114,8 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         bool needsMemory = roster.Has(InstanceKind.MemoryOnly);
         return !entries.IsSure || !roster.IsCurrent || roster.Has(InstanceKind.Unknown) ? Task.CompletedTask : entries.Stage switch
         {
-            Stage.Undecided when !needsMemory && carrier.IsMemoryBehind => Task.CompletedTask, // a save may be about to load
-            Stage.Undecided when needsMemory && (!_awaitsStore || !carrier.IsMemoryEmpty) => SetAsync(Stage.Memory, stopping),
+            Stage.Undecided when (!needsMemory || _hasUsedStore) && carrier.IsMemoryBehind => Task.CompletedTask, // a save may be about to load
+            Stage.Undecided when needsMemory && (!(_awaitsStore || _hasUsedStore) || !carrier.IsMemoryEmpty) => SetAsync(Stage.Memory, stopping),
             Stage.Undecided when !carrier.IsMemoryEmpty => DecideOnSaveAsync(stopping),
             Stage.Undecided => DecideByStoreAsync(stopping),
             _ when !IsMover => Task.CompletedTask,

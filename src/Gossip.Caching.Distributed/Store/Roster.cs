@@ -28,12 +28,12 @@ internal enum InstanceKind
 internal sealed record Instance(Member Member, InstanceKind Kind, Guid Id = default);
 
 /// <summary>The linked instances of the application, and what each does with the store. Read from any thread.</summary>
-internal sealed class Roster(Messenger messenger, CacheStoreRole role)
+internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvider time)
 {
     private readonly Request<string, string> _request = InstanceStatus.RequestOf(messenger);
     private volatile Snapshot _latest = new([], Members: null, Linked: []);
 
-    public Guid Self { get; } = Guid.NewGuid();
+    public Guid Self { get; } = Guid.CreateVersion7(time.GetUtcNow());
 
     public CacheStoreRole Role => role;
 

@@ -18,7 +18,7 @@ internal sealed class StoreParts
     {
         (_messenger, GossipDistributedCacheOptions settings, TimeProvider time, StoreLog log) = context;
         var copies = new Copies(_messenger, settings, time);
-        _roster = new Roster(_messenger, settings.Store);
+        _roster = new Roster(_messenger, settings.Store, time);
         _board = new NoticeBoard(store, _roster, time, log);
         _checker = new CopyChecker(store, copies, _board, context);
         _entries = new Whereabouts(_messenger, time);

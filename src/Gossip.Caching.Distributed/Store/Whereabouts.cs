@@ -61,11 +61,31 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     /// <summary>Waits while the entries are being copied.</summary>
     /// <returns>The stage after that.</returns>
     /// <exception cref="TimeoutException">The copying has not ended.</exception>
-    public ValueTask<Stage> SettleAsync(CancellationToken cancellationToken) => Stage is var stage && IsCopying(stage) ? WaitAsync(cancellationToken) : new(stage);
+    public ValueTask<Stage> SettleAsync(CancellationToken cancellationToken) =>
+        Stage is var stage && (IsCopying(stage) || IsClearing(stage)) ? SettleSlowlyAsync(cancellationToken) : new(stage);
 
     public static bool IsCopying(Stage stage) => stage is Stage.LeavingStore or Stage.LeavingMemory;
 
     public static bool IsMemory(Stage stage) => stage is Stage.ClearingStore or Stage.Memory or Stage.LeavingMemory;
+
+    private static bool IsClearing(Stage stage) => stage is Stage.ClearingStore or Stage.ClearingMemory;
+
+    /// <summary>A write goes to the new place only when no instance reads from the old one any more.</summary>
+    private async ValueTask<Stage> SettleSlowlyAsync(CancellationToken cancellationToken)
+    {
+        Stage stage = Stage;
+        if (IsCopying(stage))
+        {
+            stage = await WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (IsClearing(stage) && IsSure)
+        {
+            await _map.ConfirmAsync(Key, cancellationToken).ConfigureAwait(false);
+        }
+
+        return stage;
+    }
 
     private async ValueTask<Stage> WaitAsync(CancellationToken cancellationToken)
     {
