@@ -46,6 +46,7 @@ internal sealed record CacheFile(Disk Disk, string FullName, Keyring? Keyring, s
             if (Exists(FullName))
             {
                 Disk.Move(FullName, $"{FullName}.unused");
+                Disk.Delete($"{FullName}.note"); // it announces the save
                 log.SaveNotUsed(FullName, "Its name now ends with .unused. To load it, stop all instances, rename it back, and start without that setting.");
             }
         }

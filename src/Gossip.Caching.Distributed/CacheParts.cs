@@ -109,7 +109,13 @@ internal sealed class CacheParts
 
     private void ReportLost()
     {
-        if (!_folderTells)
+        if (Store is { HasEntries: false } && Memory.Map.Count > 0)
+        {
+            return; // the record is of entries that have just been moved out of the store
+        }
+
+        // The map says nothing if it has joined another instance, which may have a new folder.
+        if (!_folderTells || Context.Messenger.LinkCount > 0)
         {
             Context.Log.Lost();
         }

@@ -22,7 +22,12 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
 
     private CacheParts? _parts;
     private LossRecord? _record;
-    private bool? _hasStartedEmpty;
+
+    /// <summary>It is <see langword="null"/> if the host has started before the map could be served.</summary>
+    private bool? _wasEmptyAtStart;
+
+    /// <summary>Whether a record in the registry may be of this run.</summary>
+    private bool _mayHaveRecorded;
 
     /// <summary>Whether the registry says that there are entries; <see langword="null"/> until it has answered.</summary>
     private bool? _isRecorded;
@@ -38,7 +43,7 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
     {
         _parts = open();
         _record = choose(_parts);
-        _hasStartedEmpty = _parts.Memory.Map is { IsBehind: false } map ? map.Count == 0 : null;
+        _wasEmptyAtStart = _parts.Memory.Map is { IsBehind: false } map ? map.Count == 0 : null;
         if (_record is not null)
         {
             part.StartLoop("notes in the registry where the cache's entries are", RunAsync);
@@ -69,21 +74,20 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
     {
         (ReplicatedMap<ReadOnlyMemory<byte>> map, RegistryStorage registry, StoreLog log) = (_parts!.Memory.Map, _record!.Registry, _parts.Context.Log);
         bool hasEntries = _record.IsDue();
-        if (map.IsBehind || hasEntries == _isRecorded)
+        if (map.IsBehind || map.StartedEmpty is null || hasEntries == _isRecorded)
         {
             return;
         }
 
         try
         {
-            _hasStartedEmpty ??= map.Count == 0;
             IReadOnlyList<RegistryDocument> records = await registry.ReadAsync(cancellationToken);
-            if (_hasStartedEmpty == true && records.Count > 0)
+            if (!_mayHaveRecorded && (_wasEmptyAtStart ?? map.StartedEmpty) == true && records.Count > 0)
             {
                 _record.Report();
             }
 
-            _hasStartedEmpty = false;
+            _mayHaveRecorded = true;
             await (!hasEntries ? RemoveAsync(records) : records.Count == 0 ? registry.AddAsync(default, cancellationToken) : Task.CompletedTask);
             (_isRecorded, _isFailing) = (hasEntries, false);
         }
@@ -92,7 +96,7 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
             if (!cancellationToken.IsCancellationRequested && !_isFailing)
             {
                 // A record that is found later may be of this run.
-                (_isFailing, _hasStartedEmpty) = (true, false);
+                (_isFailing, _mayHaveRecorded) = (true, true);
                 log.LossNotRecorded(registry.Description, exception.Message);
             }
         }

@@ -58,6 +58,13 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// </summary>
     public bool IsBehind => _replica.IsBehind;
 
+    /// <summary>
+    /// Whether this copy had no entries when it was first served; <see langword="null"/> until then, and without
+    /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>. It is public for Gossip's own packages.
+    /// </summary>
+    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    public bool? StartedEmpty => _replica.StartedEmpty;
+
     /// <summary>The number of entries. One that has expired can count for a few seconds more.</summary>
     public int Count => _replica.Count;
 

@@ -15,6 +15,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     private long _verdictUntil;
     private long _sureUntil;
     private bool _isStarted;
+    private string? _settledGap;
 
     public Quorum Quorum => quorum;
 
@@ -30,6 +31,22 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
 
     /// <summary>Why this copy is behind, if it is. Can be read from any thread.</summary>
     public string Doubt => quorum.Verdict.Doubt ?? Former.Doubt ?? "This instance was paused, and compares its copy with the others.";
+
+    /// <summary>Whether the verdict has a <see cref="Verdict.Gap"/> that is neither closed nor reported.</summary>
+    public bool HasGap => !ReferenceEquals(Verdict.Gap, _settledGap);
+
+    public void CloseGap() => _settledGap = Verdict.Gap;
+
+    /// <summary>Says that this copy is served although it may lack writes. If the application has another source for the entries, that has them.</summary>
+    public void ReportGap()
+    {
+        if (HasGap && map.Options.AffectsReadiness)
+        {
+            quorum.Report.MayLackWrites(Verdict.Gap!);
+        }
+
+        CloseGap();
+    }
 
     public void Receive(MapLink link, MapMessage message, ref MapReader reader, MapDifferences differences)
     {

@@ -26,6 +26,9 @@ internal sealed partial class MapReplica
     /// <summary>Changes the state of saving, and tells the other instances.</summary>
     public void ChangeSaving(Action<SaveState> change) => Change(() => change(_saving!));
 
+    /// <summary>A whole save was loaded. It has the writes that this instance may have missed.</summary>
+    public void CloseGap() => Change(_partners!.CloseGap);
+
     /// <summary>Returns what a file keeps.</summary>
     public MapImage Save() => Locked(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
 

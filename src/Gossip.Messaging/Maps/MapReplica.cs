@@ -106,6 +106,9 @@ internal sealed partial class MapReplica
     /// <summary>Whether the application has changed a shared entry.</summary>
     public bool HasWritten { get; private set; }
 
+    /// <inheritdoc cref="ReplicatedMap{T}.StartedEmpty"/>
+    public bool? StartedEmpty { get; private set; }
+
     /// <inheritdoc cref="MapLoading.IsLoaded"/>
     public bool IsLoaded { get => _loading.IsLoaded; set => _loading.IsLoaded = value; }
 
@@ -397,6 +400,11 @@ internal sealed partial class MapReplica
         _partners?.Pump();
         _confirmations?.Pump();
         _saving?.Pump();
+        if (_partners is not null && (_partners.HasGap || StartedEmpty is null) && !IsBehind)
+        {
+            StartedEmpty ??= Count == 0;
+            _partners.ReportGap();
+        }
     }
 
     private TaskCompletionSource? Written(bool flushes)

@@ -89,12 +89,18 @@ internal sealed class EpochRecorder(MapReplica replica, RegistryStorage registry
     private long? Read(long latest)
     {
         long? due = null;
+        bool isPassed = false;
         replica.ChangeSaving(state =>
         {
-            state.Epochs.Read(latest);
+            isPassed = state.Epochs.Read(latest) && !state.MustLook;
             due = state.EpochToRecord;
             state.Due.Set();
         });
+        if (isPassed)
+        {
+            log.Silence.MayLackWrites($"the map '{replica.Name}'", "Another instance has started while the registry did not list this one.");
+        }
+
         return due;
     }
 

@@ -6,16 +6,20 @@ namespace Gossip.Messaging.Saving;
 /// <see cref="Maps.MapReplica"/>.
 /// </summary>
 /// <param name="others">The other instances that have the map.</param>
-internal sealed class Epochs(List<SavePartner> others)
+/// <param name="self">The instance of this messenger.</param>
+internal sealed class Epochs(List<SavePartner> others, ulong self)
 {
-    /// <summary>What a start adds. It passes the epochs that a killed instance has given to its save, and not yet to the registry.</summary>
-    private const long Stride = 1 << 20;
+    /// <summary>The least that a start adds. It passes the epochs that a killed instance has given to its save, and not yet to the registry.</summary>
+    private const long LeastStride = 1 << 20;
 
     /// <summary>The oldest epoch of instances that serve without having read the registry. Any real one is lower, and replaces it.</summary>
     private const long Unread = long.MaxValue;
 
     /// <summary>The registry's epoch when this instance first read it.</summary>
     private long? _found;
+
+    /// <summary>Whether others may have started and ended while the registry did not list this instance, so that its saves would be outdated.</summary>
+    public bool MayBePassed { get; private set; }
 
     /// <summary>Whether there is a registry, and the save is not in it.</summary>
     public bool AreUsed { get; set; }
@@ -48,6 +52,9 @@ internal sealed class Epochs(List<SavePartner> others)
     /// <summary>Whether another instance has yet to load its save, which may be the same file.</summary>
     public bool IsAnotherLoading => others.Exists(other => other is { Serves: true, Said: { Stage: SaveStage.Looking, Epoch.Current: 0 } });
 
+    /// <summary>It differs between instances, so that two which do not know of each other never arrive at the same epoch.</summary>
+    private long Stride => LeastStride + (long)(self % LeastStride);
+
     private IEnumerable<EpochStatus> Heard => others.Where(other => other is { Serves: true, Said.Epoch.Current: not 0 }).Select(other => other.Said.Epoch);
 
     public void Hear(EpochStatus said)
@@ -76,15 +83,23 @@ internal sealed class Epochs(List<SavePartner> others)
     public long Advance() => (Own = Own with { Current = Own.Current + 1 }).Current;
 
     /// <summary>The registry has this epoch. If it did not answer at the start, the epoch of this run may not have passed it yet.</summary>
-    public void Read(long latest)
+    /// <returns>Whether it shows that instances have served without this one.</returns>
+    public bool Read(long latest)
     {
+        bool isPassed = MayBePassed && Own.Recorded != 0 && latest > Own.Current && others.Count == 0;
+        MayBePassed = false;
         _found ??= latest;
         Own = IsUnread ? Own with { Oldest = latest } : Own;
         if (Own.Current != 0 && (latest > Own.Current || Own.Oldest >= Own.Current))
         {
             Own = Own with { Current = Math.Max(latest, Own.Oldest) + Stride };
         }
+
+        return isPassed;
     }
+
+    /// <summary>The registry lists this instance again.</summary>
+    public void Doubt() => MayBePassed = true;
 
     public void Record(long epoch) => Own = Own with { Recorded = Math.Max(Own.Recorded, epoch) };
 }

@@ -13,7 +13,7 @@ internal sealed class FolderSharing(MapReplica replica, SaveFolder folder)
     private const string Ending = "folder";
 
     /// <summary>Says that the folders are separate, and what to do; <see langword="null"/> if that has never been seen.</summary>
-    public string? Warning => !folder.Disk.Exists(Mark) ? null
+    public string? Warning => !HasMark() ? null
         : "The instances save to separate folders and have no registry, so an old save can undo removals, such as logouts. Set Gossip:Registry and a key. "
             + $"Or give all one folder. If they have one by now, delete {Mark}.";
 
@@ -26,7 +26,7 @@ internal sealed class FolderSharing(MapReplica replica, SaveFolder folder)
         {
             ulong id = folder.FindWithId(Ending).Select(IdOf).FirstOrDefault(id => id != 0, replica.Self);
             Create(PathOf(id));
-            replica.ChangeSaving(state => state.Folder = id);
+            replica.ChangeSaving(state => state.NameFolder(id));
         }
 
         foreach ((SavePartner other, ulong id) in replica.Saving(state =>
@@ -38,6 +38,18 @@ internal sealed class FolderSharing(MapReplica replica, SaveFolder folder)
             }
 
             replica.ChangeSaving(_ => other.IsFolderCompared = true);
+        }
+    }
+
+    private bool HasMark()
+    {
+        try
+        {
+            return folder.Disk.Exists(Mark);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false; // the check of the folder reports that
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
@@ -83,44 +84,30 @@ internal sealed class SaveFolder(MapReplica replica, Disk disk)
     /// <summary>Writes the snapshot. Gives up if the save is withdrawn meanwhile.</summary>
     /// <param name="image">The entries.</param>
     /// <param name="group">The journals that it needs.</param>
+    /// <param name="makesRoom">Whether a snapshot that cannot be loaded is deleted first.</param>
     /// <param name="advanced">Called after each part.</param>
-    /// <returns>Whether it is in its place.</returns>
-    public bool WriteSnapshot(MapImage image, ulong[] group, Action advanced)
+    [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a folder, saving stays on.")]
+    public SnapshotResult WriteSnapshot(MapImage image, ulong[] group, bool makesRoom, Action advanced)
     {
-        if (!HasAll(GroupOf(Snapshot)))
+        bool isWritten = false;
+        try
         {
-            disk.Delete(Snapshot); // it only takes room
-        }
-
-        return disk.Replace(Snapshot, Draft, isPrivate: replica.Options.FileKeyring is null, file =>
-        {
-            var head = new MapWriter();
-            head.Write(Format);
-            SaveStatus.WriteGroup(head, group);
-            file.Write(head.Written.Span);
-            long flushed = 0;
-            FormatOf(Snapshot, group).Write(file, image, goesOn: () =>
+            if (makesRoom && !HasAll(GroupOf(Snapshot)))
             {
-                advanced();
-                if (file.Position - flushed >= FlushLength)
-                {
-                    flushed = file.Position;
-                    disk.Flush(file);
-                }
-
-                return HasAll(group[0]);
-            });
-
-            // Flushing takes long, so the last check comes after it.
-            disk.Flush(file);
-            if (!HasAll(group))
-            {
-                return false;
+                disk.Delete(Snapshot);
             }
 
-            Array.ForEach(Sources[..^1], disk.Delete);
-            return true;
-        });
+            bool isPrivate = replica.Options.FileKeyring is null;
+            return new SnapshotResult(disk.Replace(Snapshot, Draft, isPrivate, file => isWritten = TryWrite(file, image, group, advanced)));
+        }
+        catch (FileNotFoundException)
+        {
+            return new SnapshotResult(IsPlaced: false); // an instance that has taken over has deleted the draft
+        }
+        catch (Exception exception)
+        {
+            return new SnapshotResult(IsPlaced: false, exception, MayBePlaced: isWritten);
+        }
     }
 
     /// <summary>Lists the files whose names have an id and then this ending.</summary>
@@ -160,7 +147,43 @@ internal sealed class SaveFolder(MapReplica replica, Disk disk)
         }
     }
 
+    private bool TryWrite(Stream file, MapImage image, ulong[] group, Action advanced)
+    {
+        var head = new MapWriter();
+        head.Write(Format);
+        SaveStatus.WriteGroup(head, group);
+        file.Write(head.Written.Span);
+        long flushed = 0;
+        FormatOf(Snapshot, group).Write(file, image, goesOn: () =>
+        {
+            advanced();
+            if (file.Position - flushed >= FlushLength)
+            {
+                flushed = file.Position;
+                disk.Flush(file);
+            }
+
+            return HasAll(group[0]);
+        });
+
+        // Flushing takes long, so the last check comes after it.
+        disk.Flush(file);
+        if (!HasAll(group))
+        {
+            return false;
+        }
+
+        Array.ForEach(Sources[..^1], disk.Delete);
+        return true;
+    }
+
     private string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && disk.Exists(folder)
         ? [.. disk.List(folder, $"{Path.GetFileName(path)}.{ending}").Select(file => file.Path)]
         : [];
 }
+
+/// <summary>What has become of a snapshot. Without a failure, one that is not placed was withdrawn meanwhile.</summary>
+/// <param name="IsPlaced">Whether it is in its place.</param>
+/// <param name="Failure">Why it is not.</param>
+/// <param name="MayBePlaced">Whether the last step has failed, which a network share may have carried out all the same.</param>
+internal readonly record struct SnapshotResult(bool IsPlaced, Exception? Failure = null, bool MayBePlaced = false);

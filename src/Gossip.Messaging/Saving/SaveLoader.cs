@@ -14,14 +14,17 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
     public const string RegistryFailed = $"The registry has failed. {Risk}";
 
     private const string Risk = "If the instances have separate folders, an old save can undo removals, such as logouts.";
-    private const string Crashed = "All instances ended without saving: they crashed, were killed, or could not reach each other or the folder when they stopped.";
     private const string Outdated = "Other instances may have served since this save was written, so it could undo their removals, such as logouts.";
+
+    /// <summary>In ticks. The SMB client of Windows answers from a listing for 10 s.</summary>
+    private const long ListingTime = 11 * TimeSpan.TicksPerSecond;
 
     /// <summary>The time and the length of each snapshot that has been loaded.</summary>
     private readonly Dictionary<string, (DateTime Written, long Length)> _loaded = [];
 
     /// <summary>Whether the entries of the last run were loaded, or their loss is logged.</summary>
     private bool _isExplained;
+    private bool _hasFoundSave;
     private bool _wasWithdrawn;
     private bool _isOutdated;
     private long _loadedEpoch;
@@ -29,6 +32,7 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
     /// <summary>Since when this look has waited for the registry, and for which epoch.</summary>
     private (long? Since, long? Epoch) _awaited;
     private long? _failingSince;
+    private long? _missingSince;
     private string? _failure;
 
     /// <summary>Loads what is whole, and leaves it in the folder.</summary>
@@ -36,6 +40,7 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
     public bool TryLoad()
     {
         _isOutdated = false;
+        _hasFoundSave = false;
         _failure = folder.Sources.Select(path => log.Try(() => Load(path))).Max(StringComparer.Ordinal);
         _failingSince = _failure is null ? null : _failingSince ?? replica.Clock.Age;
         return _failure is null;
@@ -45,44 +50,22 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
     public void Look()
     {
         long began = replica.Clock.Age;
-        (bool isNew, bool hasWitness, bool mustLook, ulong journal) = replica.Saving(state => (state.IsNew, state.HasWitness, state.MustLook, state.Journal));
-        string? obstacle = null;
+        (bool mustLook, bool hasWitness, ulong journal) = replica.Saving(state => (state.MustLook, state.HasWitness, state.Journal));
         _awaited = mustLook ? _awaited : default;
-        (bool knowsOldest, bool isUnread) = replica.Saving(state => (state.Epochs.Oldest is not null, state.Epochs.IsUnread));
-        if (journal == 0 || !folder.GroupOf(folder.Snapshot).Contains(journal))
+        string? failure = null;
+        bool isOwnSave = journal != 0 && folder.GroupOf(folder.Snapshot).Contains(journal);
+        if (!isOwnSave && !TryTakeOver(began, mustLook, hasWitness, journal, out failure))
         {
-            // Unless another instance has the entries, a file that cannot be read is worth waiting for.
-            if (!TryLoad() && isNew && !hasWitness && began - _failingSince < Contact.Patience)
-            {
-                return;
-            }
-
-            if (mustLook && !TryBeginEpoch(hasWitness, knowsOldest, isUnread))
-            {
-                return;
-            }
-
-            if (isNew && !hasWitness)
-            {
-                log.Try(ReportLoss);
-            }
-
-            if (_isOutdated)
-            {
-                _isOutdated = false;
-                log.Discarded(replica.Name, folder.Directory, Outdated);
-            }
-
-            if (journal == 0)
-            {
-                log.Try(() => folder.WriteNote(replica.Count > 0 ? Crashed : null));
-            }
-
-            obstacle = replica.Saving(state => state.TryTakeOver()) ? log.Try(() => Clear(evenWithoutSnapshot: journal == 0 && mustLook)) : null;
+            return;
         }
 
-        // While this instance has been sure, no other can have saved without it.
-        replica.ChangeSaving(state => state.Looked(began, !hasWitness && (state.MustLook || state.Obstacle is not null) ? obstacle : null));
+        bool seesAllSaves = sharing is null ? !replica.Saving(state => state.Epochs.AreUsed) : !mustLook || sharing.Warning is null;
+        if (mustLook && _hasFoundSave && !isOwnSave)
+        {
+            replica.CloseGap();
+        }
+
+        replica.ChangeSaving(state => state.Looked(began, hasWitness ? null : failure, seesAllSaves));
     }
 
     /// <summary>Deletes the save, and one that is under way.</summary>
@@ -94,6 +77,87 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
             Array.ForEach(folder.Sources, folder.Disk.Delete);
             Array.ForEach(folder.FindLeftOvers(), path => log.Try(() => folder.Disk.Delete(path)));
         }
+    }
+
+    /// <summary>Loads the save, and takes it over if the <see cref="Custody"/> allows that.</summary>
+    /// <returns><see langword="false"/> while something is worth waiting for.</returns>
+    private bool TryTakeOver(long began, bool mustLook, bool hasWitness, ulong journal, out string? failure)
+    {
+        failure = null;
+        (bool isFirst, bool isRunning) = replica.Saving(state => (state.IsNew && !hasWitness, state.Stage == SaveStage.Running));
+        (bool knowsOldest, bool isUnread) = replica.Saving(state => (state.Epochs.Oldest is not null, state.Epochs.IsUnread));
+
+        // Unless another instance has the entries, a save that cannot be read or does not show yet is worth waiting for.
+        bool isRead = TryLoad();
+        bool isAnnounced = mustLook && isRead && IsSaveAnnounced();
+        _missingSince = isAnnounced ? _missingSince ?? began : null;
+        if (isRunning && ((isFirst && began - _failingSince < Contact.Patience) || began - _missingSince < ListingTime))
+        {
+            return false;
+        }
+
+        // So is the epoch that tells whether it is current.
+        if (mustLook && isRunning && !knowsOldest && began - (_awaited.Since ??= began) < Contact.Patience)
+        {
+            return false;
+        }
+
+        // Another instance that finds the save deleted must have its entries by then.
+        if (mustLook && _hasFoundSave && !replica.Saving(state => state.IsConfirmed))
+        {
+            return false;
+        }
+
+        bool takesOver = false;
+        replica.ChangeSaving(state => takesOver = state.TryTakeOver(_hasFoundSave || isAnnounced));
+        if (!takesOver)
+        {
+            return true;
+        }
+
+        if (mustLook && !TryBeginEpoch(hasWitness, knowsOldest, isUnread))
+        {
+            return false;
+        }
+
+        if (isFirst)
+        {
+            log.Try(ReportLoss);
+        }
+
+        if (_isOutdated)
+        {
+            _isOutdated = false;
+            log.Discarded(replica.Name, folder.Directory, Outdated);
+        }
+
+        if (journal == 0)
+        {
+            log.Try(() => folder.WriteNote(replica.Count > 0 ? SaveNotes.Crashed : null));
+        }
+
+        // An instance that writes no more leaves the save, or replaces it.
+        if (replica.Saving(state => state.Stage != SaveStage.Closed))
+        {
+            failure = log.Try(() => Clear(evenWithoutSnapshot: journal == 0 && mustLook));
+        }
+
+        return true;
+    }
+
+    /// <summary>The note is older than the save, so a network share shows it earlier.</summary>
+    private bool IsSaveAnnounced()
+    {
+        string? note = null;
+        bool isNeeded = replica.Saving(state =>
+            state.Epochs.Oldest is not null && !(state.IsNew && _isExplained)
+            && !state.Others.Exists(other => other is { Serves: true, Said.Stage: not SaveStage.Looking }));
+        if (isNeeded && !_hasFoundSave && !_isOutdated)
+        {
+            log.Try(() => note = folder.ReadNote());
+        }
+
+        return note == SaveNotes.Saved;
     }
 
     /// <summary>Outdates the saves in other folders.</summary>
@@ -186,6 +250,7 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
         MapChanges changes = [];
         Array.ForEach(group, id => Journal.Read(folder.Disk, folder.JournalOf(id), replica.Clock, replica.Options.FileKeyring, changes));
         replica.Load(image, changes);
+        _hasFoundSave = true;
         if (image is not null)
         {
             (_loaded[path], _isExplained, _loadedEpoch) = (version, true, Math.Max(_loadedEpoch, epoch));
@@ -217,7 +282,7 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
         if (!_isExplained && replica.Hash == 0 && (_isOutdated ? Outdated : folder.ReadNote()) is var note && (note is not null || _wasWithdrawn))
         {
             (_isExplained, _isOutdated) = (true, false);
-            log.Lost(replica.Name, folder.Directory, $"{(note is "" ? Crashed : note)}{(_wasWithdrawn ? " The file that is there lacks a journal, so it may lack writes." : "")}".Trim());
+            log.Lost(replica.Name, folder.Directory, $"{(note is "" ? SaveNotes.Crashed : note)}{(_wasWithdrawn ? " The file that is there lacks a journal, so it may lack writes." : "")}".Trim());
         }
     }
 }

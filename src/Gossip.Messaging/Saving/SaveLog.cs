@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Silence;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Saving;
@@ -10,6 +11,8 @@ internal sealed partial class SaveLog(ILogger logger, MapReplica replica)
     private long _quietUntil;
 
     public MapLog Maps => new(logger);
+
+    public SilenceLog Silence => new(logger);
 
     /// <summary>Returns the message of a failure in the folder, with the cure if rights are missing.</summary>
     public static string Describe(Exception failure) => failure is not UnauthorizedAccessException ? failure.Message
@@ -27,14 +30,21 @@ internal sealed partial class SaveLog(ILogger logger, MapReplica replica)
         }
         catch (Exception exception)
         {
-            if (replica.Clock.Age >= _quietUntil)
-            {
-                _quietUntil = replica.Clock.Age + TimeSpan.TicksPerMinute;
-                FolderFailed(replica.Name, Describe(exception));
-            }
-
-            return exception.Message;
+            return Report(exception);
         }
+    }
+
+    /// <summary>Logs a failure in the folder, at most once a minute.</summary>
+    /// <returns>Its description.</returns>
+    public string Report(Exception failure)
+    {
+        if (replica.Clock.Age >= _quietUntil)
+        {
+            _quietUntil = replica.Clock.Age + TimeSpan.TicksPerMinute;
+            FolderFailed(replica.Name, Describe(failure));
+        }
+
+        return Describe(failure);
     }
 
     [LoggerMessage(230, LogLevel.Information, "Map '{Map}': all instances stop. {Count} entries were saved to {Path} in {Seconds:0.0} s")]
@@ -46,7 +56,8 @@ internal sealed partial class SaveLog(ILogger logger, MapReplica replica)
     [LoggerMessage(
         232,
         LogLevel.Error,
-        "Map '{Map}' starts empty. Its entries, such as sessions, were lost, unless an instance with another folder than {Folder} has them. If none has, this is why: {Reason}")]
+        "Map '{Map}' starts empty. Its entries, such as sessions, were lost, unless an instance has them that is paused, is cut off, or has another "
+        + "folder than {Folder}. If none has, this is why: {Reason}")]
     public partial void Lost(string map, string folder, string reason);
 
     [LoggerMessage(233, LogLevel.Warning, "Map '{Map}' is not saved by this instance, which may lack writes. Unless another instance has the entries, they are lost. {Reason}")]

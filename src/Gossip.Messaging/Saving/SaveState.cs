@@ -6,23 +6,50 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Saving;
 
 /// <summary>
-/// What the instances tell each other about saving a map, and the writes that wait for that. A write returns only when every save that could pass for
-/// whole has it. Without I/O, which <see cref="MapSaver"/> and <see cref="SaveLoader"/> do. Guarded by <see cref="MapReplica"/>.
+/// Connects a map to the rules for saving it: <see cref="SaveRule"/>, <see cref="Saving.Custody"/> and <see cref="KeptWrites"/>. It gives them their facts,
+/// and tells the other instances. It has no I/O, which <see cref="MapSaver"/> and <see cref="SaveLoader"/> do. Guarded by <see cref="MapReplica"/>.
 /// </summary>
-internal sealed class SaveState(MapState map, MapLinks links, MapPartners partners, MapConfirmations confirmations, Changes caughtUp)
+internal sealed class SaveState
 {
     /// <summary>In ticks. An instance can miss another this long before it is behind itself.</summary>
     private const long Notice = 2 * Contact.Lease;
 
-    private readonly Queue<(long Offer, long Since, Task Confirmed, TaskCompletionSource Done)> _writes = new();
-    private Verdict? _verdict;
+    private const string SparesSave = "This instance is stopping, and the others have saved without it.";
+    private const string MissesSave = "This instance is stopping, and another that it has lost touch with may have saved to another folder.";
+
+    private readonly MapState _map;
+    private readonly MapLinks _links;
+    private readonly MapPartners _partners;
+    private readonly MapConfirmations _confirmations;
+    private readonly Changes _caughtUp;
+    private readonly SavePartners _others = new();
+    private readonly SaveRule _rule = new();
+    private readonly Custody _custody = new();
+    private readonly KeptWrites _writes;
+
+    private Verdict _verdict = new();
     private long _lastSure;
-    private long _lastWrite;
-    private long _kept;
     private long _doubtBegan;
     private long _doubtEnded;
-    private volatile bool _mustLook = true;
+    private bool _hasEntries;
+
+    /// <summary>Whether the folder had a save of others at the last look, which this instance has left there.</summary>
+    private bool _hasSpared;
+
+    /// <summary>Why a save in the folder could not be deleted, and why one in another folder may lack all further writes.</summary>
+    private string? _uncleared, _unreached;
     private volatile bool _isEpochAssumed;
+
+    public SaveState(MapState map, MapLinks links, MapPartners partners, MapConfirmations confirmations, Changes caughtUp)
+    {
+        _map = map;
+        _links = links;
+        _partners = partners;
+        _confirmations = confirmations;
+        _caughtUp = caughtUp;
+        Epochs = new Epochs(_others.All, map.Self);
+        _writes = new KeptWrites(map, _rule, _others, Epochs);
+    }
 
     /// <summary>Wakes the <see cref="MapSaver"/>.</summary>
     public Signal Due { get; } = new();
@@ -30,193 +57,237 @@ internal sealed class SaveState(MapState map, MapLinks links, MapPartners partne
     /// <summary>Wakes the <see cref="EpochRecorder"/>.</summary>
     public Signal RegistryDue { get; } = new();
 
-    public List<SavePartner> Others { get; } = [];
+    public Epochs Epochs { get; }
 
-    public Epochs Epochs => field ??= new(Others);
+    public List<SavePartner> Others => _others.All;
+
+    /// <summary>Running, stopping or closed.</summary>
+    public SaveStage Stage { get; private set; } = SaveStage.Running;
+
+    public SavePhase Phase => _rule.Phase;
+
+    public ulong Journal => _rule.Journal;
+
+    public ulong[] Group => _rule.Group;
+
+    public CustodyState Custody => _custody.State;
+
+    /// <inheritdoc cref="Custody.IsNew"/>
+    public bool IsNew => _custody.IsNew;
+
+    /// <inheritdoc cref="Custody.MustLook"/>
+    public bool MustLook => _custody.MustLook;
+
+    /// <inheritdoc cref="SaveStatus.Folder" path="/summary"/>
+    public ulong Folder { get; private set; }
+
+    /// <summary>Whether the rule for silence lets this instance serve.</summary>
+    public bool IsSure => _map.Clock.Age < _partners.SureUntil;
+
+    /// <summary>Whether it is time to look into the folder. A running instance also looks now and then, for a save that turns up late.</summary>
+    public bool ShouldLook => IsSure && Custody != CustodyState.Aside && (MustLook || _uncleared is not null || Stage == SaveStage.Running);
+
+    /// <summary>Whether only the folder holds up the map, and has done so for a while. Can be read from any thread.</summary>
+    public bool WaitsForFolder => MustLook && IsSure && _map.Clock.Age - Volatile.Read(ref _doubtEnded) > Contact.Lease;
+
+    /// <inheritdoc cref="SaveFacts.HasSuccessor"/>
+    public bool HasSuccessor => Stage == SaveStage.Running || _others.HaveSuccessor;
+
+    /// <inheritdoc cref="SavePartners.HaveWitness"/>
+    public bool HasWitness => _others.HaveWitness;
 
     /// <summary>The epoch that the registry lacks. While all are stopping, this instance's save must have it first, or a kill would leave no current one.</summary>
-    public long? EpochToRecord => Epochs.Own is var own && own.Recorded < own.Current && IsSure && (IsNew || HasSuccessor || (IsSaved && Epochs.Written >= own.Current))
+    public long? EpochToRecord => Epochs.Own is var own && own.Recorded < own.Current && IsSure
+        && (Custody == CustodyState.TakingOver || HasSuccessor || (_rule.IsSaved && Epochs.Written >= own.Current))
         ? own.Current
         : null;
 
     /// <summary>See <see cref="Epochs.IsAssumed"/>. Can be read from any thread.</summary>
     public bool IsEpochAssumed => _isEpochAssumed;
 
-    public bool NeedsRegistry => Epochs.AreUsed && (EpochToRecord is not null || (IsSure && Epochs.Oldest is null));
+    public bool NeedsRegistry => Epochs.AreUsed && (EpochToRecord is not null || Epochs.MayBePassed || (IsSure && Epochs.Oldest is null));
 
     /// <summary>The time of the latest removal that another instance has forgotten.</summary>
-    public long ForgottenByOthers => links.All.Select(link => link.Summary.Forgotten).Append(0).Max();
+    public long ForgottenByOthers => _links.All.Select(link => link.Summary.Forgotten).Append(0).Max();
 
-    /// <inheritdoc cref="SaveStatus.Folder" path="/summary"/>
-    public ulong Folder { get; set; }
+    /// <summary>Whether every instance that serves has all that this one has loaded.</summary>
+    public bool IsConfirmed => _partners.Confirms(_map.Contents.Offers);
 
-    /// <summary>Running, stopping or closed.</summary>
-    public SaveStage Stage { get; private set; } = SaveStage.Running;
-
-    /// <summary>The id of this instance's journal; 0 if it has none.</summary>
-    public ulong Journal { get; private set; }
-
-    /// <inheritdoc cref="SaveStatus.Group" path="/summary"/>
-    public ulong[] Group { get; private set; } = [];
-
-    /// <inheritdoc cref="SaveStatus.IsSaved" path="/summary"/>
-    public bool IsSaved { get; set; }
-
-    /// <summary>Whether the map has never been served.</summary>
-    public bool IsNew { get; private set; } = true;
-
-    /// <summary>Whether this instance may have deleted a save.</summary>
-    public bool HasTakenOver { get; private set; }
-
-    /// <summary>Whether the rule for silence lets this instance serve.</summary>
-    public bool IsSure => map.Clock.Age < partners.SureUntil;
-
-    /// <summary>
-    /// Whether others may have saved without this instance: it is new, or they went away while it was behind. It is not served before it has looked into
-    /// the folder. Can be read from any thread.
-    /// </summary>
-    public bool MustLook => _mustLook;
-
-    /// <summary>Whether only the folder holds up the map, and has done so for a while. Can be read from any thread.</summary>
-    public bool WaitsForFolder => _mustLook && IsSure && map.Clock.Age - Volatile.Read(ref _doubtEnded) > Contact.Lease;
-
-    /// <summary>Why a save in the folder cannot be removed; <see langword="null"/> if all is well. Writes fail meanwhile.</summary>
-    public string? Obstacle { get; private set; }
-
-    public bool HasEntries { get; private set; }
-
-    /// <summary>Whether an instance goes on serving, so that nothing has to be saved.</summary>
-    public bool HasSuccessor => Stage == SaveStage.Running || Others.Exists(other => other is { Serves: true, IsClosed: false, Said.Stage: < SaveStage.Stopping });
-
-    /// <summary>Whether another instance has looked into the folder, and serves.</summary>
-    public bool HasWitness => Others.Exists(other => other is { Serves: true, Said.Stage: SaveStage.Running });
-
-    /// <summary>Whether another instance may still write.</summary>
-    public bool HasWriter => Others.Exists(other => other is { Serves: true, IsClosed: false });
+    private bool MayServe => IsSure && !MustLook;
 
     public void MoveTo(SaveStage stage)
     {
-        if (stage == SaveStage.Closed && Stage != stage)
+        if (stage <= Stage)
         {
-            foreach (MapLink link in links.All.Where(link => link.Connection.Abilities.HasFlag(Abilities.Leases)))
+            return;
+        }
+
+        if (stage == SaveStage.Closed)
+        {
+            foreach (MapLink link in _links.All.Where(link => link.Connection.Abilities.HasFlag(Abilities.Leases)))
             {
-                link.Send(MapWriter.Start(MapMessage.Closed, map.Name).Written);
+                link.Send(MapWriter.Start(MapMessage.Closed, _map.Name).Written);
             }
         }
 
-        Stage = stage > Stage ? stage : Stage;
+        Stage = stage;
+        _writes.IsStopping = true;
         Due.Set();
     }
 
     public void HearClosed(Peer peer)
     {
-        Find(peer).IsClosed = true;
+        _others.Find(peer).IsClosed = true;
         Due.Set();
     }
 
     public void Hear(Peer peer, SaveStatus status)
     {
-        SavePartner other = Find(peer);
-        Epochs.Hear(status.Epoch);
-        if (status.Journal != other.Said.Journal)
+        SavePartner other = _others.Find(peer);
+        if (Stage != SaveStage.Closed)
         {
-            (other.Place, other.EarlierWrites) = status.Journal == 0 ? (JournalPlace.None, null) : (JournalPlace.Unknown, confirmations.Await()?.Task);
+            Epochs.Hear(status.Epoch); // the others rely on this instance's save to have the epoch that it tells
         }
 
-        (other.Said, other.IsClosed) = (status, other.IsClosed || status.Stage == SaveStage.Closed);
-        if (Journal != 0 && status.Group.Contains(Journal) && (Group is [] || Group.SequenceEqual(status.Group)))
+        other.Hear(status, earlierWrites: () => _confirmations.Await()?.Task);
+        _rule.Began(status.Group);
+        if (status.IsSaved)
         {
-            (Group, IsSaved) = (Group is [] ? status.Group : Group, IsSaved || status.IsSaved);
+            _rule.Placed(status.Group);
         }
 
-        if (Stage != SaveStage.Running || status.Journal != 0 || _mustLook || !other.IsFolderCompared)
+        if (Stage != SaveStage.Running || status.Journal != 0 || MustLook || !other.IsFolderCompared)
         {
             Due.Set();
         }
     }
 
-    /// <summary>Returns whether the save in the folder may be deleted. An instance that writes no more leaves it, or replaces it.</summary>
-    public bool TryTakeOver()
+    /// <summary>Returns what the <see cref="MapSaver"/> does next.</summary>
+    /// <param name="known">The facts that only the saver knows.</param>
+    /// <param name="isPatient">Whether the others still get time to open their journals, and to complete their saves.</param>
+    public SaveStep Next(SaveFacts known, bool isPatient)
     {
-        HasTakenOver |= Stage != SaveStage.Closed;
-        return Stage != SaveStage.Closed;
+        List<SavePartner> writersElsewhere = Others.FindAll(other => other is { MayWrite: true, Place: JournalPlace.Elsewhere });
+        SaveFacts facts = known
+            | SaveFacts.MayServe.If(MayServe)
+            | SaveFacts.HasSuccessor.If(HasSuccessor)
+            | SaveFacts.SparesSave.If(Custody is CustodyState.Aside or CustodyState.Sparing)
+            | SaveFacts.StaysEmpty.If(_map.Contents.Shared.Hash == 0 && !Others.Exists(other => other.MayWrite))
+            | SaveFacts.IsHeeded.If(Journal != 0 && _others.Heed(Journal, _verdict))
+            | SaveFacts.HasTurn.If(_others.GiveTurn(_map.Self, isPatient) && !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown }))
+            | SaveFacts.OtherHasSaved.If(Others.Exists(HasCurrentSave))
+            | SaveFacts.OtherHasSavedHere.If(Others.Exists(other => HasCurrentSave(other) && other.Place == JournalPlace.Here))
+            | SaveFacts.WriterIsSavingElsewhere.If(isPatient && writersElsewhere.Exists(other => !other.HasSaved))
+            | SaveFacts.WriterHasSavedElsewhere.If(writersElsewhere.Exists(other => other.HasSaved));
+        return SaveRule.Next(Phase, facts);
     }
 
-    /// <summary>A look into the folder has ended. It counts only if this instance has been sure since it began.</summary>
-    public void Looked(long began, string? obstacle)
+    /// <inheritdoc cref="SaveRule.Opened"/>
+    public void Opened(ulong journal)
     {
-        Obstacle = obstacle;
-        if (_mustLook && began >= _doubtEnded && IsSure)
+        _rule.Opened(journal);
+        _writes.InJournal = _map.Contents.Offers;
+        _map.Contents.Shared.Unsaved = [];
+        if (_confirmations.Await() is { } earlier)
         {
-            (IsNew, _mustLook) = (false, false);
-            caughtUp.Announce();
+            Others.ForEach(other => other.EarlierWrites = earlier.Task);
         }
     }
 
-    /// <summary>This instance has created a journal, or with 0, has deleted it.</summary>
-    public void SetJournal(ulong id)
+    /// <summary>This instance begins the snapshot, with the journals in its folder. Returns those.</summary>
+    public ulong[] BeginSnapshot()
     {
-        (Journal, Group, IsSaved, _kept) = (id, [], false, map.Contents.Offers);
-        map.Contents.Shared.Unsaved = id == 0 ? null : [];
-        Task? earlier = id == 0 ? null : confirmations.Await()?.Task;
-        Others.ForEach(other => other.EarlierWrites = earlier ?? other.EarlierWrites);
+        _rule.Began([Journal, .. Others.Where(other => other.SharesFolder).Select(other => other.Said.Journal)]);
+        Tell();
+        return Group;
+    }
+
+    /// <inheritdoc cref="SaveRule.Placed"/>
+    public void Placed(ulong[] group) => _rule.Placed(group);
+
+    /// <inheritdoc cref="SaveRule.Withdrew"/>
+    public void Withdrew(bool hasFailed)
+    {
+        if (hasFailed)
+        {
+            _rule.Failed();
+        }
+        else
+        {
+            _rule.Withdrew();
+        }
+
+        _writes.JournalFailure = null;
+        _map.Contents.Shared.Unsaved = null;
     }
 
     /// <summary>Takes what the journal lacks.</summary>
     /// <returns>The changes, the epoch that the journal has with them, and what to call under the lock when they are on the disk.</returns>
     public (MapChanges Changes, long Epoch, Action Kept) TakeChanges()
     {
-        (MapChanges changes, long offers) = (map.Contents.Shared.Unsaved ?? [], map.Contents.Offers);
+        MapChanges changes = _map.Contents.Shared.Unsaved ?? [];
+        long offers = _map.Contents.Offers;
         List<(SavePartner Other, long Asked)> askers = Others.ConvertAll(other => (other, other.Said.Asked));
-        map.Contents.Shared.Unsaved = [];
-        long epoch = Math.Max(Epochs.Written, IsSure && !_mustLook ? Epochs.ToWrite : 0);
+        _map.Contents.Shared.Unsaved = [];
+        long epoch = Math.Max(Epochs.Written, MayServe ? Epochs.ToWrite : 0);
         return (changes, epoch, Kept);
 
         void Kept()
         {
-            (_kept, Epochs.Written) = (offers, epoch);
+            _writes.InJournal = offers;
+            _writes.JournalFailure = null;
+            Epochs.Written = epoch;
             askers.ForEach(asker => asker.Other.Kept = asker.Asked);
         }
     }
 
-    /// <summary>
-    /// Begins the snapshot, if this instance has the lowest id in its folder and all others heed its journal. It is sure, so it has every write that has
-    /// returned without a journal.
-    /// </summary>
-    /// <param name="waitsForAll">Whether instances without a journal get more time to create one.</param>
-    public bool TryBeginSnapshot(bool waitsForAll)
+    /// <summary>The journal has refused changes. It stays, because a complete save may need it.</summary>
+    public void AppendFailed(string reason) => _writes.JournalFailure = reason;
+
+    public void NameFolder(ulong id) => Folder = id;
+
+    /// <summary>Returns whether another's journal is deleted. While all are stopping, that waits until this instance's own save has replaced it.</summary>
+    public bool IsInTheWay(SavePartner other) => MayServe && other.Place == JournalPlace.Here
+        && (Stage == SaveStage.Running || (_rule.IsSaved && !other.Serves && _writes.AreWaiting && !Group.Contains(other.Said.Journal)));
+
+    /// <inheritdoc cref="Custody.TryTakeOver"/>
+    /// <param name="hasFoundSave">Whether the folder has a whole save of others.</param>
+    public bool TryTakeOver(bool hasFoundSave)
     {
-        if (Group is not [] || !IsSure || _mustLook || HasSuccessor || Others.Exists(HoldsUp))
-        {
-            return false;
-        }
-
-        Group = [Journal, .. Others.Where(other => other.SharesFolder).Select(other => other.Said.Journal)];
-        Tell();
-        return true;
-
-        bool HoldsUp(SavePartner other) => other is { Serves: true, Said.Stage: not SaveStage.Unknown }
-            && (other.Said.Heeded != Journal || other.Place == JournalPlace.Unknown || (waitsForAll && other.Place == JournalPlace.None)
-                || (other.SharesFolder && (other.Peer.Instance < map.Self || other.Said.Group is not [])));
+        bool isLeftToOthers = IsNew && (!_hasEntries || Others.Exists(other => other.Serves || other.Said.Journal != 0));
+        return _custody.TryTakeOver(isStopping: Stage != SaveStage.Running, hasOnlyCopy: !hasFoundSave && !isLeftToOthers);
     }
 
-    /// <summary>Returns whether the snapshot that needs the journal of another instance also needs this one's.</summary>
-    public bool IsInGroup(SavePartner other) => Group.Contains(other.Said.Journal) && (other.Said.Group is [] || other.Said.Group.Contains(Journal));
+    /// <summary>A look into the folder has ended. It counts only if this instance has been sure since it began.</summary>
+    /// <param name="began">The <see cref="MapClock.Age"/> at its beginning.</param>
+    /// <param name="failure">Why a save could not be deleted, if one may be there.</param>
+    /// <param name="seesAllSaves">Whether all instances save to this folder.</param>
+    public void Looked(long began, string? failure, bool seesAllSaves)
+    {
+        // While this instance has held the folder, no other can have saved without it.
+        _uncleared = MustLook || _uncleared is not null ? failure : null;
+        if (MustLook && !IsNew && Stage != SaveStage.Running && !seesAllSaves)
+        {
+            _unreached = MissesSave;
+        }
 
-    /// <summary>Returns whether the journal of another instance has to be deleted, because writes cannot wait for it.</summary>
-    public bool IsInTheWay(SavePartner other) =>
-        IsSure && !_mustLook && other.Place == JournalPlace.Here && (Stage == SaveStage.Running || (!other.Serves && _writes.Count > 0 && !IsInGroup(other)));
+        if (began >= _doubtEnded && IsSure)
+        {
+            _custody.Hold();
+        }
+
+        _caughtUp.Announce();
+    }
 
     /// <summary>Returns what completes when the latest write is confirmed and in every save; <see langword="null"/> if it is.</summary>
     public TaskCompletionSource? Await(TaskCompletionSource? confirmed)
     {
-        if (IsKept(map.Contents.Offers))
+        if (_writes.AreKept(_map.Contents.Offers) && !MustLook)
         {
             return confirmed;
         }
 
-        TaskCompletionSource done = Completions.New();
-        _writes.Enqueue((_lastWrite = map.Contents.Offers, map.Clock.Age, confirmed?.Task ?? Task.CompletedTask, done));
+        TaskCompletionSource done = _writes.Add(confirmed?.Task ?? Task.CompletedTask);
         Tell();
         Due.Set();
         return done;
@@ -225,157 +296,93 @@ internal sealed class SaveState(MapState map, MapLinks links, MapPartners partne
     /// <summary>Must come before a new verdict lets readers in again.</summary>
     public void NoteDoubt()
     {
-        long age = map.Clock.Age;
-        if (age < partners.SureUntil)
+        long age = _map.Clock.Age;
+        if (age < _partners.SureUntil)
         {
             _lastSure = age;
             return;
         }
 
-        (_doubtBegan, _mustLook) = (_mustLook ? _doubtBegan : _lastSure, true);
+        _doubtBegan = MustLook ? _doubtBegan : _lastSure;
+        _custody.Doubt();
         Volatile.Write(ref _doubtEnded, age);
     }
 
     /// <summary>Ends every operation on the map.</summary>
     public void Pump()
     {
-        if (!ReferenceEquals(_verdict, partners.Verdict))
+        if (!ReferenceEquals(_verdict, _partners.Verdict))
         {
-            Follow(_verdict = partners.Verdict);
+            Follow(_partners.Verdict);
         }
 
-        if (_mustLook && IsSure && !IsNew && !Others.Exists(IsMissed))
+        if (Custody == CustodyState.Returning && IsSure && !_hasSpared && !_partners.HasGap && !Others.Exists(IsMissed))
         {
-            Looked(_doubtEnded, Obstacle);
+            _custody.Hold();
+            _caughtUp.Announce();
         }
 
-        if (HasEntries != (map.Contents.Shared.Count > 0))
+        if (_hasEntries != (_map.Contents.Shared.Count > 0) || (IsSure && _writes.PassSavesOfEnded()))
         {
-            HasEntries = !HasEntries;
+            _hasEntries = _map.Contents.Shared.Count > 0;
             Due.Set();
         }
 
-        PassSavesOfEnded();
         _isEpochAssumed = Epochs.IsAssumed;
         if (NeedsRegistry)
         {
             RegistryDue.Set();
         }
 
-        EndWrites();
+        _hasSpared = Custody == CustodyState.Sparing || (_hasSpared && Custody == CustodyState.Returning);
+        _writes.Obstacle = _hasSpared ? SparesSave : _uncleared ?? _unreached;
+        _writes.Pump(mayKeep: !MustLook);
         Tell();
     }
 
     /// <summary>The messenger has stopped.</summary>
-    public void End()
-    {
-        while (_writes.TryDequeue(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write))
-        {
-            write.Done.TrySetException(write.Confirmed.Exception?.InnerException ?? new ObjectDisposedException(nameof(Messenger)));
-        }
-    }
+    public void End() => _writes.End();
 
-    private bool IsMissed(SavePartner other) => !other.Serves && other.LastServed >= _doubtBegan - Notice;
+    private bool HasCurrentSave(SavePartner other) => other.HasSaved && other.Said.Epoch.Current >= Epochs.Own.Current;
+
+    /// <summary>Returns whether another instance may have saved while this one was in doubt. One that was excused could not go on without this one.</summary>
+    private bool IsMissed(SavePartner other) => !other.Serves && !other.IsExcused && other.LastServed >= _doubtBegan - Notice;
 
     private void Follow(Verdict verdict)
     {
-        long age = map.Clock.Age;
-        Others.ForEach(other => other.Serves = false);
-        foreach (Seat seat in verdict.Seats.Where(seat => seat is { IsVoting: true, IsAwaited: true, Peer.Connection: not null }))
+        long age = _map.Clock.Age;
+        if (verdict.IsListed && !_verdict.IsListed && !IsNew)
         {
-            SavePartner other = Find(seat.Peer);
-            (other.Serves, other.LastServed, other.PassedBy) = (true, age, null);
+            Epochs.Doubt();
         }
 
-        Others.RemoveAll(other => other.Peer.Connection is null && other.LastServed < age - Notice && !Binds(other) && !(_mustLook && IsMissed(other)));
-        if (_mustLook && IsSure)
+        _verdict = verdict;
+        _others.Follow(verdict, age);
+        Others.RemoveAll(other =>
+            other.Peer.Connection is null && other.LastServed < age - Notice && !_writes.Binds(other) && !(MustLook && IsMissed(other)));
+        if (MustLook && ShouldLook)
         {
             Due.Set();
         }
     }
-
-    private void PassSavesOfEnded()
-    {
-        while (_writes.Count > 0 && IsSure && Others.Find(other => other is { HasLeftSave: true, PassedBy: null } && CanPass(other)) is { } ended)
-        {
-            ended.PassedBy = Epochs.Advance();
-            Due.Set();
-        }
-    }
-
-    private bool CanPass(SavePartner other) => Epochs.Own.Recorded != 0 && other.Said.Epoch.Recorded != 0;
-
-    /// <summary>Without a registry, an instance that runs on cannot wait for ever for a folder that it does not reach.</summary>
-    private bool Binds(SavePartner other) => !other.HasLeftSave ? other.Place != JournalPlace.None
-        : CanPass(other) ? Epochs.Own.Recorded < (other.PassedBy ?? long.MaxValue)
-        : Stage != SaveStage.Running;
-
-    private bool IsKept(long offer)
-    {
-        foreach (SavePartner other in Others)
-        {
-            if (Binds(other) && !IsInGroup(other) && other.Said.Kept < offer)
-            {
-                return false;
-            }
-        }
-
-        return Obstacle is null && (Journal == 0 || _kept >= offer);
-    }
-
-    private void EndWrites()
-    {
-        for (; _writes.TryPeek(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write) && write.Confirmed.IsCompleted; _writes.Dequeue())
-        {
-            if (!write.Confirmed.IsCompletedSuccessfully || IsKept(write.Offer))
-            {
-                write.Done.TrySetFromTask(write.Confirmed);
-            }
-            else if ((Obstacle ?? FindEndOfWait(write.Offer, write.Since)) is { } reason)
-            {
-                write.Done.TrySetException(new MapBehindException($"A write to the map '{map.Name}' is not in the file that the next start would load. {reason}"));
-            }
-            else
-            {
-                return;
-            }
-        }
-    }
-
-    private string? FindEndOfWait(long offer, long since) =>
-        Others.Exists(other => other is { HasLeftSave: true, Peer.End: PeerEnd.Crashed } && !CanPass(other) && Binds(other) && other.Said.Kept < offer)
-            ? "All instances are stopping, and one that saves to another folder was killed. One folder for all, or Gossip:Registry, prevents this."
-        : map.Clock.Age - since > Contact.Patience ? "All instances are stopping, and a folder, the instance that saves to it, or the registry does not answer."
-        : null;
 
     private void Tell()
     {
-        SaveStage stage = Stage == SaveStage.Running && (_mustLook || Obstacle is not null) ? SaveStage.Looking : Stage;
-        foreach (MapLink link in links.All)
+        SaveStage stage = Custody == CustodyState.Aside ? SaveStage.Closed
+            : Stage == SaveStage.Running && (MustLook || _uncleared is not null) ? SaveStage.Looking
+            : Stage;
+        foreach (MapLink link in _links.All)
         {
-            SavePartner other = Find(link.Connection.Peer);
+            SavePartner other = _others.Find(link.Connection.Peer);
             ulong heeded = other.EarlierWrites is { IsCompleted: false } ? 0 : other.Said.Journal;
-            long asked = other.Place != JournalPlace.None && !IsInGroup(other) && link.Dialogue.HasCompared ? Math.Min(link.Sent, _lastWrite) : 0;
-            var status = new SaveStatus(stage, Journal, Group, IsSaved, heeded, asked, other.Kept) { Epoch = Epochs.Own, Folder = Folder };
+            bool asks = other.Place != JournalPlace.None && !other.IsInGroupOf(_rule) && link.Dialogue.HasCompared;
+            long asked = asks ? Math.Min(link.Sent, _writes.Latest) : 0;
+            var status = new SaveStatus(stage, Journal, Group, _rule.IsSaved, heeded, asked, other.Kept) { Epoch = Epochs.Own, Folder = Folder };
             if (other.Told != (link.Connection, status) && link.Connection.Abilities.HasFlag(Abilities.Saving))
             {
                 other.Told = (link.Connection, status);
-                link.Send(status.ToMessage(map.Name));
+                link.Send(status.ToMessage(_map.Name));
             }
         }
-    }
-
-    private SavePartner Find(Peer peer)
-    {
-        foreach (SavePartner other in Others)
-        {
-            if (other.Peer == peer)
-            {
-                return other;
-            }
-        }
-
-        Others.Add(new SavePartner(peer));
-        return Others[^1];
     }
 }

@@ -116,7 +116,7 @@ internal sealed class SaveTests
         File.Delete(journal);
         await (state == "missing" ? Task.CompletedTask : File.WriteAllBytesAsync(journal, state == "shortened" ? bytes[..^1] : [.. bytes, 1, 2, 3]));
 
-        Assert.That(await RestartAsync(copy), Does.Match(expected));
+        Assert.That(await RestartAsync(copy, waits: state == "missing"), Does.Match(expected));
     }
 
     [Test]
@@ -135,17 +135,22 @@ internal sealed class SaveTests
     [NonParallelizable]
     public async Task A_save_that_fails_is_loud_at_the_stop_and_at_the_start_and_fails_no_write()
     {
-        IHost host = (await StartWithEntriesAsync(_folder))[0];
+        IHost host = await _hosts.StartAsync(services => services.AddGossipDistributedCache(options =>
+        {
+            options.Folder = _folder;
+            options.SaveTime = TimeSpan.FromSeconds(2);
+        }));
+        await host.Cache().SetStringAsync("cart", "apples", Session);
         await Eventually.Async(() => Directory.GetFiles(_folder, "*.note").Length == 1);
         DirectoryInfo inTheWay = Directory.CreateDirectory(Path.ChangeExtension(Directory.GetFiles(_folder, "*.note")[0], null));
         try
         {
             await host.Cluster().LeaveAsync();
-            await Eventually.Async(() => Logged("could not be saved") == 1);
+            await Eventually.Async(() => Logged("tries again") == 1);
             await host.Cache().RemoveAsync("ticket");
             await host.StopAsync();
 
-            Assert.That(Environment.ExitCode, Is.EqualTo(1));
+            Assert.That((Environment.ExitCode, Logged("could not be saved")), Is.EqualTo((1, 1)));
         }
         finally
         {
@@ -300,10 +305,16 @@ internal sealed class SaveTests
     private static IEnumerable<string> ErrorsOf(CacheHosts hosts) => hosts.Fixture.Log.Entries.Where(entry => entry.Level >= LogLevel.Error).Select(entry => entry.Text);
 
     /// <returns>What a new cluster finds in a folder, and then the errors that it logs.</returns>
-    private static async Task<string> RestartAsync(string folder)
+    private static async Task<string> RestartAsync(string folder, bool waits = false)
     {
         await using var hosts = new CacheHosts();
-        return Read(await hosts.StartAsync(services => services.AddGossipDistributedCache(options => options.Folder = folder))) + string.Concat(ErrorsOf(hosts));
+        Task<IHost> starting = hosts.StartAsync(services => services.AddGossipDistributedCache(options => options.Folder = folder));
+        await Eventually.Async(() =>
+        {
+            hosts.Time.Shift(TimeSpan.FromMilliseconds(waits ? 200 : 0));
+            return starting.IsCompleted;
+        });
+        return Read(await starting) + string.Concat(ErrorsOf(hosts));
     }
 
     internal static string Copy(string folder)

@@ -1,0 +1,85 @@
+using Gossip.Messaging.Maps;
+
+namespace Gossip.Messaging.Saving;
+
+/// <summary>
+/// Watches the files of a save that is under way: whether its own are still there, and where the journals of the others are. A network share may show a
+/// new file late, so a file counts as deleted only if it has been seen before. Calls block, and come one at a time.
+/// </summary>
+internal sealed class SaveFiles(MapReplica replica, SaveFolder folder)
+{
+    /// <summary>The paths that have been seen since this instance opened its journal.</summary>
+    private readonly HashSet<string> _seen = [];
+
+    private bool _isSpoilt;
+
+    /// <summary>Finds the journals that the others have named, and deletes those that are in the way.</summary>
+    public void FindJournalsOfOthers()
+    {
+        List<(SavePartner Other, ulong Id)> journals = replica.Saving(state =>
+            state.Others.FindAll(other => other.Place != JournalPlace.None).ConvertAll(other => (other, other.Said.Journal)));
+        foreach ((SavePartner other, ulong id) in journals)
+        {
+            bool isSeen = folder.HasAll(id);
+            bool isNamed = !isSeen && folder.GroupOf(folder.Snapshot).Contains(id);
+            replica.ChangeSaving(_ => other.Found(id, isSeen, isNamed));
+            if (isSeen && replica.Saving(state => state.IsInTheWay(other)))
+            {
+                folder.Disk.Delete(folder.JournalOf(id));
+                replica.ChangeSaving(_ => other.Found(id, isSeen: false, isNamed: false));
+            }
+        }
+    }
+
+    /// <summary>This instance has created a journal.</summary>
+    public void Opened(ulong journal)
+    {
+        _isSpoilt = false;
+        _seen.Clear();
+        _seen.Add(folder.JournalOf(journal));
+    }
+
+    /// <summary>It is unknown whether this instance's snapshot is in its place.</summary>
+    public void Spoil() => _isSpoilt = true;
+
+    /// <summary>Returns whether the save that needs this instance's journal can no longer be loaded, or will never be complete.</summary>
+    public bool IsBroken(ulong journal)
+    {
+        (ulong[] group, bool isSaved, bool hasLostMember, bool hasLostWriter) = replica.Saving(state => (
+            state.Group,
+            state.Phase == SavePhase.Saved,
+            state.Others.Exists(other => state.Group.Contains(other.FormerJournal)),
+            state is { Phase: SavePhase.Writing, Group: [var writer, ..] }
+                && state.Others.Exists(other => other.Said.Journal == writer && other.Peer.Connection is null)));
+        if (_isSpoilt || hasLostMember || group.Append(journal).Distinct().Select(folder.JournalOf).Any(IsDeleted))
+        {
+            return true;
+        }
+
+        if (!isSaved && !hasLostWriter)
+        {
+            return false;
+        }
+
+        ulong[] placed = folder.GroupOf(folder.Snapshot);
+        if (placed.SequenceEqual(group))
+        {
+            _seen.Add(folder.Snapshot);
+            replica.ChangeSaving(state => state.Placed(group));
+            return false;
+        }
+
+        return hasLostWriter || placed is not [] || IsDeleted(folder.Snapshot);
+    }
+
+    private bool IsDeleted(string path)
+    {
+        if (!folder.Disk.Exists(path))
+        {
+            return _seen.Contains(path);
+        }
+
+        _seen.Add(path);
+        return false;
+    }
+}
