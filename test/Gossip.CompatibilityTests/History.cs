@@ -18,6 +18,9 @@ internal static class History
     /// <summary>Version 0.4, which added the rule for silence.</summary>
     public const string FourthRelease = "688ca5b7a3064f478457f24e26cd5a48d0a9234f";
 
+    /// <summary>Version 0.5, which saves sessions when a stop begins.</summary>
+    public const string FifthRelease = "60b159247848d01778cec64c86bdeb70596e5519";
+
     /// <summary>Writes files of a commit into a folder. Skips the test if this copy of the repository does not have the commit.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="folder">An existing folder.</param>

@@ -27,7 +27,7 @@ internal sealed class InstanceCluster(params string[] settings) : IAsyncDisposab
     }
 
     /// <summary>Starts an instance, and waits only until it says that it is ready.</summary>
-    public async Task<RunningInstance> StartBesideAsync(string name, Code code, RunningInstance[] others, string? folder = null)
+    public async Task<RunningInstance> StartBesideAsync(string name, Code code, RunningInstance[] others, string? folder = null, params string[] own)
     {
         folder ??= TemporaryFolder.Create(name);
         var instance = new RunningInstance(name, folder, ChildProcess.Start("dotnet",
@@ -36,6 +36,7 @@ internal sealed class InstanceCluster(params string[] settings) : IAsyncDisposab
             "--hostBuilder:reloadConfigOnChange=false", $"--Gossip:NodeName={name}", "--Gossip:BindEndPoints=127.0.0.1:0",
             "--Gossip:Keys=config:Key", $"--Key={_key}",
             .. settings,
+            .. own,
             .. others.Select((other, index) => $"--Gossip:Seeds:{index}={other.Seed}"),
         ]));
         _instances.Add(instance);

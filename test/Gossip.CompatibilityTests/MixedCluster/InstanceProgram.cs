@@ -14,6 +14,9 @@ internal enum Code
     /// <summary>Commit 688ca5b7, the first whose sessions need a majority.</summary>
     WithMajority,
 
+    /// <summary>Commit 60b15924, the first that saves sessions when a stop begins.</summary>
+    WithEarlySave,
+
     /// <summary>This tree.</summary>
     Present,
 }
@@ -29,12 +32,20 @@ internal static class InstanceProgram
     private static readonly Lazy<Task<string>> s_released = new(() => BuildReleasedAsync(History.SecondRelease));
     private static readonly Lazy<Task<string>> s_withSessions = new(() => BuildReleasedAsync(History.ThirdRelease));
     private static readonly Lazy<Task<string>> s_withMajority = new(() => BuildReleasedAsync(History.FourthRelease));
+    private static readonly Lazy<Task<string>> s_withEarlySave = new(() => BuildReleasedAsync(History.FifthRelease));
 
     /// <summary>Returns the path of the assembly. Builds the released code if artifacts/ does not have it yet.</summary>
     public static async Task<string> PathAsync(Code code)
     {
         // Always first, so that no process starts for a test that is skipped, and none runs during the build.
-        string released = await (code == Code.WithSessions ? s_withSessions : code == Code.WithMajority ? s_withMajority : s_released).Value;
+        Lazy<Task<string>> build = code switch
+        {
+            Code.WithSessions => s_withSessions,
+            Code.WithMajority => s_withMajority,
+            Code.WithEarlySave => s_withEarlySave,
+            _ => s_released,
+        };
+        string released = await build.Value;
         string output = Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory);
         return code != Code.Present ? released : Path.Combine(Repository.Root, Project, output, "Instance.dll");
     }

@@ -23,7 +23,8 @@ internal sealed class SessionUpgradeTests
 
     /// <summary>As in Kubernetes, the next instance starts while the last one drains.</summary>
     [Test]
-    public async Task A_rolling_deployment_from_a_release_with_sessions_loses_none([Values(Code.WithSessions, Code.WithMajority)] Code release)
+    public async Task A_rolling_deployment_from_a_release_with_sessions_loses_none(
+        [Values(Code.WithSessions, Code.WithMajority, Code.WithEarlySave)] Code release)
     {
         _serving = [];
         await InstanceProgram.PathAsync(Code.Present);

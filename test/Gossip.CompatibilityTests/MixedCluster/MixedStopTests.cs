@@ -1,0 +1,40 @@
+namespace Gossip.CompatibilityTests.MixedCluster;
+
+/// <summary>An instance of version 0.5 and one of this tree stop together. The one that ends last still writes when the other has gone.</summary>
+[Category("Long")]
+[RequiresPeer("git")]
+internal sealed class MixedStopTests
+{
+    private InstanceCluster _cluster = null!;
+
+    [TearDown]
+    public async Task StopAsync()
+    {
+        _cluster.ExplainFailure();
+        await _cluster.DisposeAsync();
+    }
+
+    [TestCase(Code.WithEarlySave, Code.Present, Code.Present)]
+    [TestCase(Code.Present, Code.WithEarlySave, Code.Present)]
+    [TestCase(Code.WithEarlySave, Code.Present, Code.WithEarlySave)]
+    public async Task A_stop_of_all_keeps_the_writes_of_both_versions(Code first, Code last, Code next)
+    {
+        await InstanceProgram.PathAsync(Code.WithEarlySave);
+        _cluster = new InstanceCluster(
+            "--Sessions=true",
+            $"--Gossip:Registry={TemporaryFolder.Create("registry")}",
+            $"--Gossip:DistributedCache:Folder={TemporaryFolder.Create("sessions")}");
+        RunningInstance early = await _cluster.StartBesideAsync("early", first, [], folder: null, "--Gossip:DrainTime=00:00:02");
+        RunningInstance late = await _cluster.StartBesideAsync("late", last, [early], folder: null, "--Gossip:DrainTime=00:00:08");
+        await late.UntilAsync<int>("/links", links => links == 1, "has a link");
+        Assert.That(await early.PostAsync<int>("/session/visitor"), Is.EqualTo(1));
+
+        Task stopping = late.StopAsync();
+        await early.StopAsync();
+        Assert.That(await late.PostAsync<int>("/session/visitor"), Is.EqualTo(2));
+        await stopping;
+
+        RunningInstance restarted = await _cluster.StartAsync("next", next, []);
+        Assert.That(await restarted.PostAsync<int>("/session/visitor"), Is.EqualTo(3));
+    }
+}
