@@ -1,0 +1,152 @@
+using Gossip.InstanceTests.World;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>Checks the rules. It knows each write that has returned, and who had it. Only the <see cref="Judge"/> can excuse a wrong answer.</summary>
+internal sealed class Checker
+{
+    /// <summary>The messages which say that entries are lost, may be lost, or may be old.</summary>
+    private static readonly int[] Reports = [203, 222, 223, 226, 227, 228, 232, 240, LogLine.OfCache + 12];
+
+    private readonly Site _site;
+    private readonly Observer _observer;
+    private readonly Judge _judge;
+    private readonly HashSet<(Write Write, bool IsOld)> _excused = [];
+    private readonly List<(Write Write, Instance Reader, Excuse Excuse)> _unreported = [];
+    private bool _isClosed;
+
+    public Checker(Site site)
+    {
+        _site = site;
+        _observer = new Observer(site);
+        _judge = new Judge(site, _observer);
+        Bugs = new PlantedBugs(site);
+        site.Happened += Notice;
+    }
+
+    public IReadOnlyList<Key> Keys { get; } = [new("order"), new("cart"), new("ticket"), new("basket"), new("login"), new("session")];
+
+    /// <summary>Is written again only when it is lost, so that no later write hides a loss.</summary>
+    public Key Order => Keys[0];
+
+    public PlantedBugs Bugs { get; }
+
+    public Violation? Violation { get; private set; }
+
+    public HashSet<Excuse> Excuses { get; } = [];
+
+    /// <inheritdoc cref="Observer.AreAllOne"/>
+    public bool AreAllOne => _observer.AreAllOne;
+
+    public bool AwaitsReport => _unreported.Exists(loss => !IsReported(loss.Write, loss.Excuse) && !_judge.LeavesNoTrace(loss.Write, loss.Reader));
+
+    public void Observe() => _observer.Observe();
+
+    public void Fail(Rule rule, string text)
+    {
+        if (!_isClosed && Violation is null)
+        {
+            Violation = new Violation(rule, text);
+            _site.Trace(null, $"!!!! {Violation}");
+        }
+    }
+
+    /// <param name="reader">The instance that has answered.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="latest">The latest write that had returned when the read began.</param>
+    /// <param name="value">The answer.</param>
+    public void Judge(Instance reader, Key key, Write? latest, int? value)
+    {
+        _observer.Observe(reader);
+        if (latest is null || key.Allows(value, latest) || !_excused.Add((latest, value is not null)))
+        {
+            return;
+        }
+
+        NoteHolders(latest);
+        string text = $"{reader} answered {(value is null ? "nothing" : $"{value}")} after {latest} had returned";
+        if (_judge.FindExcuse(reader, latest, isOld: value is not null) is { } excuse)
+        {
+            _site.Trace(null, $"==== {text}: {excuse}");
+            Excuses.Add(excuse);
+            _unreported.Add((latest, reader, excuse));
+        }
+        else
+        {
+            bool isLoss = value is null && latest.Holders.All(holder => holder.HasEnded);
+            Fail(isLoss ? Rule.StopKeepsSessions : Rule.NoOldAnswer, $"{text}.");
+        }
+    }
+
+    /// <summary>Checks the log, once all instances serve again.</summary>
+    public void Conclude()
+    {
+        foreach ((Write write, Instance reader, Excuse excuse) in _unreported.Where(loss => !IsReported(loss.Write, loss.Excuse)))
+        {
+            if (_judge.LeavesNoTrace(write, reader))
+            {
+                Excuses.Add(Excuse.NoTrace);
+            }
+            else
+            {
+                Fail(Rule.LossIsLogged, $"{reader} lacked {write} because of {excuse}, and no instance has said so.");
+            }
+        }
+
+        _unreported.Clear();
+        foreach (Instance failed in _site.Instances.Where(instance => instance.Failure is not null && !IsRefusedByFolder(instance)))
+        {
+            Fail(Rule.ServiceReturns, $"{failed} ended with {failed.Failure!.GetType().Name}: {failed.Failure.Message}");
+        }
+    }
+
+    public void Close() => _isClosed = true;
+
+    private void NoteHolders(Write write) => write.Holders.UnionWith([.. _site.Running.Where(write.IsAt)]);
+
+    private static bool IsRefusedByFolder(Instance instance) =>
+        instance.Failure is InvalidOperationException { InnerException: UnauthorizedAccessException or IOException };
+
+    /// <summary>A side that went on alone has said so when it began.</summary>
+    private bool IsReported(Write write, Excuse excuse) => _site.Log.Exists(line => Reports.Contains(line.Id)
+        && (line.Time >= write.Returned || excuse is Excuse.LongPartition or Excuse.Takeover or Excuse.LoneStart or Excuse.UncheckedSave));
+
+    private void Notice(Instance instance, string moment)
+    {
+        if (moment is "end" or "signal")
+        {
+            Keys.Select(key => key.Latest).OfType<Write>().ToList().ForEach(NoteHolders);
+        }
+        else if (moment is "log" or "save")
+        {
+            CheckStatement(_site.Log[^1]);
+        }
+    }
+
+    private void CheckStatement(LogLine line)
+    {
+        bool statesLoss = line.Text.Contains("were lost", StringComparison.Ordinal);
+        if (statesLoss && _site.HasStore)
+        {
+            Fail(Rule.LossIsLogged, $"{line.Instance} states a loss, although the store has the entries: {line.Text}");
+        }
+        else if (statesLoss && Order.Latest is { } order && order.Returned < line.Instance.Started)
+        {
+            bool isCertain = !line.Text.Contains("unless", StringComparison.Ordinal);
+            if (_site.Running.FirstOrDefault(other => (isCertain || (other == line.Instance && other.Copy!.StartedEmpty != true))
+                && Order.ValueAt(other) == order.Number) is { } holder)
+            {
+                Fail(Rule.LossIsLogged, $"{line.Instance} states a loss, although {holder} has the entries: {line.Text}");
+            }
+        }
+        else if (line.Id == 230 && _site.Log.Find(earlier => earlier.Id == 204 && earlier.Instance == line.Instance) is { } failure)
+        {
+            Fail(Rule.LossIsLogged, $"{line.Instance} has saved after it stated: {failure.Text}");
+        }
+        else if (line.Level >= LogLevel.Error && line.Text.Contains("   at ", StringComparison.Ordinal) && line.Id < 2 * LogLine.OfCache)
+        {
+            Fail(Rule.ServiceReturns, $"A part of {line.Instance} has failed: {line.Text}");
+        }
+    }
+}

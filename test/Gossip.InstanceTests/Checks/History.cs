@@ -1,0 +1,36 @@
+using Gossip.InstanceTests.World;
+
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>What the checker remembers of an instance. Times are in seconds.</summary>
+internal sealed class History(VirtualClock clock)
+{
+    public double? FirstServed { get; set; }
+
+    public double? LastServed { get; set; }
+
+    /// <summary>When it last served before it was told to stop.</summary>
+    public double? LastInCharge { get; set; }
+
+    /// <summary>When it last took requests.</summary>
+    public double LastOpen { get; set; }
+
+    public bool ServedAtSignal { get; set; }
+
+    /// <summary>When it deleted a save, or outdated it with an epoch.</summary>
+    public List<double> Takeovers { get; } = [];
+
+    /// <summary>When it last deleted a journal.</summary>
+    public double? LastDeletion { get; set; }
+
+    /// <summary>While it was paused, or cut off from another instance, which may have ended since.</summary>
+    public Periods Separations { get; } = new(clock);
+}
+
+/// <summary>A time in which instances may serve without each other.</summary>
+/// <param name="Excuse">The exception that allows this.</param>
+internal sealed record Division(Excuse Excuse)
+{
+    /// <summary>When all instances were one cluster again.</summary>
+    public double Ended { get; set; } = double.MaxValue;
+}

@@ -1,0 +1,125 @@
+using Gossip.InstanceTests.World;
+
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>Finds the exception that allows a wrong answer. It verifies the condition by what really happened, not by what the log claims.</summary>
+internal sealed class Judge(Site site, Observer observer)
+{
+    /// <summary>In seconds. A fault that began this long before a signal may not have been noticed.</summary>
+    private const double Notice = 1.5;
+
+    private double Now => site.Clock.Now;
+
+    /// <param name="reader">The instance that has answered.</param>
+    /// <param name="write">The write that it lacks.</param>
+    /// <param name="isOld">Whether it has shown an earlier value. Otherwise it has shown no entry.</param>
+    public Excuse? FindExcuse(Instance reader, Write write, bool isOld)
+    {
+        if (site.HasStore)
+        {
+            return null;
+        }
+
+        if (observer.Divisions.FindLast(division => write.Returned <= division.Ended && (division.Ended > Now || IsGone(write))) is { } apart)
+        {
+            return apart.Excuse;
+        }
+
+        if (isOld && site.Layout.Saves == SavePlace.OwnFolder && HasLoadedUnchecked(write))
+        {
+            return Excuse.UncheckedSave;
+        }
+
+        if (!IsGone(write))
+        {
+            return null;
+        }
+
+        return site.Instances.Exists(survivor => HasMissed(survivor, write)) ? Excuse.LastCopyEnded
+            : isOld ? null
+            : FindExcuseForStop(write);
+    }
+
+    /// <summary>Returns whether nothing that outlasts the instances could tell the next start that there were entries.</summary>
+    public bool LeavesNoTrace(Write write, Instance reader) => !site.Layout.HasRegistry
+        ? site.Layout.Saves == SavePlace.None || site.Layout.Saves == SavePlace.OwnFolder
+        : write.Holders.Append(reader).Any(holder => holder.Machine.Registry.Failures.Overlaps(holder.Started, holder.Ended ?? Now))
+            || write.Holders.All(holder => !(observer.Of(holder).LastServed - observer.Of(holder).FirstServed > 1.2));
+
+    private bool IsGone(Write write) => !site.Running.Any(other => other.Serves && write.IsAt(other));
+
+    /// <summary>Returns whether an instance was out of touch during a write, and has served after all that had the write were gone.</summary>
+    private bool HasMissed(Instance survivor, Write write) =>
+        observer.Of(survivor).Separations.Overlaps(write.Returned - 3, write.Returned)
+        && !write.Holders.Contains(survivor)
+        && write.Holders.All(holder => holder.Ended < observer.Of(survivor).LastServed || observer.Of(holder).FirstServed is null);
+
+    private bool HasLoadedUnchecked(Write write) => site.Log.Exists(line => line.Id == 231 && line.Time > write.Returned)
+        && (!site.Layout.HasRegistry || site.Machines.Exists(machine => machine.Registry.Failures.Overlaps(0, Now)));
+
+    private Excuse? FindExcuseForStop(Write write)
+    {
+        if (site.Layout.Saves == SavePlace.None)
+        {
+            return Excuse.NoFolder;
+        }
+
+        // Of those that stopped or were killed in the same instant, the one whose end counts as orderly comes last.
+        Instance last = write.Holders.MaxBy(holder => (observer.Of(holder).LastInCharge ?? -1, holder.Signalled is null))!;
+        if (last.Signalled is not { } stop)
+        {
+            return last.WasKilled ? Excuse.CrashOfAll : null;
+        }
+
+        List<Instance> successors = site.Instances.FindAll(other => other.Started > last.Started && observer.Of(other).LastInCharge is null
+            && observer.Of(other).Takeovers.Exists(time => time > stop));
+        if (successors.Exists(successor => successor.WasKilled && !HasSaved(successor, stop)))
+        {
+            return Excuse.CrashOfAll;
+        }
+
+        if (site.Log.FindLast(line => line.Id == 230 && line.Time >= stop && write.Holders.Contains(line.Instance)) is { } save)
+        {
+            return FindExcuseForStart(save);
+        }
+
+        List<Instance> bound = [.. write.Holders.Where(holder => observer.Of(holder) is { ServedAtSignal: true } history && history.LastOpen >= stop)];
+        List<Excuse?> reasons = bound.ConvertAll(FindObstacle);
+        return bound.Count == 0 ? Excuse.NoMajorityAtStop : reasons.Contains(null) ? null : reasons[0];
+    }
+
+    private bool HasSaved(Instance instance, double since) => site.Log.Exists(line => line.Id == 230 && line.Instance == instance && line.Time >= since);
+
+    private bool HasWithdrawn(LogLine save) => observer.Of(save.Instance).LastDeletion > save.Time;
+
+    /// <summary>Returns what has kept an instance from saving that served when it was told to stop.</summary>
+    private Excuse? FindObstacle(Instance instance)
+    {
+        double end = instance.Ended ?? Now;
+        return instance.WasKilled ? Excuse.KilledWhileSaving
+            : instance.Machine.Folder.Failures.Overlaps(end - 1, end) ? Excuse.FolderFailed
+            : site.Interruptions.Exists(time => time >= instance.Signalled - Notice && time <= end) ? Excuse.NoMajorityAtStop
+            : null;
+    }
+
+    /// <summary>Returns why a save that was complete has not been loaded.</summary>
+    private Excuse? FindExcuseForStart(LogLine save)
+    {
+        Instance? next = site.Instances.Where(other => observer.Of(other).FirstServed > save.Time).MinBy(other => observer.Of(other).FirstServed);
+        if (next is null)
+        {
+            return null;
+        }
+
+        if (next.Machine.Folder.Failures.SecondsWithin(next.Started, observer.Of(next).FirstServed!.Value) >= 14)
+        {
+            return Excuse.FolderFailed;
+        }
+
+        Instance lastSaver = site.Log.Where(line => line.Id == 230 && line.Time <= save.Time && !HasWithdrawn(line))
+            .Select(line => line.Instance).MaxBy(other => other.Ended ?? Now) ?? next;
+        bool isOutdated = next.Machine != lastSaver.Machine || site.Instances.Exists(other =>
+            other.Started > save.Time && other.Machine != lastSaver.Machine && observer.Of(other).Takeovers.Exists(time => time < next.Started));
+        return site.Layout.Saves == SavePlace.OwnFolder && isOutdated ? Excuse.SaveElsewhere : null;
+    }
+}

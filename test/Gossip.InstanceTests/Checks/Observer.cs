@@ -1,0 +1,121 @@
+using Gossip.InstanceTests.World;
+
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>Keeps the <see cref="History"/> of each instance, and notes each <see cref="Division"/> whose condition holds.</summary>
+internal sealed class Observer
+{
+    /// <summary>In seconds. The least silence after which an instance may be given up: 15 s, less the times of a lease and of a round.</summary>
+    private const double Patience = 10;
+
+    private readonly Site _site;
+    private readonly Dictionary<Instance, History> _histories = [];
+
+    public Observer(Site site)
+    {
+        _site = site;
+        site.Happened += Notice;
+    }
+
+    public List<Division> Divisions { get; } = [];
+
+    /// <summary>Whether all instances that run are linked with each other, and serve.</summary>
+    public bool AreAllOne => _site.Running.ToList() is var running && running.TrueForAll(instance =>
+        instance.Serves && instance.Links == running.Count - 1 && instance.Machine.Side == running[0].Machine.Side);
+
+    private double Now => _site.Clock.Now;
+
+    public History Of(Instance instance) =>
+        _histories.TryGetValue(instance, out History? history) ? history : _histories[instance] = new History(_site.Clock);
+
+    public void Observe()
+    {
+        _site.Instances.ForEach(Observe);
+        if (Divisions.Exists(division => division.Ended > Now) && _site.Running.Any() && AreAllOne)
+        {
+            // Sides that have just met still compare their copies.
+            Divisions.ForEach(division => division.Ended = Math.Min(division.Ended, Now + 1));
+        }
+    }
+
+    public void Observe(Instance instance)
+    {
+        History history = Of(instance);
+        bool isCut = _site.Running.Any(other => other.Machine.Side != instance.Machine.Side);
+        history.Separations.Set(instance.Clock.IsPaused || (isCut && (!instance.HasEnded || history.Separations.IsOn)));
+        if (instance.Server.IsOpen && !instance.HasEnded)
+        {
+            history.LastOpen = Now;
+        }
+
+        if (!instance.Serves)
+        {
+            return;
+        }
+
+        history.LastServed = Now;
+        history.LastInCharge = instance.Signalled is null ? Now : history.LastInCharge;
+        if (history.FirstServed is null)
+        {
+            history.FirstServed = Now;
+            if (_site.Instances.Exists(other => other != instance && IsOverlooked(other, instance)))
+            {
+                Divisions.Add(new Division(Excuse.LoneStart));
+            }
+        }
+    }
+
+    /// <summary>Returns whether no registry listed another instance when a new one started. Without a registry, it must have been out of reach.</summary>
+    private bool IsOverlooked(Instance other, Instance newcomer)
+    {
+        bool isUnreached = !(other.Ended < newcomer.Started) && Of(other).Separations.Overlaps(newcomer.Started, Now);
+        return _site.Layout.HasRegistry ? (isUnreached || !other.HasEnded) && IsUnlisted(other) : isUnreached;
+    }
+
+    private bool IsUnlisted(Instance instance) => instance.HasEnded
+        || instance.Pauses.SecondsWithin(Now - 30, Now) + instance.Machine.Registry.Failures.SecondsWithin(Now - 30, Now) >= Patience
+        || instance.Machine.Registry.Failures.Overlaps(instance.Started, instance.Started + 1);
+
+    private void Notice(Instance instance, string moment)
+    {
+        if (moment == "signal")
+        {
+            Observe();
+            Of(instance).ServedAtSignal = instance.Serves;
+        }
+        else if (moment == "end")
+        {
+            Observe();
+        }
+        else if (moment == "log" && _site.Log[^1].Id is 222 or 223)
+        {
+            NoteGivingUp(instance);
+        }
+        else if (IsTakeover(moment))
+        {
+            Of(instance).Takeovers.Add(Now);
+            Of(instance).LastDeletion = Path.GetExtension(moment) == ".journal" ? Now : Of(instance).LastDeletion;
+        }
+    }
+
+    private static bool IsTakeover(string change) =>
+        (change.StartsWith("deletes", StringComparison.Ordinal) && Path.GetExtension(change) is ".map" or ".journal")
+        || (change.StartsWith("places", StringComparison.Ordinal) && change.Contains("-00000000", StringComparison.Ordinal));
+
+    /// <summary>An instance that has ended out of sight stays silent.</summary>
+    private bool IsLongSilent(Instance instance) => Of(instance).Separations.SecondsWithin(0, Now) >= Patience
+        || (instance.Ended is { } end && Of(instance).Separations.Overlaps(end - 1, end));
+
+    private void NoteGivingUp(Instance instance)
+    {
+        List<Instance> silent = _site.Instances.FindAll(other => other != instance && IsLongSilent(other));
+        if (!_site.Layout.HasRegistry && silent.Count > 0)
+        {
+            Divisions.Add(new Division(Excuse.LongPartition));
+        }
+        else if (silent.Exists(IsUnlisted))
+        {
+            Divisions.Add(new Division(Excuse.Takeover));
+        }
+    }
+}

@@ -1,0 +1,39 @@
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>The four rules for sessions.</summary>
+internal enum Rule
+{
+    /// <summary>No answer is older than a write that has returned.</summary>
+    NoOldAnswer,
+
+    /// <summary>An orderly stop of all keeps the sessions.</summary>
+    StopKeepsSessions,
+
+    /// <summary>Every loss is logged, and the log states a loss only if it happened.</summary>
+    LossIsLogged,
+
+    /// <summary>When the faults end, all instances serve and write again.</summary>
+    ServiceReturns,
+}
+
+/// <summary>The exceptions to the rules. docs/guarantees.md has the same names, and a test holds the two against each other.</summary>
+internal enum Excuse
+{
+    LongPartition,
+    Takeover,
+    LoneStart,
+    LastCopyEnded,
+    NoFolder,
+    CrashOfAll,
+    KilledWhileSaving,
+    FolderFailed,
+    NoMajorityAtStop,
+    SaveElsewhere,
+    UncheckedSave,
+    NoTrace,
+}
+
+internal sealed record Violation(Rule Rule, string Text)
+{
+    public override string ToString() => $"{Rule}: {Text}";
+}

@@ -1,0 +1,95 @@
+using Gossip.InstanceTests.World;
+using Gossip.Messaging;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>The requests of each instance, for as long as its web server takes any: one visitor reads all keys, and another writes them.</summary>
+internal sealed class Visitors(Site site, Checker checker)
+{
+    private static readonly DistributedCacheEntryOptions Session = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
+    private static readonly DistributedCacheEntryOptions Lasting = new();
+
+    /// <summary>When the last reading of all keys, and the last write, began that succeeded.</summary>
+    private readonly Dictionary<Instance, double> _read = [], _written = [];
+
+    /// <summary>The instances that lack the one key which is otherwise never written again.</summary>
+    private readonly HashSet<Instance> _lackOrder = [];
+
+    public bool HasWorkedSince(Instance instance, double time) =>
+        _read.GetValueOrDefault(instance, -1) >= time && _written.GetValueOrDefault(instance, -1) >= time;
+
+    public Task VisitAsync(Instance instance, CancellationToken closing) => Task.WhenAll(
+        RepeatAsync(instance, ReadAllAsync, _read, first: 0, closing), RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing));
+
+    private async Task RepeatAsync(
+        Instance instance, Func<Instance, Task> request, Dictionary<Instance, double> succeeded, double first, CancellationToken closing)
+    {
+        double pause = first;
+        while (true)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(pause + 0.001), instance.Clock, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (closing.IsCancellationRequested || instance.HasEnded)
+            {
+                return;
+            }
+
+            try
+            {
+                double began = site.Clock.Now;
+                await request(instance);
+                succeeded[instance] = began;
+            }
+            catch (Exception exception) when (exception is MapBehindException || (exception.InnerException ?? exception) is IOException)
+            {
+                site.Trace(instance, $"a request fails: {exception.Message}");
+            }
+            catch (Exception exception) when (!instance.HasEnded)
+            {
+                checker.Fail(Rule.ServiceReturns, $"A request to {instance} threw {exception}");
+            }
+
+            pause = 0.5 * instance.Random.NextDouble();
+        }
+    }
+
+    private async Task ReadAllAsync(Instance instance)
+    {
+        foreach (Key key in checker.Keys)
+        {
+            Write? latest = key.Latest;
+            byte[]? value = await instance.Cache.GetAsync(key.Name);
+            if (!instance.HasEnded)
+            {
+                checker.Judge(instance, key, latest, value is null ? null : BitConverter.ToInt32(value));
+            }
+
+            if (key == checker.Order && value is null)
+            {
+                _lackOrder.Add(instance);
+            }
+        }
+    }
+
+    private async Task WriteOneAsync(Instance instance)
+    {
+        Key key = _lackOrder.Contains(instance) ? checker.Order : checker.Keys[instance.Random.Next(1, checker.Keys.Count)];
+        Write write = key.Begin(instance, isRemoval: key != checker.Order && instance.Random.Next(4) == 0);
+        if (write.IsRemoval)
+        {
+            await instance.Cache.RemoveAsync(key.Name);
+        }
+        else
+        {
+            await instance.Cache.SetAsync(key.Name, BitConverter.GetBytes(write.Number), key == checker.Keys[^1] ? Session : Lasting);
+        }
+
+        if (!instance.HasEnded)
+        {
+            _lackOrder.RemoveWhere(other => other == instance && key == checker.Order);
+            key.End(write);
+            write.Return(site.Clock.Now, site.Running);
+            site.Trace(instance, $"has written {write}");
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text.RegularExpressions;
+using Gossip.InstanceTests.Checks;
+using static Gossip.InstanceTests.ExplorerProcess;
+
+namespace Gossip.InstanceTests;
+
+/// <summary>The explorer on random seeds, and the proof that it can find something.</summary>
+internal sealed partial class ExplorerTests
+{
+    private const string Restart = "start:a ready wait:2 term:a gone start:a ready";
+
+    [Test]
+    [Category("Long")]
+    public async Task The_first_seeds_break_no_rule() =>
+        Assert.That(await CommandAsync("explore", "1", "600"), Does.StartWith("600 of 600 seeds passed"));
+
+    [Test]
+    [Explorer]
+    public void Fresh_seeds_break_no_rule() => Seeds.Explore(seed =>
+    {
+        // The helper is synchronous, and this thread has nothing else to do.
+        if (ResultAsync($"{seed}").GetAwaiter().GetResult() is var result && !result.StartsWith("passed", StringComparison.Ordinal))
+        {
+            throw new InvalidOperationException(CommandAsync("shrink", $"{seed}").GetAwaiter().GetResult());
+        }
+    });
+
+    [Test]
+    [Category("Medium")]
+    public async Task A_seed_repeats_its_run_in_another_process([Values(24, 113)] int seed)
+    {
+        await using var other = ChildProcess.Start(StartInfo("serve"));
+        await other.WriteLineAsync($"{seed}");
+
+        (string result, long events) = await RunAsync($"{seed}");
+
+        Assert.That(await other.Output.WaitForAsync(_ => true, 5 * Patience.Limit, "the run ends"), Is.EqualTo($"{events} {result}"));
+    }
+
+    [TestCase("registry 2 bug:restore start:a ready wait:6 term:a gone start:a ready wait:3 term:a gone start:a", Rule.NoOldAnswer)]
+    [TestCase($"registry 1 bug:wipe {Restart}", Rule.StopKeepsSessions)]
+    [TestCase("registry 1 bug:mute start:a ready wait:2 kill:a", Rule.LossIsLogged)]
+    [TestCase("registry 1 bug:stuck start:a ready start:b ready cut:b", Rule.ServiceReturns)]
+    public async Task A_planted_bug_breaks_its_rule(string script, Rule rule) =>
+        Assert.That(await ResultAsync(script), Does.StartWith($"{rule}:"));
+
+    [Test]
+    [Category("Medium")]
+    public async Task A_failure_shrinks_to_the_steps_that_it_needs() => Assert.That(
+        await CommandAsync("shrink", "registry 1 bug:wipe slow start:a wait:1 pause:a wait:0.1 resume deny:b allow term:a"),
+        Does.EndWith("\"registry 1 bug:wipe start:a wait:1 term:a\""));
+
+    [Test]
+    public void The_guarantees_name_the_same_exceptions_as_the_checker() => Assert.That(
+        NameOfException().Matches(Repository.Read("docs/guarantees.md")).Select(row => row.Groups[1].Value.Replace(" ", "", StringComparison.Ordinal)),
+        Is.EquivalentTo(Enum.GetNames<Excuse>()).IgnoreCase);
+
+    [GeneratedRegex(@"^\| \*\*([A-Z][a-z ]+):\*\*", RegexOptions.Multiline)]
+    private static partial Regex NameOfException();
+}

@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using System.Globalization;
+using Gossip.InstanceTests.Checks;
+using Gossip.InstanceTests.Scripts;
+using Gossip.InstanceTests.World;
+
+namespace Gossip.InstanceTests;
+
+/// <summary>The explorer of whole instances. docs/measurements/exploration.md describes it.</summary>
+internal static class Program
+{
+    private const string Usage = """
+        explore FIRST COUNT [SHRUNK]   runs the scripts of these seeds, and shrinks so many of those that fail (default: 3)
+        trace SEED | SCRIPT            prints all that happens in one run
+        shrink SEED | SCRIPT           prints the few steps that break the same rule
+        serve                          answers each script of the standard input with one line
+        """;
+
+    public static int Main(string[] arguments)
+    {
+        VirtualClock.TakeThreadPool();
+        CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
+
+        // Compiling the factories of a container that lives for milliseconds would take most of the time.
+        AppContext.SetSwitch("Microsoft.Extensions.DependencyInjection.DisableDynamicEngine", true);
+        switch (arguments)
+        {
+            case ["explore", var first, var count, .. var rest]:
+                return Explore(Number(first), Number(count), rest is [var shrunk] ? Number(shrunk) : 3);
+            case ["trace", _, ..]:
+                Console.WriteLine(ScriptOf(arguments[1..]));
+                Console.WriteLine(Run.Of(ScriptOf(arguments[1..]), Console.Out));
+                return 0;
+            case ["shrink", _, ..]:
+                Script script = ScriptOf(arguments[1..]);
+                Console.WriteLine(Run.Of(script).Violation is { } violation ? Describe(Run.Shrink(script, violation.Rule)) : "passed");
+                return 0;
+            case ["serve"]:
+                Serve();
+                return 0;
+            default:
+                Console.Error.WriteLine(Usage);
+                return 2;
+        }
+    }
+
+    private static int Explore(int first, int count, int mostShrunk)
+    {
+        var watch = Stopwatch.StartNew();
+        List<Run> runs = [];
+        long steps = 0;
+        int failures = 0;
+        foreach (int seed in Enumerable.Range(first, count))
+        {
+            Script script = ScriptDrawer.Draw(seed);
+            runs.Add(Run.Of(script));
+            steps += script.Steps.Count;
+            if (runs[^1].Violation is { } violation)
+            {
+                Console.WriteLine($"Seed {seed}: {(failures++ < mostShrunk ? Describe(Run.Shrink(script, violation.Rule)) : $"{violation}\n    {script}")}");
+            }
+        }
+
+        double seconds = watch.Elapsed.TotalSeconds;
+        Console.WriteLine(
+            $"{count - failures} of {count} seeds passed in {seconds:0} s: {steps / seconds:0} steps, {runs.Sum(run => run.Events) / seconds:0} events "
+            + $"and {runs.Sum(run => run.Seconds) / seconds:0} virtual seconds a second. {runs.Count(run => run.Excuses.Count > 0)} needed an exception:");
+        foreach (Excuse excuse in Enum.GetValues<Excuse>())
+        {
+            Console.WriteLine($"{runs.Count(run => run.Excuses.Contains(excuse)),8} {excuse}");
+        }
+
+        return failures == 0 ? 0 : 1;
+    }
+
+    private static void Serve()
+    {
+        while (Console.ReadLine() is { } line)
+        {
+            var run = Run.Of(ScriptOf([line]));
+            Console.WriteLine($"{run.Events} {run}".ReplaceLineEndings(" "));
+        }
+    }
+
+    private static string Describe(Script script) => $"{Run.Of(script)}\n    \"{script}\"";
+
+    private static Script ScriptOf(string[] words) =>
+        words is [var seed] && seed.All(char.IsAsciiDigit) ? ScriptDrawer.Draw(Number(seed)) : Script.Parse(string.Join(' ', words));
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+}

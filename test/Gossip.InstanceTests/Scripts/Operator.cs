@@ -1,0 +1,258 @@
+using System.Globalization;
+using Gossip.InstanceTests.Checks;
+using Gossip.InstanceTests.World;
+using Gossip.Simulation.Network;
+
+namespace Gossip.InstanceTests.Scripts;
+
+/// <summary>Carries out the steps of a <see cref="Script"/>. A step has a name, and after colons its machines and a further value.</summary>
+internal sealed class Operator(Site site, Checker checker)
+{
+    /// <summary>In seconds. When the faults end, all instances serve and write again within this time.</summary>
+    public const int TimeToRecover = 45;
+
+    /// <summary>In seconds. The longest wait for a moment that may never come, and for instances while faults last.</summary>
+    private const int LongestAim = 4, LongestWait = 22;
+
+    private readonly Visitors _visitors = new(site, checker);
+    private readonly HashSet<Instance> _stopped = [];
+
+    /// <summary>The latest instance of each machine, unless it was told to end.</summary>
+    private IEnumerable<Instance> Wanted => site.Machines.Select(machine => machine.Latest).OfType<Instance>().Except(_stopped);
+
+    public async Task RunAsync(IEnumerable<string> steps)
+    {
+        await site.SwitchOnAsync();
+        foreach (string step in steps.Append("check").TakeWhile(_ => checker.Violation is null))
+        {
+            site.Trace(null, $"---- {step}");
+            string[] parts = [.. step.Split(':'), "", ""];
+            Machine[] machines = [.. site.Machines.Where(machine => parts[1].Contains(machine.Name, StringComparison.Ordinal))];
+            if (!TrySetUp(parts[0], parts[1]) && !TryAct(parts[0], machines, parts[2]))
+            {
+                await WaitAsync(parts[0], parts[1], machines, parts[2]);
+            }
+
+            checker.Observe();
+        }
+    }
+
+    private static double Number(string text) => text.Length == 0 ? 0 : double.Parse(text, CultureInfo.InvariantCulture);
+
+    private bool TrySetUp(string step, string value)
+    {
+        switch (step)
+        {
+            case "store": // new instances have a store behind the cache
+                site.HasStore = true;
+                break;
+            case "slow": // disks take some milliseconds, and others act between two calls
+                site.HasSlowDisks = true;
+                break;
+            case "busy": // the timers of all processes fire up to 40 ms late
+                site.IsBusy = true;
+                break;
+            case "late": // folders of saves show the files of other machines up to 10 s late
+                site.Machines.ForEach(machine => machine.Folder.ListsLate = site.Layout.Saves != SavePlace.Registry);
+                break;
+            case "latency": // of the network, in milliseconds
+                site.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(Number(value))) };
+                break;
+            case "bug":
+                site.Bug = value;
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    private bool TryAct(string step, Machine[] machines, string value)
+    {
+        List<Instance> instances = [.. machines.Select(machine => machine.Running).OfType<Instance>()];
+        switch (step)
+        {
+            case "start":
+                Array.ForEach(machines, machine => Start(machine, site.HasStore));
+                break;
+            case "bare": // starts one without the store beside healthy instances, which move the entries to memory
+                Array.ForEach(Wanted.Any() && checker.AreAllOne ? machines : [], machine => Start(machine, hasStore: false));
+                break;
+            case "term": // SIGTERM; requests go on for so many seconds
+                _stopped.UnionWith(instances);
+                instances.ForEach(instance => instance.Signal(Number(value)));
+                break;
+            case "kill":
+                _stopped.UnionWith(instances);
+                instances.ForEach(instance => instance.Kill());
+                break;
+            case "pause":
+                instances.ForEach(instance => instance.Pause());
+                break;
+            case "resume":
+                Resume();
+                break;
+            case "cut": // from all other machines; with kill, the machine is lost
+                site.Cut(machines);
+                break;
+            case "heal":
+                site.Heal();
+                break;
+            case "deny" or "hang" or "fill": // the "registry", the "folder", or both
+                Fail(machines, value, step == "deny" ? MountFault.Denied : step == "hang" ? MountFault.Hanging : MountFault.Full);
+                break;
+            case "outage": // of the store
+                site.Store.Outages.Set(true);
+                break;
+            case "allow": // the folders and the store work again
+                Allow();
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    private Task WaitAsync(string step, string first, Machine[] machines, string second) => step switch
+    {
+        "wait" => PassAsync(Number(first)),
+        "after" => AimAsync(machines, second), // one of them does this: join, link, serve, leave, save, load, file or end
+        "ready" => UntilAsync(() => Wanted.All(instance => instance.IsReady || !instance.Clock.IsRunning), LongestWait),
+        "gone" => UntilAsync(() => _stopped.All(instance => !instance.Clock.IsRunning), LongestWait),
+        "works" => RequireWorkAsync(machines), // while the faults last
+        "check" => CheckAsync(),
+        _ => throw new FormatException($"'{step}' is no step."),
+    };
+
+    private void Start(Machine machine, bool hasStore)
+    {
+        if (machine.Running is null)
+        {
+            if (site.Bug is "wipe" or "restore")
+            {
+                checker.Bugs.ChangeFolder(machine);
+            }
+
+            machine.Latest = new Instance(site, machine, hasStore, _visitors.VisitAsync);
+            site.Instances.Add(machine.Latest);
+
+            // The task of a process that is killed never ends. It has no exception: the checker looks at Failure.
+            _ = machine.Latest.RunAsync();
+        }
+    }
+
+    private void Resume() => site.Instances.FindAll(instance => instance.Clock.IsPaused).ForEach(instance => instance.Resume());
+
+    private void Allow()
+    {
+        Fail([.. site.Machines], mount: "", MountFault.None);
+        site.Store.Outages.Set(false);
+    }
+
+    private static void Fail(Machine[] machines, string mount, MountFault fault)
+    {
+        foreach (Machine machine in machines)
+        {
+            if (mount != "folder")
+            {
+                machine.Registry.Fail(fault);
+            }
+
+            if (mount != "registry")
+            {
+                machine.Folder.Fail(fault);
+            }
+        }
+    }
+
+    private async Task RequireWorkAsync(Machine[] machines)
+    {
+        double began = site.Clock.Now;
+        if (!await UntilAsync(() => machines.All(machine => machine.Running is { } one && _visitors.HasWorkedSince(one, began)), LongestAim))
+        {
+            checker.Fail(Rule.ServiceReturns, $"An instance has not read and written for {LongestAim} s.");
+        }
+    }
+
+    /// <summary>Ends all faults. All instances that were not stopped must serve and write again, and there is at least one.</summary>
+    private async Task CheckAsync()
+    {
+        if (site.Bug != "stuck")
+        {
+            site.Heal();
+        }
+
+        Allow();
+        Resume();
+        checker.Observe();
+        double began = site.Clock.Now;
+        if (!await UntilAsync(HasRecovered, TimeToRecover))
+        {
+            IEnumerable<Instance> stuck = site.Running.Where(instance => _stopped.Contains(instance) || !Works(instance));
+            checker.Fail(Rule.ServiceReturns, $"{string.Join(", ", stuck)} neither ended nor served {TimeToRecover} s after the faults.");
+        }
+
+        // A loss can be logged a moment after the start.
+        await UntilAsync(() => !checker.AwaitsReport, seconds: 20);
+        checker.Conclude();
+
+        bool Works(Instance instance) => instance.IsReady && _visitors.HasWorkedSince(instance, began);
+
+        bool HasRecovered()
+        {
+            // A platform starts an instance again that has ended by itself.
+            Wanted.Where(instance => instance.HasEnded).ToList().ForEach(instance => Start(instance.Machine, instance.HasStore));
+            if (!site.Running.Any())
+            {
+                Start(site.Instances.MaxBy(instance => instance.Ended)?.Machine ?? site.Machines[0], site.HasStore);
+            }
+
+            return _stopped.All(instance => instance.HasEnded) && Wanted.All(Works) && checker.AreAllOne;
+        }
+    }
+
+    private async Task AimAsync(Machine[] machines, string moment)
+    {
+        if (moment is "link" or "serve")
+        {
+            Func<Instance, bool> holds = moment == "link" ? instance => instance.Links > 0 : instance => instance.Serves;
+            await UntilAsync(() => machines.Any(machine => machine.Running is { } instance && holds(instance)), LongestAim, interval: 0.002);
+            return;
+        }
+
+        var happened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        site.Happened += Notice;
+        site.WatchesFiles = moment == "file";
+        await Task.WhenAny(happened.Task, UntilAsync(() => happened.Task.IsCompleted, LongestAim));
+        site.WatchesFiles = false;
+        site.Happened -= Notice;
+
+        void Notice(Instance instance, string what) => _ = what == moment && machines.Contains(instance.Machine) && happened.TrySetResult();
+    }
+
+    private async Task PassAsync(double seconds)
+    {
+        double end = site.Clock.Now + seconds;
+        await UntilAsync(() => end - site.Clock.Now <= 0.1, seconds);
+        await site.Clock.WaitAsync(end - site.Clock.Now);
+    }
+
+    private async Task<bool> UntilAsync(Func<bool> condition, double seconds, double interval = 0.05)
+    {
+        double end = site.Clock.Now + seconds;
+        while (checker.Violation is null && !condition())
+        {
+            if (site.Clock.Now >= end)
+            {
+                return false;
+            }
+
+            await site.Clock.WaitAsync(interval);
+            checker.Observe();
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,247 @@
+using System.Globalization;
+using Gossip.InstanceTests.World;
+
+namespace Gossip.InstanceTests.Scripts;
+
+/// <summary>
+/// Draws the script of a seed: a random walk of operations and faults. Each seed turns on only some kinds of faults, at its own rates. Runs in
+/// which everything fails all the time would never reach the deep states.
+/// </summary>
+internal sealed class ScriptDrawer
+{
+    private readonly Random _random;
+    private readonly List<string> _steps = [];
+    private readonly List<Action> _moves = [];
+
+    /// <summary>What would end each fault that lasts.</summary>
+    private readonly List<string> _cures = [];
+
+    /// <summary>The machines with an instance that was not told to end, and with one that was.</summary>
+    private string _running = "", _ending = "";
+
+    private ScriptDrawer(int seed) => _random = new Random(seed);
+
+    private string Free => string.Concat(Site.MachineNames.Except(_running + _ending));
+
+    public static Script Draw(int seed) => new ScriptDrawer(seed).DrawScript(seed);
+
+    private Script DrawScript(int seed)
+    {
+        Layout layout = Layout.All[Pick(0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 3, 3, 3, 4, 5, 6)];
+        bool hasStore = Chance(0.12);
+        AddSometimes("store", hasStore ? 1 : 0);
+        AddSometimes("slow", 0.25);
+        AddSometimes("busy", 0.3);
+        AddSometimes("late", layout.Saves == SavePlace.SharedFolder ? 0.15 : 0);
+        AddSometimes($"latency:{Pick(3, 10, 25)}", 0.4);
+        ChooseMoves(hasStore);
+
+        StartSome();
+        _steps.Add("wait:1.2");
+        for (int episodes = Pick(1, 1, 2); episodes > 0; episodes--)
+        {
+            if (hasStore && Chance(0.2))
+            {
+                MoveOutOfStoreAndBack();
+            }
+
+            DrawEpisode();
+            AddSometimes("check", episodes > 1 ? 1 : 0);
+        }
+
+        return new Script(layout, seed, _steps);
+    }
+
+    private void ChooseMoves(bool hasStore)
+    {
+        TurnOn(StartOne, 0.8);
+        TurnOn(() => Signal(One(_running)), 0.9);
+        TurnOn(() => Signal(_running), 0.6);
+        TurnOn(() => Kill(One(_running + _ending)), 0.4);
+        TurnOn(() => Begin($"pause:{One(_running + _ending)}", "resume"), 0.25);
+        TurnOn(() => Begin($"cut:{One(_running + _ending)}{(Chance(0.2) ? One(Site.MachineNames) : "")}", "heal"), 0.35);
+        TurnOn(LoseMachine, 0.15);
+        TurnOn(() => FailFolder("deny"), 0.25);
+        TurnOn(() => FailFolder("hang"), 0.1);
+        TurnOn(() => FailFolder("fill"), 0.1);
+        TurnOn(() => Begin("outage", "allow"), hasStore ? 0.4 : 0);
+        _moves.Add(StartOne);
+        TurnOn(Interrupt, 0.4);
+    }
+
+    private void TurnOn(Action move, double chance) => _moves.AddRange(Enumerable.Repeat(move, Chance(chance) ? Pick(1, 2, 3) : 0));
+
+    private void DrawEpisode()
+    {
+        for (int moves = _random.Next(1, 7); moves > 0; moves--)
+        {
+            Action move = _cures.Count > 0 && Chance(0.3) ? Cure : Pick([.. _moves]);
+            move();
+            Pass();
+        }
+
+        if (Chance(0.6) || _running.Length == 0)
+        {
+            while (_cures.Count > 0 && Chance(0.4))
+            {
+                Cure();
+                Pass();
+            }
+
+            Signal(_running);
+            WaitUntilGone();
+            _steps.AddRange(_cures.Distinct());
+            WaitUntilGone();
+            StartSome();
+        }
+
+        _cures.Clear();
+        _ending = "";
+    }
+
+    private void StartSome()
+    {
+        bool together = Chance(0.3);
+        for (int count = Pick(1, 1, 2, 2, 2, 3); count > 0; count--)
+        {
+            StartOne();
+            AddSometimes("ready", together && count > 1 ? 0 : 1);
+        }
+    }
+
+    private void StartOne()
+    {
+        string machine = Chance(0.6) ? Free[..Math.Min(1, Free.Length)] : One(Free);
+        _running += machine;
+        _steps.Add($"start:{machine}");
+    }
+
+    private void Signal(string machines)
+    {
+        if (machines.Length > 1 && Chance(0.4))
+        {
+            Signal(One(machines));
+            Signal(string.Concat(machines.Intersect(_running)));
+        }
+        else if (machines.Length > 0)
+        {
+            End(machines);
+            _steps.Add(string.Create(CultureInfo.InvariantCulture, $"term:{machines}:{Pick(0, 0, 0.3, 2, 2, 5, 8)}"));
+        }
+    }
+
+    private void Kill(string machine)
+    {
+        End(machine);
+        _ending = string.Concat(_ending.Except(machine));
+        _steps.Add($"kill:{machine}");
+    }
+
+    private void End(string machines)
+    {
+        _running = string.Concat(_running.Except(machines));
+        _ending = string.Concat(_ending.Union(machines));
+    }
+
+    /// <summary>One instance is away for a while. Things happen meanwhile, and in the moment in which it is back but has not caught up.</summary>
+    private void Interrupt()
+    {
+        string away = One(_running + _ending);
+        (string fault, string cure) = Pick(("cut", "heal"), ("cut", "heal"), ("pause", "resume"));
+        _steps.AddRange([$"{fault}:{away}", Wait(3)]);
+        if (Chance(0.3))
+        {
+            StartOne();
+            _steps.AddRange(["ready", Wait(1)]);
+        }
+
+        if (Chance(0.4))
+        {
+            EndOneBut(away);
+            WaitUntilGone();
+        }
+
+        _steps.AddRange([cure, Wait(0.5)]);
+        if (Chance(0.6))
+        {
+            EndOneBut(away);
+        }
+    }
+
+    private void EndOneBut(string machine)
+    {
+        Action<string> end = Chance(0.5) ? Kill : Signal;
+        end(One(string.Concat(_running.Except(machine))));
+    }
+
+    private void LoseMachine()
+    {
+        string machine = One(_running + _ending);
+        Begin($"cut:{machine}", "heal");
+        Kill(machine);
+    }
+
+    private void FailFolder(string how) =>
+        Begin($"{how}:{(Chance(0.6) ? One(_running + _ending) : Site.MachineNames)}{Pick("", ":registry", ":folder")}", "allow");
+
+    private void MoveOutOfStoreAndBack()
+    {
+        string machine = One(Free);
+        _steps.AddRange([$"bare:{machine}", "ready", Wait(2), $"term:{machine}", "gone", "wait:8", "check"]);
+    }
+
+    private void Begin(string fault, string cure)
+    {
+        _steps.Add(fault);
+        _cures.Add(cure);
+    }
+
+    private void Cure()
+    {
+        string cure = Pick([.. _cures]);
+        _cures.RemoveAll(other => other == cure);
+        _steps.Add(cure);
+    }
+
+    /// <summary>Lets time pass. The narrow windows follow events, so half of the waits end at one that the last step may cause.</summary>
+    private void Pass()
+    {
+        string[] last = [.. _steps[^1].Split(':'), ""];
+        if (last[0] is "start" or "term" && Chance(0.55))
+        {
+            string moment = last[0] == "start" ? Pick("join", "join", "link", "serve", "load", "file") : Pick("save", "save", "file", "file", "end");
+            string step = $"after:{(moment is "save" or "file" ? Site.MachineNames : last[1])}:{moment}";
+            _steps.AddRange(Enumerable.Repeat(step, moment == "file" ? _random.Next(1, 10) : 1));
+            AddSometimes(Wait(Pick(0.01, 0.05, 0.2)), 0.4);
+        }
+        else if (last[0] == "start" && Chance(0.5))
+        {
+            _steps.Add("ready");
+            AddSometimes(Wait(2), 0.5);
+        }
+        else if (last[0] == "term" && Chance(0.3))
+        {
+            WaitUntilGone();
+        }
+        else
+        {
+            AddSometimes(Chance(0.06) ? "wait:21" : Wait(Pick(0.05, 0.3, 1.5, 4, 4)), 0.9);
+        }
+    }
+
+    private void WaitUntilGone()
+    {
+        AddSometimes("gone", _steps[^1] == "gone" ? 0 : 1);
+        _ending = "";
+    }
+
+    private string Wait(double most) => string.Create(CultureInfo.InvariantCulture, $"wait:{most * _random.NextDouble():0.###}");
+
+    private void AddSometimes(string step, double chance) => _steps.AddRange(Chance(chance) ? [step] : []);
+
+    private string One(string machines) => machines.Length == 0 ? "" : $"{Pick([.. machines])}";
+
+    private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
+
+    private bool Chance(double chance) => _random.NextDouble() < chance;
+}

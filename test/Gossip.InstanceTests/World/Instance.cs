@@ -1,0 +1,232 @@
+using Gossip.Caching.Distributed;
+using Gossip.Hosting;
+using Gossip.Hosting.Storage;
+using Gossip.Messaging;
+using Gossip.Security;
+using Gossip.Simulation.Network;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.InstanceTests.World;
+
+/// <summary>One process: the framework's host with the shipped services. It can be signalled, paused and killed at any step.</summary>
+internal sealed class Instance
+{
+    private static readonly byte[] Key = new byte[32];
+
+    private readonly Site _site;
+    private readonly InMemoryTransport _transport;
+    private readonly IHost _host;
+    private readonly IClusterAccessor _node;
+    private Messenger? _messenger;
+
+    public Instance(Site site, Machine machine, bool hasStore, Func<Instance, CancellationToken, Task> visit)
+    {
+        _site = site;
+        _transport = site.Network.CreateTransport(machine.EndPoint);
+        Machine = machine;
+        Name = $"{machine.Name}{site.Instances.Count + 1}";
+        Random = new Random(site.Random.Next());
+        Clock = new ProcessClock(site.Clock)
+        {
+            Lateness = () => TimeSpan.FromMilliseconds(site.IsBusy ? Random.Next(40) : 0),
+            Offset = TimeSpan.FromMilliseconds(site.Instances.Count),
+        };
+        Started = site.Clock.Now;
+        Pauses = new Periods(site.Clock);
+        Server = new WebServer(Clock, closing => visit(this, closing));
+        HasStore = hasStore;
+        _host = Build();
+        _node = _host.Services.GetRequiredService<IClusterAccessor>();
+    }
+
+    public string Name { get; }
+
+    public Machine Machine { get; }
+
+    public ProcessClock Clock { get; }
+
+    public Random Random { get; }
+
+    public WebServer Server { get; }
+
+    public bool HasStore { get; }
+
+    public IDistributedCache Cache => _host.Services.GetRequiredService<IDistributedCache>();
+
+    /// <summary>Its copy, which the checker can look into at any time; <see langword="null"/> until the cache has opened it.</summary>
+    public ReplicatedMap<ReadOnlyMemory<byte>>? Copy { get; private set; }
+
+    public int Links => _messenger?.LinkCount ?? 0;
+
+    public bool Serves => Clock.IsRunning && Server.IsOpen && Copy is { IsBehind: false };
+
+    public bool IsReady => Clock.IsRunning && Server.IsOpen && _messenger!.NotReadyReason is null;
+
+    public bool HasEnded => Clock.HasEnded;
+
+    public double Started { get; }
+
+    public double? Signalled { get; private set; }
+
+    public double? Ended { get; private set; }
+
+    public bool WasKilled { get; private set; }
+
+    public Periods Pauses { get; }
+
+    /// <summary>The exception with which the host has ended.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>What <c>app.Run()</c> does. It never ends for a process that is killed.</summary>
+    public async Task RunAsync()
+    {
+        await Clock.WaitAsync(0);
+        try
+        {
+            await _host.RunAsync();
+        }
+        catch (Exception exception)
+        {
+            Failure = HasEnded ? null : exception;
+        }
+
+        Clock.WhenRunning(() => End($"exits {Failure?.Message}"));
+    }
+
+    /// <summary>SIGTERM. Requests go on for so many seconds.</summary>
+    public void Signal(double drain) => Clock.WhenRunning(() =>
+    {
+        if (!Server.HandlesSignals)
+        {
+            Kill();
+        }
+        else if (Signalled is null)
+        {
+            _site.Tell(this, "signal");
+            Signalled = _site.Clock.Now;
+            Server.Drain = drain;
+            _host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        }
+    });
+
+    public void Pause()
+    {
+        _site.Interruptions.Add(_site.Clock.Now);
+        Clock.Pause();
+        Pauses.Set(true);
+        _transport.Stall();
+    }
+
+    public void Resume()
+    {
+        Pauses.Set(false);
+        Clock.Resume();
+        _transport.Resume();
+    }
+
+    public void Kill()
+    {
+        WasKilled = true;
+        End("is killed");
+    }
+
+    /// <summary>Ends the loops of a killed node. The finalizers of their timers would wake them during a later run.</summary>
+    public void Bury()
+    {
+        if (WasKilled && _node.Current is { } cluster)
+        {
+            _ = cluster.ShutdownAsync();
+        }
+    }
+
+    public override string ToString() => Name;
+
+    private void End(string how)
+    {
+        _site.Tell(this, "end");
+        _site.Trace(this, how);
+        Ended = _site.Clock.Now;
+        Pauses.Set(false);
+        Clock.End();
+        _transport.Crash(CrashKind.ProcessLost);
+    }
+
+    private IHost Build()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = "Shop" });
+        IServiceCollection services = builder.Services;
+        services.AddSingleton<ILoggerFactory>(new InstanceLoggers(Log)).AddSingleton<IHostLifetime>(Server).AddSingleton<Disk>(CreateDisk());
+
+        // The host measures this in real time. The steps kill an instance that takes too long, as a platform does.
+        services.Configure<HostOptions>(options => options.ShutdownTimeout = Timeout.InfiniteTimeSpan);
+        services.AddGossip(Configure).ConfigureHosting(options => options.Registry = _site.Layout.HasRegistry ? SimulatedDisk.RegistryFolder : null);
+        services.Configure<MessengerOptions>(options => options.RandomSeed = Random.Next(1 << 30));
+        if (HasStore)
+        {
+            services.AddSingleton(_site.Store.Connect(Clock, Random));
+        }
+
+        services.AddGossipDistributedCache(Configure);
+        services.OpenWithMessenger((_, messenger) =>
+        {
+            _messenger = messenger;
+            Copy = messenger.Map<ReadOnlyMemory<byte>>("IDistributedCache");
+        });
+        services.AddSingleton<IHostedService>(Server);
+        return builder.Build();
+    }
+
+    private void Configure(GossipOptions options)
+    {
+        options.NodeName = Name;
+        options.Transport = _transport;
+        options.TimeProvider = Clock;
+        options.RandomSeed = Random.Next(1 << 30);
+        options.Keyring = new Keyring(Key);
+        options.SeedProvider = _site.Layout.HasRegistry ? null : _site;
+    }
+
+    private void Configure(GossipDistributedCacheOptions options)
+    {
+        options.MaximumMemory = 1 << 20;
+        options.Store = HasStore ? CacheStoreRole.Behind : CacheStoreRole.None;
+        options.ListStore = (_, _) => _site.Store.Keys.ToArray().ToAsyncEnumerable();
+        options.OwnsStore = true;
+        options.Folder = _site.Layout.Saves switch
+        {
+            SavePlace.None => GossipDistributedCacheOptions.NoFolder,
+            SavePlace.Registry => null,
+            _ => SimulatedDisk.SaveFolder,
+        };
+    }
+
+    private SimulatedDisk CreateDisk() => new(Machine, Clock, _site.FindFiber)
+    {
+        Latency = () => TimeSpan.FromMilliseconds(_site.HasSlowDisks ? Random.Next(1, 12) : 1),
+        IsInterrupted = () => _site.WatchesFiles || (_site.HasSlowDisks && (Signalled is not null || !Server.IsOpen)),
+        Changed = (change, name) =>
+        {
+            if (!name.EndsWith(".json", StringComparison.Ordinal))
+            {
+                _site.Trace(this, change == "writes" ? $"writes {Path.GetExtension(name)}" : $"{change} {name[Math.Max(0, name.Length - 40)..]}");
+                _site.Tell(this, $"{change} {name}");
+                _site.Tell(this, "file");
+            }
+        },
+    };
+
+    private void Log(int id, LogLevel level, string text)
+    {
+        if (HasEnded || (_site.Bug == "mute" && level >= LogLevel.Warning))
+        {
+            return;
+        }
+
+        _site.Log.Add(new LogLine(this, _site.Clock.Now, id, level, text));
+        _site.Trace(this, $"{level} {id}: {text}");
+        _site.Tell(this, id switch { 10 => "join", 11 => "leave", 230 => "save", 231 => "load", _ => "log" });
+    }
+}

@@ -1,0 +1,175 @@
+using System.IO.Enumeration;
+using Gossip.Hosting.Storage;
+
+namespace Gossip.InstanceTests.World;
+
+/// <summary>The files that one process sees. They can fail, hang, fill up and show late, and the process can stop between any two calls.</summary>
+internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fiber> findFiber) : Disk
+{
+    public static readonly string RegistryFolder = Path.GetFullPath("/simulated/registry");
+    public static readonly string SaveFolder = Path.GetFullPath("/simulated/folder");
+
+    private static readonly TimeSpan HangInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Returns how long the next call takes.</summary>
+    public Func<TimeSpan> Latency { get; init; } = () => TimeSpan.Zero;
+
+    /// <summary>Tells whether others must get their turn between the calls of one piece of work. That needs a thread, so it is slower.</summary>
+    public Func<bool> IsInterrupted { get; init; } = () => false;
+
+    /// <summary>Called with the kind of a change and the file's name.</summary>
+    public Action<string, string> Changed { get; init; } = (_, _) => { };
+
+    public override async Task<T> RunAsync<T>(Func<T> work, bool isLong = false)
+    {
+        await Task.Delay(Latency() * (isLong ? 20 : 1), clock);
+        if (clock.IsRunning && !IsInterrupted() && machine.Registry.Fault != MountFault.Hanging && machine.Folder.Fault != MountFault.Hanging)
+        {
+            return work();
+        }
+
+        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        clock.WhenRunning(() => findFiber().Begin(() =>
+        {
+            try
+            {
+                T result = work();
+                clock.WhenRunning(() => done.SetResult(result));
+            }
+            catch (Exception exception)
+            {
+                clock.WhenRunning(() => done.SetException(exception));
+            }
+        }));
+        return await done.Task;
+    }
+
+    public override void CreateFolder(string folder, bool isPrivate = false) => Reach(folder);
+
+    public override IEnumerable<ListedFile> List(string folder, string pattern)
+    {
+        Mount mount = Reach(folder);
+        return
+        [
+            .. from file in mount.Files
+               where FileSystemName.MatchesSimpleExpression(pattern, file.Key) && mount.Shows(file.Key)
+               select new ListedFile(Path.Combine(folder, file.Key), file.Value.Content.Length, file.Value.Written),
+        ];
+    }
+
+    public override bool Exists(string path) => Reach(path).Shows(Path.GetFileName(path)) || path == RegistryFolder || path == SaveFolder;
+
+    public override Stream Open(string path, FileUse use)
+    {
+        Mount mount = Reach(path);
+        string name = Path.GetFileName(path);
+        if (use is FileUse.Read or FileUse.ReadUnlocked or FileUse.Change)
+        {
+            return mount.Shows(name) ? new OpenFile(this, path, mount.Files[name]) : throw new FileNotFoundException(null, path);
+        }
+
+        if (!mount.Files.TryGetValue(name, out StoredFile? file))
+        {
+            file = new StoredFile { Written = clock.GetUtcNow().UtcDateTime };
+        }
+
+        mount.Add(name, file);
+        if (use != FileUse.ChangeOrCreate)
+        {
+            file.Content.SetLength(0);
+            Tell("creates", name);
+        }
+
+        return new OpenFile(this, path, file);
+    }
+
+    public override DateTime GetWriteTime(Stream file) => ((OpenFile)file).Stored.Written;
+
+    public override void Flush(Stream file) => file.Flush();
+
+    public override void Move(string path, string newPath)
+    {
+        Mount mount = Reach(path);
+        mount.Add(Path.GetFileName(newPath), mount.Files.Remove(Path.GetFileName(path), out StoredFile? file)
+            ? file
+            : throw new FileNotFoundException(null, path));
+        Tell("places", Path.GetFileName(newPath));
+    }
+
+    public override void Delete(string path)
+    {
+        Mount mount = Reach(path);
+        if (mount.Shows(Path.GetFileName(path)))
+        {
+            mount.Files.Remove(Path.GetFileName(path));
+            Tell("deletes", Path.GetFileName(path));
+        }
+    }
+
+    public override long? GetFreeSpace(string folder) => Reach(folder).Fault == MountFault.Full ? 0 : 1L << 30;
+
+    private Mount Reach(string path)
+    {
+        Mount mount = path.StartsWith(RegistryFolder, StringComparison.Ordinal) ? machine.Registry : machine.Folder;
+        while (Fiber.Current is { } fiber && mount.Fault == MountFault.Hanging)
+        {
+            fiber.Wait(clock, HangInterval);
+        }
+
+        return clock.HasEnded ? throw new IOException("The process has ended.")
+            : mount.Fault == MountFault.Denied ? throw new UnauthorizedAccessException($"Access to the path '{path}' is denied.")
+            : mount;
+    }
+
+    private void Tell(string change, string name)
+    {
+        Changed(change, name);
+        Fiber.Current?.Wait(clock, Latency());
+    }
+
+    private sealed class OpenFile(SimulatedDisk disk, string path, StoredFile stored) : Stream
+    {
+        public StoredFile Stored => stored;
+
+        public override bool CanRead => true;
+
+        public override bool CanSeek => false;
+
+        public override bool CanWrite => true;
+
+        public override long Length => stored.Content.Length;
+
+        public override long Position { get; set; }
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            disk.Reach(path);
+            stored.Content.Position = Position;
+            int read = stored.Content.Read(buffer, offset, count);
+            Position += read;
+            return read;
+        }
+
+        public override void Write(byte[] buffer, int offset, int count)
+        {
+            if (disk.Reach(path).Fault == MountFault.Full && Position + count > Length)
+            {
+                throw new IOException("No space left on device");
+            }
+
+            stored.Content.Position = Position;
+            stored.Content.Write(buffer, offset, count);
+            stored.Written = disk.Now;
+            Position += count;
+            disk.Tell("writes", Path.GetFileName(path));
+        }
+
+        public override void SetLength(long value) => stored.Content.SetLength(value);
+
+        public override void Flush() => disk.Reach(path);
+
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+    }
+
+    private DateTime Now => clock.GetUtcNow().UtcDateTime;
+}

@@ -1,0 +1,114 @@
+using System.Globalization;
+using Gossip.Simulation.Network;
+
+namespace Gossip.InstanceTests.World;
+
+/// <summary>The machines of one run, with their network, their folders and the store. It remembers all that has happened to them.</summary>
+internal sealed class Site : ISeedProvider, IDisposable
+{
+    public const string MachineNames = "abcde";
+
+    private readonly List<Fiber> _fibers = [];
+    private readonly TextWriter? _trace;
+    private int _cuts;
+
+    public Site(Layout layout, int seed, VirtualClock clock, TextWriter? trace)
+    {
+        Layout = layout;
+        Clock = clock;
+        Random = new Random(seed);
+        Network = new InMemoryNetwork(seed, clock) { Conditions = LinkConditions.Default };
+        Store = new SimulatedStore(clock);
+        _trace = trace;
+
+        Dictionary<string, StoredFile> registryFiles = [], sharedFiles = [];
+        foreach (char name in MachineNames)
+        {
+            var registry = new Mount(registryFiles, clock);
+            Mount folder = layout.Saves == SavePlace.Registry ? registry : new Mount(layout.Saves == SavePlace.OwnFolder ? [] : sharedFiles, clock);
+            Machines.Add(new Machine(name, Network.CreateTransport(), registry, folder));
+        }
+    }
+
+    /// <summary>Raised with an instance and the name of something that it has just done.</summary>
+    public event Action<Instance, string>? Happened;
+
+    public Layout Layout { get; }
+
+    public VirtualClock Clock { get; }
+
+    public Random Random { get; }
+
+    public InMemoryNetwork Network { get; }
+
+    public SimulatedStore Store { get; }
+
+    public List<Machine> Machines { get; } = [];
+
+    /// <summary>All that have been started, in that order.</summary>
+    public List<Instance> Instances { get; } = [];
+
+    public IEnumerable<Instance> Running => Instances.Where(instance => !instance.HasEnded);
+
+    public List<LogLine> Log { get; } = [];
+
+    /// <summary>When each cut and each pause began.</summary>
+    public List<double> Interruptions { get; } = [];
+
+    public bool HasStore { get; set; }
+
+    public bool IsBusy { get; set; }
+
+    public bool HasSlowDisks { get; set; }
+
+    /// <summary>Whether a step waits for a change of a file.</summary>
+    public bool WatchesFiles { get; set; }
+
+    /// <summary>A bug that tests plant, to show that a check can fail.</summary>
+    public string? Bug { get; set; }
+
+    /// <summary>Lets each machine refuse connections until it has an instance.</summary>
+    public async Task SwitchOnAsync()
+    {
+        foreach (Machine machine in Machines)
+        {
+            await machine.Place.StartAsync(CancellationToken.None);
+            machine.Place.Crash(CrashKind.ProcessLost);
+        }
+    }
+
+    /// <summary>A name that lists all instances, ready or not.</summary>
+    public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
+        new([.. Running.Select(instance => instance.Machine.EndPoint.ToString())]);
+
+    /// <summary>Cuts some machines off from all others.</summary>
+    public void Cut(Machine[] side)
+    {
+        Interruptions.Add(Clock.Now);
+        int bit = 1 << (_cuts++ % 30);
+        Array.ForEach(side, machine => machine.Side |= bit);
+        Network.Divide(side.Select(machine => machine.Place));
+    }
+
+    public void Heal()
+    {
+        Machines.ForEach(machine => machine.Side = 0);
+        Network.Heal();
+    }
+
+    public Fiber FindFiber()
+    {
+        if (_fibers.Find(fiber => fiber.IsFree) is not { } free)
+        {
+            _fibers.Add(free = new Fiber());
+        }
+
+        return free;
+    }
+
+    public void Tell(Instance instance, string moment) => Happened?.Invoke(instance, moment);
+
+    public void Trace(object? who, string text) => _trace?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{Clock.Now,8:0.000} {who,-3} {text}"));
+
+    public void Dispose() => _fibers.ForEach(fiber => fiber.Dispose());
+}
