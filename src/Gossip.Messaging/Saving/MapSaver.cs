@@ -341,7 +341,7 @@ internal sealed class MapSaver
             _files.Spoil();
         }
 
-        if (!_replica.Saving(state => state.Others.Exists(other => other.HasSaved)))
+        if (_replica.Count > 0 && !_replica.Saving(state => state.Others.Exists(other => other.HasSaved)))
         {
             _log.Try(() => _folder.WriteNote(SaveNotes.Failed(reason)));
         }
@@ -377,7 +377,7 @@ internal sealed class MapSaver
         _due.Set();
         _log.Try(() =>
         {
-            if (_folder.GroupOf(_folder.Snapshot).Contains(_attempt.Id))
+            if (_replica.Count > 0 && _folder.GroupOf(_folder.Snapshot).Contains(_attempt.Id))
             {
                 _folder.WriteNote(SaveNotes.Left);
             }

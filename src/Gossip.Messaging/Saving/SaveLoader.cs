@@ -279,6 +279,12 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
             SetAside(unread, _failure!);
         }
 
+        // A map whose entries have another source is usually empty. Only a note says that it was not.
+        if (!replica.Options.AffectsReadiness && folder.ReadNote() is null)
+        {
+            return;
+        }
+
         if (!_isExplained && replica.Hash == 0 && (_isOutdated ? Outdated : folder.ReadNote()) is var note && (note is not null || _wasWithdrawn))
         {
             (_isExplained, _isOutdated) = (true, false);

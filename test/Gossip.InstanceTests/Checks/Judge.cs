@@ -73,9 +73,9 @@ internal sealed class Judge(Site site, Observer observer)
 
         List<Instance> successors = site.Instances.FindAll(other => other.Started > last.Started && observer.Of(other).LastInCharge is null
             && observer.Of(other).Takeovers.Exists(time => time > stop));
-        if (successors.Exists(successor => successor.WasKilled && !HasSaved(successor, stop)))
+        if (successors.Where(other => !HasSaved(other, stop)).Select(FindObstacle).FirstOrDefault(reason => reason is not null) is { } reason)
         {
-            return Excuse.CrashOfAll;
+            return reason == Excuse.KilledWhileSaving ? Excuse.CrashOfAll : reason;
         }
 
         if (site.Log.FindLast(line => line.Id == 230 && line.Time >= stop && write.Holders.Contains(line.Instance)) is { } save)
