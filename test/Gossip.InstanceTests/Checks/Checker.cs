@@ -124,14 +124,18 @@ internal sealed class Checker
         }
     }
 
+    /// <summary>An instance without the store leaves a note in its own folder, and cannot know that the entries have moved back.</summary>
+    private bool HadNoStore(Machine machine) =>
+        _site.Layout.Saves == SavePlace.OwnFolder && _site.Instances.Exists(other => other.Machine == machine && !other.HasStore);
+
     private void CheckStatement(LogLine line)
     {
         bool statesLoss = line.Text.Contains("were lost", StringComparison.Ordinal);
-        if (statesLoss && _site.HasStore)
+        if (statesLoss && _site.HasStore && !HadNoStore(line.Instance.Machine))
         {
             Fail(Rule.LossIsLogged, $"{line.Instance} states a loss, although the store has the entries: {line.Text}");
         }
-        else if (statesLoss && Order.Latest is { } order && order.Returned < line.Instance.Started)
+        else if (statesLoss && !_site.HasStore && Order.Latest is { } order && order.Returned < line.Instance.Started)
         {
             bool isCertain = !line.Text.Contains("unless", StringComparison.Ordinal);
             if (_site.Running.FirstOrDefault(other => (isCertain || (other == line.Instance && other.Copy!.StartedEmpty != true))
