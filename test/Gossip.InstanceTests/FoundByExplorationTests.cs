@@ -11,7 +11,8 @@ internal sealed class FoundByExplorationTests
 
     [Test]
     public Task A_newcomer_that_is_stopped_gets_no_vote_by_itself() => PassesAsync(
-        "own 1673 start:c start:a wait:1.2 start:b wait:2.114 kill:b heal wait:0.511 cut:c wait:1.454 start:b after:b:join term:b:8 term:ca:0.3");
+        "own 1673 start:c start:a wait:1.2 start:b wait:2.114 kill:b heal wait:0.511 cut:c wait:1.454 "
+        + "start:b after:b:join term:b:8 term:ca:0.3");
 
     [Test]
     public Task A_start_that_has_waited_for_the_registry_logs_a_loss() => PassesAsync("none 209 start:d wait:1.697 kill:d start:c");
@@ -39,7 +40,8 @@ internal sealed class FoundByExplorationTests
 
     [Test]
     public Task A_newcomer_that_has_outdated_a_save_writes_its_own() => PassesAsync(
-        "folder 635 slow latency:10 start:a ready wait:1 term:a:0.3 after:a:save start:b after:b:join after:a:end after:b:file term:b:2 gone");
+        "folder 635 slow latency:10 start:a ready wait:1 term:a:0.3 after:a:save start:b "
+        + "after:b:join after:a:end after:b:file term:b:2 gone");
 
     [Test]
     public Task A_write_after_a_move_waits_until_all_read_from_the_new_place([Values(26, 56, 60)] int seed) =>

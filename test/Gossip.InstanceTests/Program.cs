@@ -57,14 +57,16 @@ internal static class Program
             steps += script.Steps.Count;
             if (runs[^1].Violation is { } violation)
             {
-                Console.WriteLine($"Seed {seed}: {(failures++ < mostShrunk ? Describe(Run.Shrink(script, violation.Rule)) : $"{violation}\n    {script}")}");
+                string text = failures++ < mostShrunk ? Describe(Run.Shrink(script, violation.Rule)) : $"{violation}\n    {script}";
+                Console.WriteLine($"Seed {seed}: {text}");
             }
         }
 
         double seconds = watch.Elapsed.TotalSeconds;
         Console.WriteLine(
-            $"{count - failures} of {count} seeds passed in {seconds:0} s: {steps / seconds:0} steps, {runs.Sum(run => run.Events) / seconds:0} events "
-            + $"and {runs.Sum(run => run.Seconds) / seconds:0} virtual seconds a second. {runs.Count(run => run.Excuses.Count > 0)} needed an exception:");
+            $"{count - failures} of {count} seeds passed in {seconds:0} s: {steps / seconds:0} steps, "
+            + $"{runs.Sum(run => run.Events) / seconds:0} events and {runs.Sum(run => run.Seconds) / seconds:0} virtual seconds a second. "
+            + $"{runs.Count(run => run.Excuses.Count > 0)} needed an exception:");
         foreach (Excuse excuse in Enum.GetValues<Excuse>())
         {
             Console.WriteLine($"{runs.Count(run => run.Excuses.Contains(excuse)),8} {excuse}");

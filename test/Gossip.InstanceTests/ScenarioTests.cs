@@ -2,7 +2,9 @@ using static Gossip.InstanceTests.ExplorerProcess;
 
 namespace Gossip.InstanceTests;
 
-/// <summary>Sequences that must keep the four rules. A result names each exception that the checker has needed, so "passed" alone is the best.</summary>
+/// <summary>
+/// Sequences that must keep the four rules. A result names each exception that the checker has needed, so "passed" alone is the best.
+/// </summary>
 internal sealed class ScenarioTests
 {
     private const string One = "start:a ready wait:1.2", Two = "start:a ready start:b ready wait:1.2";
@@ -20,7 +22,8 @@ internal sealed class ScenarioTests
         PassesAsync($"registry 1 {Two} cut:b kill:b wait:3 term:a gone heal start:ab ready");
 
     [Test]
-    public Task A_stop_keeps_the_sessions_after_a_stand_in_came_and_went([Values("registry", "folder", "own")] string layout) => PassesAsync(
+    public Task A_stop_keeps_the_sessions_after_a_stand_in_came_and_went([Values("registry", "folder", "own")] string layout) =>
+        PassesAsync(
         $"{layout} 1 {One} pause:a start:b ready wait:2 term:b gone resume ready wait:6 check term:a gone start:a ready", "LoneStart");
 
     [Test]

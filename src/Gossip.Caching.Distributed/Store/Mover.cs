@@ -114,8 +114,10 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         bool needsMemory = roster.Has(InstanceKind.MemoryOnly);
         return !entries.IsSure || !roster.IsCurrent || roster.Has(InstanceKind.Unknown) ? Task.CompletedTask : entries.Stage switch
         {
-            Stage.Undecided when (!needsMemory || _hasUsedStore) && carrier.IsMemoryBehind => Task.CompletedTask, // a save may be about to load
-            Stage.Undecided when needsMemory && (!(_awaitsStore || _hasUsedStore) || !carrier.IsMemoryEmpty) => SetAsync(Stage.Memory, stopping),
+            Stage.Undecided when (!needsMemory || _hasUsedStore) && carrier.IsMemoryBehind =>
+                Task.CompletedTask, // a save may be about to load
+            Stage.Undecided when needsMemory && (!(_awaitsStore || _hasUsedStore) || !carrier.IsMemoryEmpty) =>
+                SetAsync(Stage.Memory, stopping),
             Stage.Undecided when !carrier.IsMemoryEmpty => DecideOnSaveAsync(stopping),
             Stage.Undecided => DecideByStoreAsync(stopping),
             _ when !IsMover => Task.CompletedTask,

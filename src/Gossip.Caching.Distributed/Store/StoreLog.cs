@@ -56,7 +56,8 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         12,
         LogLevel.Error,
         "The entries of the distributed cache, such as sessions, were lost, unless an instance has them that is paused, is cut off, or has "
-        + "another folder: no folder of this instance has them. Set Gossip:DistributedCache:Folder to a lasting folder, or put a store behind the cache. If you had set it, check that it is the same folder, and mounted.")]
+        + "another folder: no folder of this instance has them. Set Gossip:DistributedCache:Folder to a lasting folder, "
+        + "or put a store behind the cache. If you had set it, check that it is the same folder, and mounted.")]
     public partial void Lost();
 
     [LoggerMessage(13, LogLevel.Warning, "A loss of the distributed cache's entries may not be reported at the next start, because {Registry} has failed. {Reason}")]

@@ -23,7 +23,9 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     /// <summary>Whether new links can begin.</summary>
     public bool IsOpen => !_isClosing;
 
-    /// <summary>Tells whether the messenger still starts, or has a copy that it has never served. That can outlast the beginning of its stop.</summary>
+    /// <summary>
+    /// Tells whether the messenger still starts, or has a copy that it has never served. That can outlast the beginning of its stop.
+    /// </summary>
     public required Func<bool> IsStarting { get; init; }
 
     /// <summary>Called when the cluster has ended.</summary>
@@ -40,8 +42,11 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     }
 
     /// <summary>Returns the members that should be linked by now, and may have a messenger.</summary>
-    public string[] FindUnsettled() => [.. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Select(member => member.Name).Union(FindNeededGuests())
-        .Union(FindLeftDuringStart().Select(member => member.Name))];
+    public string[] FindUnsettled() =>
+    [
+        .. FindOthers(neighbour => !neighbour?.IsSettled ?? IsOpen).Concat(FindLeftDuringStart()).Select(member => member.Name)
+            .Union(FindNeededGuests()),
+    ];
 
     /// <summary>
     /// Returns the members that may have what a new instance needs, and have not told it. A member that has failed since counts too, unless another of
@@ -53,7 +58,8 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
             Find(name) is not { Link.MayStaySilent: true } silent || context.Time.GetElapsedTime(silent.Since) < context.Options.StartTimeout)];
         lock (_gate)
         {
-            return _unmet.Count == 0 || peers.Connections.Any(connection => connection.Peer is { IsOfApplication: true, Contact.IsNew: false })
+            return _unmet.Count == 0
+                || peers.Connections.Any(connection => connection.Peer is { IsOfApplication: true, Contact.IsNew: false })
                 ? unsettled
                 : [.. unsettled.Union(_unmet.Keys)];
         }

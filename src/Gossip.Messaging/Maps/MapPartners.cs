@@ -37,7 +37,9 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
 
     public void CloseGap() => _settledGap = Verdict.Gap;
 
-    /// <summary>Says that this copy is served although it may lack writes. If the application has another source for the entries, that has them.</summary>
+    /// <summary>
+    /// Says that this copy is served although it may lack writes. If the application has another source for the entries, that has them.
+    /// </summary>
     public void ReportGap()
     {
         if (HasGap && map.Options.AffectsReadiness)

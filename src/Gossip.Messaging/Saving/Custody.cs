@@ -5,8 +5,8 @@ namespace Gossip.Messaging.Saving;
 /// <see cref="SaveLoader"/> looks, and reports the result.
 /// </summary>
 /// <remarks>
-/// To take over is to delete the save in this folder, and to outdate those in others. Only the entries in memory are current then. So an instance that is
-/// stopping takes over only if no save has its entries.
+/// To take over is to delete the save in this folder, and to outdate those in others. Only the entries in memory are current then. So an
+/// instance that is stopping takes over only if no save has its entries.
 /// </remarks>
 internal sealed class Custody
 {
@@ -72,6 +72,8 @@ internal enum CustodyState
     /// <summary>It was told to stop before it first served. It never serves, and leaves the folder as it is.</summary>
     Aside,
 
-    /// <summary>It is stopping, and has found a whole save of others. It answers reads, and refuses writes, which that save would lack.</summary>
+    /// <summary>
+    /// It is stopping, and has found a whole save of others. It answers reads, and refuses writes, which that save would lack.
+    /// </summary>
     Sparing,
 }

@@ -98,7 +98,8 @@ internal sealed class EpochRecorder(MapReplica replica, RegistryStorage registry
         });
         if (isPassed)
         {
-            log.Silence.MayLackWrites($"the map '{replica.Name}'", "Another instance has started while the registry did not list this one.");
+            log.Silence.MayLackWrites(
+                $"the map '{replica.Name}'", "Another instance has started while the registry did not list this one.");
         }
 
         return due;

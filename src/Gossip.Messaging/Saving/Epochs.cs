@@ -9,7 +9,9 @@ namespace Gossip.Messaging.Saving;
 /// <param name="self">The instance of this messenger.</param>
 internal sealed class Epochs(List<SavePartner> others, ulong self)
 {
-    /// <summary>The least that a start adds. It passes the epochs that a killed instance has given to its save, and not yet to the registry.</summary>
+    /// <summary>
+    /// The least that a start adds. It passes the epochs that a killed instance has given to its save, and not yet to the registry.
+    /// </summary>
     private const long LeastStride = 1 << 20;
 
     /// <summary>The oldest epoch of instances that serve without having read the registry. Any real one is lower, and replaces it.</summary>
@@ -18,7 +20,9 @@ internal sealed class Epochs(List<SavePartner> others, ulong self)
     /// <summary>The registry's epoch when this instance first read it.</summary>
     private long? _found;
 
-    /// <summary>Whether others may have started and ended while the registry did not list this instance, so that its saves would be outdated.</summary>
+    /// <summary>
+    /// Whether others may have started and ended while the registry did not list this instance, so that its saves would be outdated.
+    /// </summary>
     public bool MayBePassed { get; private set; }
 
     /// <summary>Whether there is a registry, and the save is not in it.</summary>

@@ -6,8 +6,8 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Saving;
 
 /// <summary>
-/// The writes that wait for a save. A write returns only when every save that could be loaded has it. If one cannot get it, the write fails, and the save
-/// stays. Guarded by <see cref="MapReplica"/>.
+/// The writes that wait for a save. A write returns only when every save that could be loaded has it. If one cannot get it, the write
+/// fails, and the save stays. Guarded by <see cref="MapReplica"/>.
 /// </summary>
 internal sealed class KeptWrites(MapState map, SaveRule rule, SavePartners others, Epochs epochs)
 {
@@ -82,7 +82,8 @@ internal sealed class KeptWrites(MapState map, SaveRule rule, SavePartners other
     /// <param name="mayKeep">Whether this instance knows all saves. Otherwise it has to look into its folder first.</param>
     public void Pump(bool mayKeep)
     {
-        while (_writes.TryPeek(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write) && write.Confirmed.IsCompleted)
+        while (_writes.TryPeek(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write)
+            && write.Confirmed.IsCompleted)
         {
             if (!write.Confirmed.IsCompletedSuccessfully || (mayKeep && AreKept(write.Offer)))
             {
@@ -130,7 +131,8 @@ internal sealed class KeptWrites(MapState map, SaveRule rule, SavePartners other
 
         if (ended is { HasLeftSave: true } && !CanPass(ended))
         {
-            return $"All instances are stopping, and one that saves to another folder {(ended.Peer.End == PeerEnd.Crashed ? "was killed" : "has ended")}. "
+            string end = ended.Peer.End == PeerEnd.Crashed ? "was killed" : "has ended";
+            return $"All instances are stopping, and one that saves to another folder {end}. "
                 + "One folder for all, or Gossip:Registry, prevents this.";
         }
 

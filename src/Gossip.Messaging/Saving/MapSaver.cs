@@ -6,7 +6,9 @@ using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Saving;
 
-/// <summary>Saves a map with confirmed writes when all instances stop. It takes the steps that the <see cref="SaveRule"/> asks for.</summary>
+/// <summary>
+/// Saves a map with confirmed writes when all instances stop. It takes the steps that the <see cref="SaveRule"/> asks for.
+/// </summary>
 [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a folder, saving stays on.")]
 internal sealed class MapSaver
 {

@@ -3,8 +3,8 @@ using Gossip.Messaging.Maps;
 namespace Gossip.Messaging.Saving;
 
 /// <summary>
-/// Watches the files of a save that is under way: whether its own are still there, and where the journals of the others are. A network share may show a
-/// new file late, so a file counts as deleted only if it has been seen before. Calls block, and come one at a time.
+/// Watches the files of a save that is under way: whether its own are still there, and where the journals of the others are. A network
+/// share may show a new file late, so a file counts as deleted only if it has been seen before. Calls block, and come one at a time.
 /// </summary>
 internal sealed class SaveFiles(MapReplica replica, SaveFolder folder)
 {

@@ -288,7 +288,8 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
         if (!_isExplained && replica.Hash == 0 && (_isOutdated ? Outdated : folder.ReadNote()) is var note && (note is not null || _wasWithdrawn))
         {
             (_isExplained, _isOutdated) = (true, false);
-            log.Lost(replica.Name, folder.Directory, $"{(note is "" ? SaveNotes.Crashed : note)}{(_wasWithdrawn ? " The file that is there lacks a journal, so it may lack writes." : "")}".Trim());
+            string withdrawn = _wasWithdrawn ? " The file that is there lacks a journal, so it may lack writes." : "";
+            log.Lost(replica.Name, folder.Directory, $"{(note is "" ? SaveNotes.Crashed : note)}{withdrawn}".Trim());
         }
     }
 }

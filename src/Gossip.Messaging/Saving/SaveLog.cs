@@ -56,8 +56,8 @@ internal sealed partial class SaveLog(ILogger logger, MapReplica replica)
     [LoggerMessage(
         232,
         LogLevel.Error,
-        "Map '{Map}' starts empty. Its entries, such as sessions, were lost, unless a store has them, or an instance that is paused, is cut off, "
-        + "or has another folder than {Folder}. If none has, this is why: {Reason}")]
+        "Map '{Map}' starts empty. Its entries, such as sessions, were lost, unless a store has them, or an instance that is paused, "
+        + "is cut off, or has another folder than {Folder}. If none has, this is why: {Reason}")]
     public partial void Lost(string map, string folder, string reason);
 
     [LoggerMessage(233, LogLevel.Warning, "Map '{Map}' is not saved by this instance, which may lack writes. Unless another instance has the entries, they are lost. {Reason}")]

@@ -71,7 +71,9 @@ internal sealed class SavePartner(Peer peer)
         IsClosed |= status.Stage == SaveStage.Closed;
     }
 
-    /// <summary>This instance has looked for a journal. A network share may show a new file late, so only one that was seen can be gone.</summary>
+    /// <summary>
+    /// This instance has looked for a journal. A network share may show a new file late, so only one that was seen can be gone.
+    /// </summary>
     /// <param name="journal">The journal.</param>
     /// <param name="isSeen">Whether the folder shows it.</param>
     /// <param name="isNamed">Whether the snapshot in the folder names it.</param>

@@ -3,12 +3,16 @@ using Gossip.Messaging.Silence;
 
 namespace Gossip.Messaging.Saving;
 
-/// <summary>The other instances that have a map, and what follows for saving from what they say. Guarded by <see cref="Maps.MapReplica"/>.</summary>
+/// <summary>
+/// The other instances that have a map, and what follows for saving from what they say. Guarded by <see cref="Maps.MapReplica"/>.
+/// </summary>
 internal sealed class SavePartners
 {
     public List<SavePartner> All { get; } = [];
 
-    /// <summary>Whether one serves, and is not stopping. One that does not save says nothing, and counts until it accepts no more writes.</summary>
+    /// <summary>
+    /// Whether one serves, and is not stopping. One that does not save says nothing, and counts until it accepts no more writes.
+    /// </summary>
     public bool HaveSuccessor => All.Exists(other => other is { MayWrite: true, Said.Stage: SaveStage.Unknown or SaveStage.Running });
 
     /// <summary>Whether one has looked into the folder, and serves.</summary>
@@ -46,9 +50,13 @@ internal sealed class SavePartners
         }
     }
 
-    /// <summary>Returns whether a journal is confirmed by the rule for writes. A lease alone would not do: its giver may be cut off, and go on.</summary>
+    /// <summary>
+    /// Returns whether a journal is confirmed by the rule for writes. A lease alone would not do: its giver may be cut off, and go on.
+    /// </summary>
     public bool Heed(ulong journal, Verdict verdict) => verdict.Confirms(Array.ConvertAll(verdict.Seats, seat =>
-        All.Find(other => other.Peer == seat.Peer)?.Said is { Stage: not SaveStage.Unknown } said ? said.Heeded == journal : seat.IsAwaited));
+        All.Find(other => other.Peer == seat.Peer)?.Said is { Stage: not SaveStage.Unknown } said
+            ? said.Heeded == journal
+            : seat.IsAwaited));
 
     /// <summary>Returns whether an instance writes the snapshot: it has the lowest id in its folder, and no other has begun.</summary>
     /// <param name="self">The instance.</param>

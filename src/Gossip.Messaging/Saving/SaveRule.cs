@@ -1,11 +1,13 @@
 namespace Gossip.Messaging.Saving;
 
 /// <summary>
-/// Decides what one instance does to save a map. It has no clock, lock or I/O: <see cref="MapSaver"/> takes each step, and reports the result.
+/// Decides what one instance does to save a map. It has no clock, lock or I/O: <see cref="MapSaver"/> takes each step, and reports the
+/// result.
 /// </summary>
 /// <remarks>
-/// When no instance goes on serving, each opens a journal. Once the others heed it, one instance for each folder writes the snapshot. From then on the
-/// save is whole, in whatever order they are killed. It is given up only for a successor that serves, or for another save that is complete.
+/// When no instance goes on serving, each opens a journal. Once the others heed it, one instance for each folder writes the snapshot. From
+/// then on the save is whole, in whatever order they are killed. It is given up only for a successor that serves, or for another save that
+/// is complete.
 /// </remarks>
 internal sealed class SaveRule
 {
@@ -139,7 +141,9 @@ internal enum SaveFacts
     /// <summary>The rule for silence lets this instance serve, and it has looked into the folder.</summary>
     MayServe = 1,
 
-    /// <summary>This instance is not stopping, or another is not that serves. One that has yet to look into its folder does not count.</summary>
+    /// <summary>
+    /// This instance is not stopping, or another is not that serves. One that has yet to look into its folder does not count.
+    /// </summary>
     HasSuccessor = 1 << 1,
 
     /// <summary>It leaves the save to others: see <see cref="CustodyState.Aside"/> and <see cref="CustodyState.Sparing"/>.</summary>

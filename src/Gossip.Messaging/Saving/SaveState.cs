@@ -6,8 +6,9 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Saving;
 
 /// <summary>
-/// Connects a map to the rules for saving it: <see cref="SaveRule"/>, <see cref="Saving.Custody"/> and <see cref="KeptWrites"/>. It gives them their facts,
-/// and tells the other instances. It has no I/O, which <see cref="MapSaver"/> and <see cref="SaveLoader"/> do. Guarded by <see cref="MapReplica"/>.
+/// Connects a map to the rules for saving it: <see cref="SaveRule"/>, <see cref="Saving.Custody"/> and <see cref="KeptWrites"/>. It gives
+/// them their facts, and tells the other instances. It has no I/O, which <see cref="MapSaver"/> and <see cref="SaveLoader"/> do. Guarded by
+/// <see cref="MapReplica"/>.
 /// </summary>
 internal sealed class SaveState
 {
@@ -15,7 +16,8 @@ internal sealed class SaveState
     private const long Notice = 2 * Contact.Lease;
 
     private const string SparesSave = "This instance is stopping, and the others have saved without it.";
-    private const string MissesSave = "This instance is stopping, and another that it has lost touch with may have saved to another folder.";
+    private const string MissesSave =
+        "This instance is stopping, and another that it has lost touch with may have saved to another folder.";
 
     private readonly MapState _map;
     private readonly MapLinks _links;
@@ -84,7 +86,9 @@ internal sealed class SaveState
     /// <summary>Whether the rule for silence lets this instance serve.</summary>
     public bool IsSure => _map.Clock.Age < _partners.SureUntil;
 
-    /// <summary>Whether it is time to look into the folder. A running instance also looks now and then, for a save that turns up late.</summary>
+    /// <summary>
+    /// Whether it is time to look into the folder. A running instance also looks now and then, for a save that turns up late.
+    /// </summary>
     public bool ShouldLook => IsSure && Custody != CustodyState.Aside && (MustLook || _uncleared is not null || Stage == SaveStage.Running);
 
     /// <summary>Whether only the folder holds up the map, and has done so for a while. Can be read from any thread.</summary>
@@ -96,7 +100,10 @@ internal sealed class SaveState
     /// <inheritdoc cref="SavePartners.HaveWitness"/>
     public bool HasWitness => _others.HaveWitness;
 
-    /// <summary>The epoch that the registry lacks. While all are stopping, this instance's save must have it first, or a kill would leave no current one.</summary>
+    /// <summary>
+    /// The epoch that the registry lacks. While all are stopping, this instance's save must have it first, or a kill would leave no current
+    /// one.
+    /// </summary>
     public long? EpochToRecord => Epochs.Own is var own && own.Recorded < own.Current && IsSure
         && (Custody == CustodyState.TakingOver || HasSuccessor || (_rule.IsSaved && Epochs.Written >= own.Current))
         ? own.Current
@@ -174,7 +181,8 @@ internal sealed class SaveState
             | SaveFacts.SparesSave.If(Custody is CustodyState.Aside or CustodyState.Sparing)
             | SaveFacts.StaysEmpty.If(_map.Contents.Shared.Hash == 0 && !Others.Exists(other => other.MayWrite))
             | SaveFacts.IsHeeded.If(Journal != 0 && _others.Heed(Journal, _verdict))
-            | SaveFacts.HasTurn.If(_others.GiveTurn(_map.Self, isPatient) && !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown }))
+            | SaveFacts.HasTurn.If(_others.GiveTurn(_map.Self, isPatient)
+                && !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown }))
             | SaveFacts.OtherHasSaved.If(Others.Exists(HasCurrentSave))
             | SaveFacts.OtherHasSavedHere.If(Others.Exists(other => HasCurrentSave(other) && other.Place == JournalPlace.Here))
             | SaveFacts.WriterIsSavingElsewhere.If(isPatient && writersElsewhere.Exists(other => !other.HasSaved))
@@ -246,7 +254,9 @@ internal sealed class SaveState
 
     public void NameFolder(ulong id) => Folder = id;
 
-    /// <summary>Returns whether another's journal is deleted. While all are stopping, that waits until this instance's own save has replaced it.</summary>
+    /// <summary>
+    /// Returns whether another's journal is deleted. While all are stopping, that waits until this instance's own save has replaced it.
+    /// </summary>
     public bool IsInTheWay(SavePartner other) => MayServe && other.Place == JournalPlace.Here
         && (Stage == SaveStage.Running || (_rule.IsSaved && !other.Serves && _writes.AreWaiting && !Group.Contains(other.Said.Journal)));
 
@@ -345,7 +355,9 @@ internal sealed class SaveState
 
     private bool HasCurrentSave(SavePartner other) => other.HasSaved && other.Said.Epoch.Current >= Epochs.Own.Current;
 
-    /// <summary>Returns whether another instance may have saved while this one was in doubt. One that was excused could not go on without this one.</summary>
+    /// <summary>
+    /// Returns whether another instance may have saved while this one was in doubt. One that was excused could not go on without this one.
+    /// </summary>
     private bool IsMissed(SavePartner other) => !other.Serves && !other.IsExcused && other.LastServed >= _doubtBegan - Notice;
 
     private void Follow(Verdict verdict)
@@ -377,7 +389,8 @@ internal sealed class SaveState
             ulong heeded = other.EarlierWrites is { IsCompleted: false } ? 0 : other.Said.Journal;
             bool asks = other.Place != JournalPlace.None && !other.IsInGroupOf(_rule) && link.Dialogue.HasCompared;
             long asked = asks ? Math.Min(link.Sent, _writes.Latest) : 0;
-            var status = new SaveStatus(stage, Journal, Group, _rule.IsSaved, heeded, asked, other.Kept) { Epoch = Epochs.Own, Folder = Folder };
+            var status =
+                new SaveStatus(stage, Journal, Group, _rule.IsSaved, heeded, asked, other.Kept) { Epoch = Epochs.Own, Folder = Folder };
             if (other.Told != (link.Connection, status) && link.Connection.Abilities.HasFlag(Abilities.Saving))
             {
                 other.Told = (link.Connection, status);

@@ -44,12 +44,11 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <inheritdoc cref="IRunningInstances.IsListed"/>
     public bool IsListed => Registry?.IsListed ?? true;
 
-    /// <summary>Whether new instances look for this one, and start as the first if they find none. In Development, a pause is a debugger's.</summary>
+    /// <summary>
+    /// Whether new instances look for this one, and start as the first if they find none. In Development, a pause is a debugger's.
+    /// </summary>
     public bool CanBeReplaced => !GoesOnAlone && !context.Options.IsDevelopment
         && (Registry is not null || context.NodeOptions is not { Seeds.Count: 0, SeedProvider: null, PeerStore: null });
-
-    /// <summary>Whether no registry has told new instances all along that this one runs.</summary>
-    public bool MayBeOverlooked => Registry is not { IsListed: true };
 
     /// <summary>Whether this process has never served some shared data. Can be read from any thread.</summary>
     public bool HasNewCopy => Array.Exists(_quorums, quorum => quorum.Verdict.IsNewCopy);
@@ -71,14 +70,17 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>Says which members a new instance has to meet before it knows which may be running.</summary>
     public string? FindUnmet() => !mesh.IsOpen ? "This instance has stopped before it first served."
-        : context.HasNode && mesh.FindUnmet() is [_, ..] names ? $"This instance is new, and waits for a link with {string.Join(", ", names)}." : null;
+        : context.HasNode && mesh.FindUnmet() is [_, ..] names
+            ? $"This instance is new, and waits for a link with {string.Join(", ", names)}."
+            : null;
 
     /// <inheritdoc cref="IRunningInstances.NotReadyReason"/>
     public string? FindUnregistered() => GoesOnAlone ? null : Registry?.NotReadyReason;
 
     /// <summary>Says that an instance which was paused for long has to meet those that the registry lists.</summary>
     public string? FindStandIn() => Registry?.MayBeRunning(context.Name) == true
-        ? "This instance was paused for long. It waits until it has renewed its entry in the registry, and reaches the instances that are listed there."
+        ? "This instance was paused for long. It waits until it has renewed its entry in the registry, "
+            + "and reaches the instances that are listed there."
         : null;
 
     /// <inheritdoc cref="MessengerContext.TellGoneOn"/>
@@ -131,7 +133,9 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Array.ForEach(concerned, quorum => quorum.Changed());
     }
 
-    /// <summary>This node has left the cluster. It is about to end, so those that hear of it count it as the youngest, and do not need it for a tie.</summary>
+    /// <summary>
+    /// This node has left the cluster. It is about to end, so those that hear of it count it as the youngest, and do not need it for a tie.
+    /// </summary>
     public void Drain() => Change(_ =>
     {
         Self = (Self.Birth | Status.Draining, Self.Instance);
@@ -214,7 +218,12 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
         else if (status is not null)
         {
-            contact.Hear((ulong)number, contact.Statuses.Count < MostGroups ? status : throw new WireException("A member tells of too many groups."));
+            if (contact.Statuses.Count >= MostGroups)
+            {
+                throw new WireException("A member tells of too many groups.");
+            }
+
+            contact.Hear((ulong)number, status);
             Array.Find(_quorums, quorum => quorum.Key == (ulong)number)?.Hear(peer, status);
         }
 

@@ -29,12 +29,14 @@ internal sealed class MajorityRule(bool goesOnAlone)
     public VoteState Vote => ServedUntil == 0 ? VoteState.New : Voters.Exists(voter => voter.MayHaveGoneOn) ? VoteState.Suspended : VoteState.Voting;
 
     /// <summary>
-    /// The instances that may have served without this one, and have ended before it had their writes. It serves because no other side is left. The
-    /// caller reports them, and clears the list.
+    /// The instances that may have served without this one, and have ended before it had their writes. It serves because no other side is
+    /// left. The caller reports them, and clears the list.
     /// </summary>
     public List<Voter> Outlived { get; } = [];
 
-    /// <summary>The longest that it serves without deciding again, even if no other instance is known. After a longer pause, one may have started.</summary>
+    /// <summary>
+    /// The longest that it serves without deciding again, even if no other instance is known. After a longer pause, one may have started.
+    /// </summary>
     public long LongestService { get; init; } = long.MaxValue;
 
     public int StrangerCount => _strangers.Count;
@@ -205,12 +207,15 @@ internal sealed class MajorityRule(bool goesOnAlone)
         }
 
         // One that was given up may be running, and may take over during a pause of this process.
-        long latest = Voters.TrueForAll(voter => voter.IsOut && voter.HasEnded) ? now + Math.Min(LongestService, long.MaxValue - now) : runsUntil;
+        long latest = Voters.TrueForAll(voter => voter.IsOut && voter.HasEnded)
+            ? now + Math.Min(LongestService, long.MaxValue - now)
+            : runsUntil;
         return HasMajorityUntil(latest) ? latest
             : Voters.Select(voter => voter.SupportsUntil).Where(until => until > now && until < latest).OrderDescending().FirstOrDefault(HasMajorityUntil);
     }
 
-    private bool HasMajorityUntil(long time) => Count(time).IsMajority || HaveAllOthersEnded(time) || (goesOnAlone && Vote == VoteState.Voting);
+    private bool HasMajorityUntil(long time) =>
+        Count(time).IsMajority || HaveAllOthersEnded(time) || (goesOnAlone && Vote == VoteState.Voting);
 
     /// <summary>Counts the supporters whose leases last until a time.</summary>
     private Tally Count(long time)

@@ -98,7 +98,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     internal void Resume(long since, long now)
     {
         _rule.Resume(since, now);
-        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New && leases.MayBeOverlooked)
+        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New)
         {
             _absence = now - since;
         }
@@ -129,9 +129,14 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         string? unmet = isNew ? leases.FindUnmet() : null;
         string? unfound = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting)) ? leases.FirstContact.FindDoubt(_isStarted) : null;
         string? unregistered = isNew ? leases.FindUnregistered() : null;
-        _absence = _absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.Said.Is(OwnState.Serving)) ? null : _absence;
+        if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.Said.Is(OwnState.Serving)))
+        {
+            _absence = null; // that one knows of all newcomers
+        }
+
         string? replaced = _absence is null ? null : leases.FindStandIn();
-        string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
+        string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced
+            ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
         _rule.Decide(now, clock.RunsUntil, leases.IsListed, mayServe: doubt is null);
         bool isSure = _rule.Service == ServiceState.Serving;
         if (isSure)
@@ -175,7 +180,8 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         }
         else if (_absence is { } absence)
         {
-            _gap = $"It was paused for {absence / TimeSpan.TicksPerSecond} s, in which another instance may have started and served without it.";
+            long seconds = absence / TimeSpan.TicksPerSecond;
+            _gap = $"It was paused for {seconds} s, in which another instance may have started and served without it.";
         }
 
         _rule.Outlived.Clear();

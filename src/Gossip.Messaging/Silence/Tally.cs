@@ -15,7 +15,8 @@ internal struct Tally
 
     private readonly int Votes => _for.Count + (_self is null ? 0 : 1);
 
-    private readonly bool HasOldest => Self.CompareTo(_against.Oldest) < 0 || (_for.Count > 0 && _for.Oldest.CompareTo(_against.Oldest) < 0);
+    private readonly bool HasOldest =>
+        Self.CompareTo(_against.Oldest) < 0 || (_for.Count > 0 && _for.Oldest.CompareTo(_against.Oldest) < 0);
 
     /// <summary>An instance that drains keeps its age against those that cannot have heard of that. [DrainYieldsToThoseTold]</summary>
     private readonly (long, ulong) Self => _self is (long birth, ulong instance)

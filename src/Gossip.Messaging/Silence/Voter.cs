@@ -52,7 +52,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <summary>Whether it is a reason for <see cref="VoteState.Suspended"/>.</summary>
     public bool MayHaveGoneOn { get; private set; }
 
-    /// <summary>Whether it may have held this instance's lease since that began to drain. Only then can it count this one as the youngest.</summary>
+    /// <summary>
+    /// Whether it may have held this instance's lease since that began to drain. Only then can it count this one as the youngest.
+    /// </summary>
     public bool MayKnowOfDrain { get; private set; }
 
     public bool IsCaughtUp => !sharesData || CaughtUpTerm == Term;

@@ -91,7 +91,7 @@ internal sealed partial class SilenceLog(ILogger logger)
     [LoggerMessage(
         228,
         LogLevel.Error,
-        "Serving {What}, although this instance may lack writes, including logouts. {Reason} For sessions, a store behind the cache rules that out: "
-        + "Gossip:DistributedCache:Store")]
+        "Serving {What}, although this instance may lack writes, including logouts. {Reason} "
+        + "For sessions, a store behind the cache rules that out: Gossip:DistributedCache:Store")]
     public partial void MayLackWrites(string what, string reason);
 }

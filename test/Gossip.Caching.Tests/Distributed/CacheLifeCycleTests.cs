@@ -73,7 +73,8 @@ internal sealed class CacheLifeCycleTests
 
         await Task.WhenAll(hosts.Select(host => Task.Run(() => host.StopAsync())));
 
-        Assert.That(Directory.GetFiles(folder).Select(Path.GetExtension).Where(extension => extension is not (".journal" or ".folder" or ".note")), Is.EqualTo([".map"]));
+        Assert.That(Directory.GetFiles(folder).Select(Path.GetExtension).Where(extension =>
+            extension is not (".journal" or ".folder" or ".note")), Is.EqualTo([".map"]));
         Assert.That(_hosts.Fixture.Log.Entries.Where(entry => entry.Level > LogLevel.Information && entry.Text.Contains(folder, StringComparison.Ordinal)), Is.Empty);
         Assert.That(await (await StartAsync()).Cache().GetStringAsync("cart"), Is.EqualTo("apples"));
         Assert.That(await (await StartAsync()).Cache().GetStringAsync("cart"), Is.EqualTo("apples"));

@@ -27,7 +27,8 @@ internal sealed class InstanceCluster(params string[] settings) : IAsyncDisposab
     }
 
     /// <summary>Starts an instance, and waits only until it says that it is ready.</summary>
-    public async Task<RunningInstance> StartBesideAsync(string name, Code code, RunningInstance[] others, string? folder = null, params string[] own)
+    public async Task<RunningInstance> StartBesideAsync(
+        string name, Code code, RunningInstance[] others, string? folder = null, params string[] own)
     {
         folder ??= TemporaryFolder.Create(name);
         var instance = new RunningInstance(name, folder, ChildProcess.Start("dotnet",

@@ -1,6 +1,8 @@
 namespace Gossip.CompatibilityTests.MixedCluster;
 
-/// <summary>An instance of version 0.5 and one of this tree stop together. The one that ends last still writes when the other has gone.</summary>
+/// <summary>
+/// An instance of version 0.5 and one of this tree stop together. The one that ends last still writes when the other has gone.
+/// </summary>
 [Category("Long")]
 [RequiresPeer("git")]
 internal sealed class MixedStopTests

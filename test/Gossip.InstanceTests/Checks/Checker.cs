@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.InstanceTests.Checks;
 
-/// <summary>Checks the rules. It knows each write that has returned, and who had it. Only the <see cref="Judge"/> can excuse a wrong answer.</summary>
+/// <summary>
+/// Checks the rules. It knows each write that has returned, and who had it. Only the <see cref="Judge"/> can excuse a wrong answer.
+/// </summary>
 internal sealed class Checker
 {
     /// <summary>The messages which say that entries are lost, may be lost, or may be old.</summary>
@@ -39,7 +41,8 @@ internal sealed class Checker
     /// <inheritdoc cref="Observer.AreAllOne"/>
     public bool AreAllOne => _observer.AreAllOne;
 
-    public bool AwaitsReport => _unreported.Exists(loss => !IsReported(loss.Write, loss.Excuse) && !_judge.LeavesNoTrace(loss.Write, loss.Reader));
+    public bool AwaitsReport =>
+        _unreported.Exists(loss => !IsReported(loss.Write, loss.Excuse) && !_judge.LeavesNoTrace(loss.Write, loss.Reader));
 
     public void Observe() => _observer.Observe();
 

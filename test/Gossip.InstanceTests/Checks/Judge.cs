@@ -2,7 +2,9 @@ using Gossip.InstanceTests.World;
 
 namespace Gossip.InstanceTests.Checks;
 
-/// <summary>Finds the exception that allows a wrong answer. It verifies the condition by what really happened, not by what the log claims.</summary>
+/// <summary>
+/// Finds the exception that allows a wrong answer. It verifies the condition by what really happened, not by what the log claims.
+/// </summary>
 internal sealed class Judge(Site site, Observer observer)
 {
     /// <summary>In seconds. A fault that began this long before a signal may not have been noticed.</summary>
@@ -20,7 +22,8 @@ internal sealed class Judge(Site site, Observer observer)
             return null;
         }
 
-        if (observer.Divisions.FindLast(division => write.Returned <= division.Ended && (division.Ended > Now || IsGone(write))) is { } apart)
+        if (observer.Divisions.FindLast(division =>
+            write.Returned <= division.Ended && (division.Ended > Now || IsGone(write))) is { } apart)
         {
             return apart.Excuse;
         }
@@ -48,7 +51,9 @@ internal sealed class Judge(Site site, Observer observer)
 
     private bool IsGone(Write write) => !site.Running.Any(other => other.Serves && write.IsAt(other));
 
-    /// <summary>Returns whether an instance was out of touch during a write, and has served after all that had the write were gone.</summary>
+    /// <summary>
+    /// Returns whether an instance was out of touch during a write, and has served after all that had the write were gone.
+    /// </summary>
     private bool HasMissed(Instance survivor, Write write) =>
         observer.Of(survivor).Separations.Overlaps(write.Returned - 3, write.Returned)
         && !write.Holders.Contains(survivor)
@@ -73,7 +78,8 @@ internal sealed class Judge(Site site, Observer observer)
 
         List<Instance> successors = site.Instances.FindAll(other => other.Started > last.Started && observer.Of(other).LastInCharge is null
             && observer.Of(other).Takeovers.Exists(time => time > stop));
-        if (successors.Where(other => !HasSaved(other, stop)).Select(FindObstacle).FirstOrDefault(reason => reason is not null) is { } reason)
+        if (successors.Where(other => !HasSaved(other, stop)).Select(FindObstacle).FirstOrDefault(reason =>
+            reason is not null) is { } reason)
         {
             return reason == Excuse.KilledWhileSaving ? Excuse.CrashOfAll : reason;
         }
@@ -83,12 +89,14 @@ internal sealed class Judge(Site site, Observer observer)
             return FindExcuseForStart(save);
         }
 
-        List<Instance> bound = [.. write.Holders.Where(holder => observer.Of(holder) is { ServedAtSignal: true } history && history.LastOpen >= stop)];
+        List<Instance> bound =
+            [.. write.Holders.Where(holder => observer.Of(holder) is { ServedAtSignal: true } history && history.LastOpen >= stop)];
         List<Excuse?> reasons = bound.ConvertAll(FindObstacle);
         return bound.Count == 0 ? Excuse.NoMajorityAtStop : reasons.Contains(null) ? null : reasons[0];
     }
 
-    private bool HasSaved(Instance instance, double since) => site.Log.Exists(line => line.Id == 230 && line.Instance == instance && line.Time >= since);
+    private bool HasSaved(Instance instance, double since) =>
+        site.Log.Exists(line => line.Id == 230 && line.Instance == instance && line.Time >= since);
 
     private bool HasWithdrawn(LogLine save) => observer.Of(save.Instance).LastDeletion > save.Time;
 
@@ -105,7 +113,8 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>Returns why a save that was complete has not been loaded.</summary>
     private Excuse? FindExcuseForStart(LogLine save)
     {
-        Instance? next = site.Instances.Where(other => observer.Of(other).FirstServed > save.Time).MinBy(other => observer.Of(other).FirstServed);
+        Instance? next = site.Instances.Where(other => observer.Of(other).FirstServed > save.Time)
+            .MinBy(other => observer.Of(other).FirstServed);
         if (next is null)
         {
             return null;
@@ -119,7 +128,8 @@ internal sealed class Judge(Site site, Observer observer)
         Instance lastSaver = site.Log.Where(line => line.Id == 230 && line.Time <= save.Time && !HasWithdrawn(line))
             .Select(line => line.Instance).MaxBy(other => other.Ended ?? Now) ?? next;
         bool isOutdated = next.Machine != lastSaver.Machine || site.Instances.Exists(other =>
-            other.Started > save.Time && other.Machine != lastSaver.Machine && observer.Of(other).Takeovers.Exists(time => time < next.Started));
+            other.Started > save.Time && other.Machine != lastSaver.Machine
+                && observer.Of(other).Takeovers.Exists(time => time < next.Started));
         return site.Layout.Saves == SavePlace.OwnFolder && isOutdated ? Excuse.SaveElsewhere : null;
     }
 }

@@ -51,7 +51,10 @@ internal sealed class Write(Key key, int number, Instance writer, bool isRemoval
     /// <summary>The instances that have been seen to have it.</summary>
     public HashSet<Instance> Holders { get; } = [writer];
 
-    /// <summary>Returns whether an instance has it, or a concurrent write. A copy without the key may never have had it, so only the moment of a removal counts.</summary>
+    /// <summary>
+    /// Returns whether an instance has it, or a concurrent write. A copy without the key may never have had it, so only the moment of a
+    /// removal counts.
+    /// </summary>
     public bool IsAt(Instance instance) => isRemoval
         ? Holders.Contains(instance)
         : key.ValueAt(instance) is { } value && key.Allows(value, this) && Holders.Contains(key.WriterOf(value));

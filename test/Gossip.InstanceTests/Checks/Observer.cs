@@ -5,7 +5,9 @@ namespace Gossip.InstanceTests.Checks;
 /// <summary>Keeps the <see cref="History"/> of each instance, and notes each <see cref="Division"/> whose condition holds.</summary>
 internal sealed class Observer
 {
-    /// <summary>In seconds. The least silence after which an instance may be given up: 15 s, less the times of a lease and of a round.</summary>
+    /// <summary>
+    /// In seconds. The least silence after which an instance may be given up: 15 s, less the times of a lease and of a round.
+    /// </summary>
     private const double Patience = 10;
 
     private readonly Site _site;
@@ -65,7 +67,9 @@ internal sealed class Observer
         }
     }
 
-    /// <summary>Returns whether no registry listed another instance when a new one started. Without a registry, it must have been out of reach.</summary>
+    /// <summary>
+    /// Returns whether no registry listed another instance when a new one started. Without a registry, it must have been out of reach.
+    /// </summary>
     private bool IsOverlooked(Instance other, Instance newcomer)
     {
         bool isUnreached = !(other.Ended < newcomer.Started) && Of(other).Separations.Overlaps(newcomer.Started, Now);

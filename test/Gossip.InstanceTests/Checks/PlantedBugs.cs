@@ -2,7 +2,9 @@ using Gossip.InstanceTests.World;
 
 namespace Gossip.InstanceTests.Checks;
 
-/// <summary>The bugs that tests plant in a folder. With "wipe" a start finds no save, and with "restore" it finds the first that there was.</summary>
+/// <summary>
+/// The bugs that tests plant in a folder. With "wipe" a start finds no save, and with "restore" it finds the first that there was.
+/// </summary>
 internal sealed class PlantedBugs(Site site)
 {
     private KeyValuePair<string, StoredFile>[] _first = [];

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.InstanceTests.Checks;
 
-/// <summary>The requests of each instance, for as long as its web server takes any: one visitor reads all keys, and another writes them.</summary>
+/// <summary>
+/// The requests of each instance, for as long as its web server takes any: one visitor reads all keys, and another writes them.
+/// </summary>
 internal sealed class Visitors(Site site, Checker checker)
 {
     private static readonly DistributedCacheEntryOptions Session = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
@@ -20,7 +22,8 @@ internal sealed class Visitors(Site site, Checker checker)
         _read.GetValueOrDefault(instance, -1) >= time && _written.GetValueOrDefault(instance, -1) >= time;
 
     public Task VisitAsync(Instance instance, CancellationToken closing) => Task.WhenAll(
-        RepeatAsync(instance, ReadAllAsync, _read, first: 0, closing), RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing));
+        RepeatAsync(instance, ReadAllAsync, _read, first: 0, closing),
+        RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing));
 
     private async Task RepeatAsync(
         Instance instance, Func<Instance, Task> request, Dictionary<Instance, double> succeeded, double first, CancellationToken closing)
@@ -28,7 +31,8 @@ internal sealed class Visitors(Site site, Checker checker)
         double pause = first;
         while (true)
         {
-            await Task.Delay(TimeSpan.FromSeconds(pause + 0.001), instance.Clock, closing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(TimeSpan.FromSeconds(pause + 0.001), instance.Clock, closing)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (closing.IsCancellationRequested || instance.HasEnded)
             {
                 return;

@@ -5,7 +5,9 @@ using Gossip.Simulation.Network;
 
 namespace Gossip.InstanceTests.Scripts;
 
-/// <summary>Carries out the steps of a <see cref="Script"/>. A step has a name, and after colons its machines and a further value.</summary>
+/// <summary>
+/// Carries out the steps of a <see cref="Script"/>. A step has a name, and after colons its machines and a further value.
+/// </summary>
 internal sealed class Operator(Site site, Checker checker)
 {
     /// <summary>In seconds. When the faults end, all instances serve and write again within this time.</summary>
@@ -56,7 +58,8 @@ internal sealed class Operator(Site site, Checker checker)
                 site.Machines.ForEach(machine => machine.Folder.ListsLate = site.Layout.Saves != SavePlace.Registry);
                 break;
             case "latency": // of the network, in milliseconds
-                site.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(Number(value))) };
+                site.Network.Conditions =
+                    new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(Number(value))) };
                 break;
             case "bug":
                 site.Bug = value;
@@ -170,7 +173,8 @@ internal sealed class Operator(Site site, Checker checker)
     private async Task RequireWorkAsync(Machine[] machines)
     {
         double began = site.Clock.Now;
-        if (!await UntilAsync(() => machines.All(machine => machine.Running is { } one && _visitors.HasWorkedSince(one, began)), LongestAim))
+        if (!await UntilAsync(() =>
+            machines.All(machine => machine.Running is { } one && _visitors.HasWorkedSince(one, began)), LongestAim))
         {
             checker.Fail(Rule.ServiceReturns, $"An instance has not read and written for {LongestAim} s.");
         }
@@ -218,7 +222,8 @@ internal sealed class Operator(Site site, Checker checker)
         if (moment is "link" or "serve")
         {
             Func<Instance, bool> holds = moment == "link" ? instance => instance.Links > 0 : instance => instance.Serves;
-            await UntilAsync(() => machines.Any(machine => machine.Running is { } instance && holds(instance)), LongestAim, interval: 0.002);
+            await UntilAsync(() =>
+                machines.Any(machine => machine.Running is { } instance && holds(instance)), LongestAim, interval: 0.002);
             return;
         }
 

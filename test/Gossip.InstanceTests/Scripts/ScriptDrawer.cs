@@ -4,8 +4,8 @@ using Gossip.InstanceTests.World;
 namespace Gossip.InstanceTests.Scripts;
 
 /// <summary>
-/// Draws the script of a seed: a random walk of operations and faults. Each seed turns on only some kinds of faults, at its own rates. Runs in
-/// which everything fails all the time would never reach the deep states.
+/// Draws the script of a seed: a random walk of operations and faults. Each seed turns on only some kinds of faults, at its own rates. Runs
+/// in which everything fails all the time would never reach the deep states.
 /// </summary>
 internal sealed class ScriptDrawer
 {
@@ -143,7 +143,9 @@ internal sealed class ScriptDrawer
         _ending = string.Concat(_ending.Union(machines));
     }
 
-    /// <summary>One instance is away for a while. Things happen meanwhile, and in the moment in which it is back but has not caught up.</summary>
+    /// <summary>
+    /// One instance is away for a while. Things happen meanwhile, and in the moment in which it is back but has not caught up.
+    /// </summary>
     private void Interrupt()
     {
         string away = One(_running + _ending);
@@ -209,7 +211,9 @@ internal sealed class ScriptDrawer
         string[] last = [.. _steps[^1].Split(':'), ""];
         if (last[0] is "start" or "term" && Chance(0.55))
         {
-            string moment = last[0] == "start" ? Pick("join", "join", "link", "serve", "load", "file") : Pick("save", "save", "file", "file", "end");
+            string moment = last[0] == "start"
+                ? Pick("join", "join", "link", "serve", "load", "file")
+                : Pick("save", "save", "file", "file", "end");
             string step = $"after:{(moment is "save" or "file" ? Site.MachineNames : last[1])}:{moment}";
             _steps.AddRange(Enumerable.Repeat(step, moment == "file" ? _random.Next(1, 10) : 1));
             AddSometimes(Wait(Pick(0.01, 0.05, 0.2)), 0.4);

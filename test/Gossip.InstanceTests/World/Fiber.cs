@@ -1,6 +1,8 @@
 namespace Gossip.InstanceTests.World;
 
-/// <summary>Blocking work that can wait in virtual time. It has its own thread, which runs only while the pool's thread waits for it.</summary>
+/// <summary>
+/// Blocking work that can wait in virtual time. It has its own thread, which runs only while the pool's thread waits for it.
+/// </summary>
 internal sealed class Fiber : IDisposable
 {
     [ThreadStatic]

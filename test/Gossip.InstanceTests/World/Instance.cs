@@ -156,13 +156,16 @@ internal sealed class Instance
 
     private IHost Build()
     {
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = "Shop" });
+        HostApplicationBuilder builder =
+            Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = "Shop" });
         IServiceCollection services = builder.Services;
-        services.AddSingleton<ILoggerFactory>(new InstanceLoggers(Log)).AddSingleton<IHostLifetime>(Server).AddSingleton<Disk>(CreateDisk());
+        services.AddSingleton<ILoggerFactory>(new InstanceLoggers(Log)).AddSingleton<IHostLifetime>(Server)
+            .AddSingleton<Disk>(CreateDisk());
 
         // The host measures this in real time. The steps kill an instance that takes too long, as a platform does.
         services.Configure<HostOptions>(options => options.ShutdownTimeout = Timeout.InfiniteTimeSpan);
-        services.AddGossip(Configure).ConfigureHosting(options => options.Registry = _site.Layout.HasRegistry ? SimulatedDisk.RegistryFolder : null);
+        services.AddGossip(Configure)
+            .ConfigureHosting(options => options.Registry = _site.Layout.HasRegistry ? SimulatedDisk.RegistryFolder : null);
         services.Configure<MessengerOptions>(options => options.RandomSeed = Random.Next(1 << 30));
         if (HasStore)
         {
@@ -211,7 +214,9 @@ internal sealed class Instance
         {
             if (!name.EndsWith(".json", StringComparison.Ordinal))
             {
-                _site.Trace(this, change == "writes" ? $"writes {Path.GetExtension(name)}" : $"{change} {name[Math.Max(0, name.Length - 40)..]}");
+                _site.Trace(this, change == "writes"
+                    ? $"writes {Path.GetExtension(name)}"
+                    : $"{change} {name[Math.Max(0, name.Length - 40)..]}");
                 _site.Tell(this, $"{change} {name}");
                 _site.Tell(this, "file");
             }

@@ -3,7 +3,9 @@ using Gossip.Hosting.Storage;
 
 namespace Gossip.InstanceTests.World;
 
-/// <summary>The files that one process sees. They can fail, hang, fill up and show late, and the process can stop between any two calls.</summary>
+/// <summary>
+/// The files that one process sees. They can fail, hang, fill up and show late, and the process can stop between any two calls.
+/// </summary>
 internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fiber> findFiber) : Disk
 {
     public static readonly string RegistryFolder = Path.GetFullPath("/simulated/registry");
@@ -14,7 +16,9 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
     /// <summary>Returns how long the next call takes.</summary>
     public Func<TimeSpan> Latency { get; init; } = () => TimeSpan.Zero;
 
-    /// <summary>Tells whether others must get their turn between the calls of one piece of work. That needs a thread, so it is slower.</summary>
+    /// <summary>
+    /// Tells whether others must get their turn between the calls of one piece of work. That needs a thread, so it is slower.
+    /// </summary>
     public Func<bool> IsInterrupted { get; init; } = () => false;
 
     /// <summary>Called with the kind of a change and the file's name.</summary>
@@ -23,7 +27,8 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
     public override async Task<T> RunAsync<T>(Func<T> work, bool isLong = false)
     {
         await Task.Delay(Latency() * (isLong ? 20 : 1), clock);
-        if (clock.IsRunning && !IsInterrupted() && machine.Registry.Fault != MountFault.Hanging && machine.Folder.Fault != MountFault.Hanging)
+        if (clock.IsRunning && !IsInterrupted() && machine.Registry.Fault != MountFault.Hanging
+            && machine.Folder.Fault != MountFault.Hanging)
         {
             return work();
         }

@@ -29,7 +29,8 @@ internal sealed class SimulatedStore : ISystemClock
 
     private sealed class Client(SimulatedStore store, ProcessClock process, Random random) : IDistributedCache
     {
-        private MemoryDistributedCache Data => store.Outages.IsOn || process.HasEnded ? throw new IOException("The store is down.") : store._data;
+        private MemoryDistributedCache Data =>
+            store.Outages.IsOn || process.HasEnded ? throw new IOException("The store is down.") : store._data;
 
         public byte[]? Get(string key) => Data.Get(key);
 

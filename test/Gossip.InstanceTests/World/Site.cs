@@ -25,7 +25,9 @@ internal sealed class Site : ISeedProvider, IDisposable
         foreach (char name in MachineNames)
         {
             var registry = new Mount(registryFiles, clock);
-            Mount folder = layout.Saves == SavePlace.Registry ? registry : new Mount(layout.Saves == SavePlace.OwnFolder ? [] : sharedFiles, clock);
+            Mount folder = layout.Saves == SavePlace.Registry
+                ? registry : new Mount(layout.Saves == SavePlace.OwnFolder ? []
+                : sharedFiles, clock);
             Machines.Add(new Machine(name, Network.CreateTransport(), registry, folder));
         }
     }
@@ -108,7 +110,8 @@ internal sealed class Site : ISeedProvider, IDisposable
 
     public void Tell(Instance instance, string moment) => Happened?.Invoke(instance, moment);
 
-    public void Trace(object? who, string text) => _trace?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{Clock.Now,8:0.000} {who,-3} {text}"));
+    public void Trace(object? who, string text) =>
+        _trace?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{Clock.Now,8:0.000} {who,-3} {text}"));
 
     public void Dispose() => _fibers.ForEach(fiber => fiber.Dispose());
 }

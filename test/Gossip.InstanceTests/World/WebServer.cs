@@ -2,7 +2,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Gossip.InstanceTests.World;
 
-/// <summary>Takes requests from its start on. At its stop, those that are under way go on for a while. It also stands for the console.</summary>
+/// <summary>
+/// Takes requests from its start on. At its stop, those that are under way go on for a while. It also stands for the console.
+/// </summary>
 /// <param name="clock">The clock.</param>
 /// <param name="visit">Makes requests until the token is cancelled.</param>
 internal sealed class WebServer(ProcessClock clock, Func<CancellationToken, Task> visit) : IHostedService, IHostLifetime, IDisposable

@@ -4,7 +4,8 @@ using static Gossip.Messaging.Saving.CustodyState;
 namespace Gossip.Messaging.Tests.Saving;
 
 /// <summary>
-/// The rule for taking over a save. An instance looks while it is "running", while it is "stopping", or while it is stopping with the "only-copy".
+/// The rule for taking over a save. An instance looks while it is "running", while it is "stopping", or while it is stopping with the
+/// "only-copy".
 /// </summary>
 internal sealed class CustodyTests
 {
