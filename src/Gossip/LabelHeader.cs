@@ -7,8 +7,8 @@ using Gossip.Wire;
 namespace Gossip;
 
 /// <summary>
-/// Reads and writes the header with a cluster's <see cref="GossipOptions.Label"/>, for programs that route packets and connections by it. The header
-/// is never encrypted. A node that gets its traffic without the header needs <see cref="GossipOptions.SkipInboundLabelCheck"/>.
+/// Reads and writes the header with a cluster's <see cref="GossipOptions.Label"/>, for programs that route packets and connections by it.
+/// The header is never encrypted. A node that gets its traffic without the header needs <see cref="GossipOptions.SkipInboundLabelCheck"/>.
 /// </summary>
 public static class LabelHeader
 {
@@ -50,8 +50,8 @@ public static class LabelHeader
     /// <param name="stream">The connection. If the call throws, the caller still has to dispose it.</param>
     /// <param name="cancellationToken">Cancels reading. Give it a time limit, because the other side may never send.</param>
     /// <returns>
-    /// The label, which is empty if there is no header, and the stream to use in place of <paramref name="stream"/>. It continues after the header.
-    /// Disposing it closes the connection.
+    /// The label, which is empty if there is no header, and the stream to use in place of <paramref name="stream"/>. It continues after the
+    /// header. Disposing it closes the connection.
     /// </returns>
     /// <exception cref="InvalidDataException">The header is incomplete, or its label is empty or not UTF-8.</exception>
     public static async ValueTask<(string Label, Stream Stream)> RemoveFromStreamAsync(

@@ -5,7 +5,9 @@ namespace Gossip.TestSupport;
 /// <summary>CsCheck takes a seed only for its first input, and draws the others afresh.</summary>
 internal static class SeededGen
 {
-    /// <summary>Makes all inputs follow from <see cref="Seeds.One"/>. The seed that CsCheck prints with a failure then has no effect.</summary>
+    /// <summary>
+    /// Makes all inputs follow from <see cref="Seeds.One"/>. The seed that CsCheck prints with a failure then has no effect.
+    /// </summary>
     public static Gen<T> Seeded<T>(this Gen<T> inputs) => new Sequence<T>(inputs, Seeds.One());
 
     private sealed class Sequence<T>(Gen<T> inputs, int seed) : Gen<T>

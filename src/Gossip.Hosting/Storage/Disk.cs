@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Gossip.Hosting.Storage;
 
 /// <summary>
-/// The files of registries and saves. It is public only for Gossip's own packages, and for their simulations. Paths are full paths. Calls block, and
-/// throw what the classes of <see cref="System.IO"/> throw.
+/// The files of registries and saves. It is public only for Gossip's own packages, and for their simulations. Paths are full paths. Calls
+/// block, and throw what the classes of <see cref="System.IO"/> throw.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Disk
@@ -18,7 +18,9 @@ public abstract class Disk
     /// <returns>The disk.</returns>
     public static Disk Of(IServiceProvider services) => services.GetService<Disk>() ?? Local;
 
-    /// <summary>Runs work that uses the disk. The caller's thread may be blocked meanwhile, so call it beside the loops of a node.</summary>
+    /// <summary>
+    /// Runs work that uses the disk. The caller's thread may be blocked meanwhile, so call it beside the loops of a node.
+    /// </summary>
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="work">The work.</param>
     /// <param name="isLong">Whether it gets its own thread, so that the caller continues.</param>
@@ -132,7 +134,8 @@ public enum FileUse
 
 /// <summary>A file in a listing of a <see cref="Disk"/>.</summary>
 /// <param name="path">Its full path.</param>
-/// <param name="length">Its length in bytes; <see langword="null"/> if it was deleted meanwhile, and zero if it is a link or a pipe.</param>
+/// <param name="length">Its length in bytes; <see langword="null"/> if it was deleted meanwhile, and zero if it is a link or a
+/// pipe.</param>
 /// <param name="written">When it was last written, in UTC.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ListedFile(string path, long? length, DateTime written)

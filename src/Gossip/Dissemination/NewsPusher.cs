@@ -4,8 +4,8 @@ using Gossip.Scheduling;
 namespace Gossip.Dissemination;
 
 /// <summary>
-/// Pushes news to the neighbours: immediately while there is little of it, and otherwise at a fixed pace, in fuller packets. Only the newest
-/// message of each member waits (protocol section 10).
+/// Pushes news to the neighbours: immediately while there is little of it, and otherwise at a fixed pace, in fuller packets. Only the
+/// newest message of each member waits (protocol section 10).
 /// </summary>
 internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbours neighbours, Errands errands)
 {

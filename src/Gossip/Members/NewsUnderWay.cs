@@ -4,8 +4,8 @@ using Gossip.Wire;
 namespace Gossip.Members;
 
 /// <summary>
-/// The members in which this node's view may differ from another's although no news is lost: those whose news it has just pushed, and those whose
-/// news it has refused. A comparison leaves them out (protocol section 10). Any thread may use it.
+/// The members in which this node's view may differ from another's although no news is lost: those whose news it has just pushed, and those
+/// whose news it has refused. A comparison leaves them out (protocol section 10). Any thread may use it.
 /// </summary>
 internal sealed class NewsUnderWay(GossipOptions options)
 {
@@ -72,8 +72,8 @@ internal sealed class NewsUnderWay(GossipOptions options)
     }
 
     /// <summary>
-    /// Notes a fetch while news flows. Where news is slower than <see cref="TravelTime"/>, each comparison would lead to one. So each fetch makes
-    /// news count for longer, until they become rare.
+    /// Notes a fetch while news flows. Where news is slower than <see cref="TravelTime"/>, each comparison would lead to one. So each fetch
+    /// makes news count for longer, until they become rare.
     /// </summary>
     public void AddFetch()
     {

@@ -5,8 +5,8 @@ using System.Text;
 namespace Gossip.Wire;
 
 /// <summary>
-/// The members that a comparison of views leaves out, as a Bloom filter with one hash. It also covers a few other members by chance, and with the
-/// next salt others.
+/// The members that a comparison of views leaves out, as a Bloom filter with one hash. It also covers a few other members by chance, and
+/// with the next salt others.
 /// </summary>
 internal sealed class MemberMask
 {

@@ -97,7 +97,7 @@ public sealed class BusyClusterTests
     }
 
     [Test]
-    public void News_that_no_packet_brings_is_fetched_with_the_next_probes_while_other_news_flows([Range(1, 3)] int seed)
+    public void Lost_news_is_fetched_with_the_next_probes_while_other_news_flows([Range(1, 3)] int seed)
     {
         using var cluster = new VirtualCluster(seed, s_probesOnly);
         for (int i = 0; i < 10; i++)

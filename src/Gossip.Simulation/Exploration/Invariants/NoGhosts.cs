@@ -6,8 +6,8 @@ namespace Gossip.Simulation.Exploration.Invariants;
 /// A node that has seen an ended member fail does not list it as live again, unless a node of that name has started since.
 /// </summary>
 /// <remarks>
-/// Two cases are allowed. While the node still lists the member as failed, it believes a higher incarnation, which looks like a refutation. And a
-/// node that was stalled may read a state that the member itself sent before its end.
+/// Two cases are allowed. While the node still lists the member as failed, it believes a higher incarnation, which looks like a refutation.
+/// And a node that was stalled may read a state that the member itself sent before its end.
 /// </remarks>
 internal sealed class NoGhosts : Invariant
 {
