@@ -27,6 +27,24 @@ internal sealed class ScenarioTests
         $"{layout} 1 {One} pause:a start:b ready wait:2 term:b gone resume ready wait:6 check term:a gone start:a ready", "LoneStart");
 
     [Test]
+    public Task A_pause_in_which_the_entry_cannot_expire_needs_no_folder() =>
+        PassesAsync($"folder 1 {One} deny:a:folder pause:a wait:8 resume works:a");
+
+    [Test]
+    public Task A_newcomer_gives_up_a_draining_instance_that_never_greets() =>
+        PassesAsync($"registry 1 latency:10 {Two} term:a:1 wait:0.95 start:c after:a:end cut:a wait:40 works:c");
+
+    [Test]
+    [Category("Medium")]
+    public async Task Paused_instances_answer_only_when_they_have_the_writes_of_a_stand_in(
+        [Values("term:c gone resume:a wait:0.15 resume:b", "resume:a wait:0.15 resume:b", "kill:b resume:a")] string ending)
+    {
+        string trace = await CommandAsync("trace", $"registry 1 {Two} pause:ab start:c ready wait:2 {ending} wait:20");
+
+        Assert.That(trace, Does.Contain("==== c3 answered").And.Not.Match("==== (a1|b2) answered").And.EndWith("passed LoneStart"));
+    }
+
+    [Test]
     public Task An_instance_that_cannot_save_costs_the_other_no_save([Values("deny", "fill")] string fault) =>
         PassesAsync($"registry 1 {Two} {fault}:a term:a:5 term:b:2 gone allow start:ab ready");
 

@@ -9,6 +9,12 @@ internal interface IRunningInstances
     /// <summary>Whether this instance has renewed its entry so lately that no other can take it for gone.</summary>
     bool IsListed { get; }
 
+    /// <summary>How often this instance's entry has expired, counting the present time, and whether it is expired now.</summary>
+    (int Count, bool IsExpired) Lapses => default;
+
+    /// <summary>The names of the other instances whose entries are alive.</summary>
+    IEnumerable<string> Names => [];
+
     /// <summary>Returns <see langword="false"/> only if the instance has stopped renewing its entry, and no other runs that may have taken over its data.</summary>
     bool MayBeRunning(string name);
 }

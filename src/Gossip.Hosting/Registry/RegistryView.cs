@@ -8,6 +8,9 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
 {
     private const int MostInstancesNamed = 5;
 
+    /// <summary>Some file systems keep times only to the second.</summary>
+    private static readonly TimeSpan ClockError = TimeSpan.FromSeconds(1);
+
     private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Round? _latest;
     private volatile Renewal? _renewed;
@@ -35,6 +38,14 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
 
     /// <inheritdoc />
     public bool IsListed => _renewed is { } renewed && renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - (Sightings.Interval / 2);
+
+    /// <inheritdoc />
+    public (int Count, bool IsExpired) Lapses => _renewed is not { } renewed ? (0, true)
+        : renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - ClockError ? (renewed.Lapses, false)
+        : (renewed.Lapses + 1, true);
+
+    /// <inheritdoc />
+    public IEnumerable<string> Names => Alive.Select(other => other.Row.Entry!.Name);
 
     private IEnumerable<string> Linked => FindLinked?.Invoke() ?? [];
 
@@ -76,7 +87,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     /// <summary>Records that a round has written the entry and read the others.</summary>
     /// <param name="time">The clock.</param>
     /// <param name="began">When the round began.</param>
-    public void Renewed(TimeProvider time, long began) => _renewed = new Renewal(time, began);
+    public void Renewed(TimeProvider time, long began) => _renewed = new Renewal(time, began, Lapses.Count);
 
     /// <summary>Returns the live instances that are not members.</summary>
     public Sighting[] Unreached(Cluster cluster) =>
@@ -146,5 +157,5 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
 
     private sealed record Round(Sighting[] Alive, Sighting[] Untried, string? Incomplete);
 
-    private sealed record Renewal(TimeProvider Time, long At);
+    private sealed record Renewal(TimeProvider Time, long At, int Lapses);
 }

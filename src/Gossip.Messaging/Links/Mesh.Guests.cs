@@ -106,7 +106,7 @@ internal sealed partial class Mesh
         foreach ((string name, Neighbour guest) in _neighbours.Where(other => other.Value.HasLeft).ToArray())
         {
             if (context.Time.GetElapsedTime(guest.Left!.Value) + PeerLink.BetweenBeats > LongestDrain
-                || (guest.Link is null && context.Time.GetElapsedTime(guest.Since) > Peers.Patience))
+                || (guest.Link is not { IsGreeted: true } && context.Time.GetElapsedTime(guest.Since) > Peers.Patience))
             {
                 Remove(name, guest);
             }

@@ -50,6 +50,9 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     public bool CanBeReplaced => !GoesOnAlone && !context.Options.IsDevelopment
         && (Registry is not null || context.NodeOptions is not { Seeds.Count: 0, SeedProvider: null, PeerStore: null });
 
+    /// <inheritdoc cref="IRunningInstances.Lapses"/>
+    public (int Count, bool IsExpired) Lapses => Registry?.Lapses ?? (0, true);
+
     /// <summary>Whether this process has never served some shared data. Can be read from any thread.</summary>
     public bool HasNewCopy => Array.Exists(_quorums, quorum => quorum.Verdict.IsNewCopy);
 
@@ -78,7 +81,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     public string? FindUnregistered() => GoesOnAlone ? null : Registry?.NotReadyReason;
 
     /// <summary>Says that an instance which was paused for long has to meet those that the registry lists.</summary>
-    public string? FindStandIn() => Registry?.MayBeRunning(context.Name) == true
+    public string? FindStandIn() => Registry is { } registry && (!registry.IsListed || registry.Names.Any(IsUnlinked))
         ? "This instance was paused for long. It waits until it has renewed its entry in the registry, "
             + "and reaches the instances that are listed there."
         : null;
@@ -296,6 +299,9 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Array.ForEach(_quorums, quorum => quorum.Forget(peers.All));
         return true;
     }
+
+    private bool IsUnlinked(string name) =>
+        name != context.Name && peers.FindConnection(name) is not { IsSettled: true } && !mesh.HasNoMessenger(name);
 
     private bool IsShared(Peer peer) => Array.Exists(_quorums, quorum => quorum.Includes(peer));
 

@@ -32,6 +32,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     /// <summary>The length of a pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
     private long? _absence;
+    private int _lapses;
 
     public ulong Key { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(what));
 
@@ -86,6 +87,11 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             var voter = new Voter(peer.Instance, leases.Self.Instance, status, sharesData);
             _rule.Add(voter);
             _peers.Add(voter, peer);
+            if (_absence is not null)
+            {
+                voter.Suspend(); // it may be a stand-in
+            }
+
             if (sharesData && leases.FirstContact.HasGuessed && status.Is(OwnState.Serving) && Now < _verdict.SureUntil)
             {
                 leases.Log.ServedApart(peer.Member.Name, what);
@@ -98,7 +104,10 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     internal void Resume(long since, long now)
     {
         _rule.Resume(since, now);
-        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New)
+
+        // The entry may have been renewed again before the pause is noticed.
+        bool wasUnlisted = leases.Lapses is var lapses && (lapses.IsExpired || lapses.Count != _lapses);
+        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New && wasUnlisted)
         {
             _absence = now - since;
         }
@@ -129,11 +138,12 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         string? unmet = isNew ? leases.FindUnmet() : null;
         string? unfound = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting)) ? leases.FirstContact.FindDoubt(_isStarted) : null;
         string? unregistered = isNew ? leases.FindUnregistered() : null;
-        if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.Said.Is(OwnState.Serving)))
+        if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
         {
             _absence = null; // that one knows of all newcomers
         }
 
+        _lapses = leases.Lapses.Count;
         string? replaced = _absence is null ? null : leases.FindStandIn();
         string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced
             ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");

@@ -57,6 +57,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// </summary>
     public bool MayKnowOfDrain { get; private set; }
 
+    /// <summary>Whether it has said that it serves, since this process was last paused. What it said before may be long out of date.</summary>
+    public bool HasServedSincePause { get; private set; }
+
     public bool IsCaughtUp => !sharesData || CaughtUpTerm == Term;
 
     public bool IsOffered => !sharesData || _link >= Link.Offered;
@@ -90,6 +93,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
         }
 
         Said = status;
+        HasServedSincePause = status.Is(OwnState.Serving);
     }
 
     /// <summary>It has a new connection. The last one may have lost writes.</summary>
@@ -153,7 +157,11 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     public void EndExcuse(long now) => State = State == VoterState.Excused && !HasEnded && !HasJustStopped(now) ? VoterState.Counted : State;
 
     /// <summary>This process was paused. If the other held its lease then, the other may have excused it. [PauseSuspends]</summary>
-    public void Resume(long pausedSince) => MayHaveGoneOn |= AwaitedUntil > pausedSince;
+    public void Resume(long pausedSince)
+    {
+        MayHaveGoneOn |= AwaitedUntil > pausedSince;
+        HasServedSincePause = false;
+    }
 
     /// <summary>It may have given this instance up, whatever this one has concluded about it. [UnlistedCountsAgain]</summary>
     public void Suspend()

@@ -93,8 +93,8 @@ internal sealed class Operator(Site site, Checker checker)
             case "pause":
                 instances.ForEach(instance => instance.Pause());
                 break;
-            case "resume":
-                Resume();
+            case "resume": // all, unless some are named
+                Resume(machines is [] ? site.Instances : instances);
                 break;
             case "cut": // from all other machines; with kill, the machine is lost
                 site.Cut(machines);
@@ -146,7 +146,8 @@ internal sealed class Operator(Site site, Checker checker)
         }
     }
 
-    private void Resume() => site.Instances.FindAll(instance => instance.Clock.IsPaused).ForEach(instance => instance.Resume());
+    private static void Resume(List<Instance> instances) =>
+        instances.FindAll(instance => instance.Clock.IsPaused).ForEach(instance => instance.Resume());
 
     private void Allow()
     {
@@ -189,7 +190,7 @@ internal sealed class Operator(Site site, Checker checker)
         }
 
         Allow();
-        Resume();
+        Resume(site.Instances);
         checker.Observe();
         double began = site.Clock.Now;
         if (!await UntilAsync(HasRecovered, TimeToRecover))
