@@ -23,7 +23,8 @@ public sealed class StopOfAllTests
 
     private Applications Apps { get; } = new();
 
-    private string[] Kept => Directory.GetFiles(_registry, "gossip-data-*");
+    /// <summary>The files with data. The note beside a save only tells how the last run has ended.</summary>
+    private string[] Kept => [.. Directory.GetFiles(_registry, "gossip-data-*").Where(file => Path.GetExtension(file) != ".note")];
 
     private IEnumerable<string> Errors => Apps.Log.Entries.Where(entry => entry.Level >= LogLevel.Error).Select(entry => entry.Text);
 
