@@ -15,11 +15,13 @@ internal static class SteadyCommand
         var nodes = new Option<int>("--nodes") { Description = "How many nodes the cluster has.", DefaultValueFactory = _ => 40 };
         var rate = new Option<int>("--rate")
         {
-            Description = "How many changes the cluster has in a second.", DefaultValueFactory = _ => 20,
+            Description = "How many changes the cluster has in a second.",
+            DefaultValueFactory = _ => 20,
         };
         var seconds = new Option<int>("--seconds")
         {
-            Description = "How long to warm up, and then to measure.", DefaultValueFactory = _ => 10,
+            Description = "How long to warm up, and then to measure.",
+            DefaultValueFactory = _ => 10,
         };
         var command = new Command("steady", "Prints the seconds until all members know of each change, while changes go on.")
         {
