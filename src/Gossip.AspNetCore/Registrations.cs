@@ -24,7 +24,9 @@ internal static class Registrations
         type.Assembly.GetName().Name is "Gossip.AspNetCore" or "Gossip.Caching.Distributed" or "Gossip.Caching.Hybrid" or "Gossip.Caching.Output"
             or "Gossip.Hosting" or "Gossip.Jobs" or "Gossip.Messaging" or "Gossip.SignalR";
 
-    /// <summary>Lamar injects the last service of a type, even if that has a key. A cluster with a name must not hide the one without.</summary>
+    /// <summary>
+    /// Lamar injects the last service of a type, even if that has a key. A cluster with a name must not hide the one without.
+    /// </summary>
     public static void PutUnkeyedLast(this IServiceCollection services)
     {
         Type[] keyed = [.. services.Where(service => service.ServiceKey is string { Length: > 0 }).Select(service => service.ServiceType).Distinct()];

@@ -54,7 +54,8 @@ public sealed class BroadcastQueue
     public int MaximumMessageLength { get; }
 
     /// <summary>
-    /// Decides which queued broadcasts a new one replaces, in addition to those with its key. It applies to this node's own broadcasts and to
+    /// Decides which queued broadcasts a new one replaces, in addition to those with its key. It applies to this node's own broadcasts and
+    /// to
     /// relayed ones. <see langword="null"/> by default.
     /// </summary>
     /// <remarks>

@@ -206,7 +206,8 @@ public sealed partial class Cluster : IAsyncDisposable
         ReadEventsAsync(wantsSuspicions: true, marksEnd: false, cancellationToken);
 
     /// <summary>
-    /// Watches the membership like <see cref="WatchAsync"/>, with one <see cref="MembersListed"/> after the current members and before the changes.
+    /// Watches the membership like <see cref="WatchAsync"/>, with one <see cref="MembersListed"/> after the current members and before the
+    /// changes.
     /// </summary>
     /// <param name="withSuspicions">Whether to report suspicions like <see cref="WatchWithSuspicionsAsync"/>.</param>
     /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>

@@ -45,7 +45,8 @@ public sealed record GossipLimits
     public int BroadcastQueueDepth { get; set; } = 10_000;
 
     /// <summary>
-    /// The maximum size of a packet, in bytes: what the path carries without fragmentation. 1400. Range 1,200 to 65,507. Unless it is set, packets
+    /// The maximum size of a packet, in bytes: what the path carries without fragmentation. 1400. Range 1,200 to 65,507. Unless it is set,
+    /// packets
     /// are filled only to 1,200 bytes, and a longer message is sent alone.
     /// </summary>
     public int PacketBufferSize { get => _packetBufferSize ?? 1400; set => _packetBufferSize = value; }

@@ -47,7 +47,8 @@ public sealed class MemberSnapshot : IReadOnlyList<Member>
     public IEnumerable<Member> Departed => _known.Between(Count, KnownCount);
 
     /// <summary>
-    /// Finds the live member that listens on an endpoint. Searches all members. If a process has taken the address of one whose end is not known
+    /// Finds the live member that listens on an endpoint. Searches all members. If a process has taken the address of one whose end is not
+    /// known
     /// yet, both are listed there, and the newer one is found.
     /// </summary>
     /// <param name="endPoint">The endpoint, such as the <see cref="UserMessage.Source"/> of a packet.</param>

@@ -7,7 +7,9 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Gossip.AspNetCore.Forwarding;
 
-/// <summary>A stream from another instance, as a connection for Kestrel. Each direction has a bounded buffer, and then makes its writer wait.</summary>
+/// <summary>
+/// A stream from another instance, as a connection for Kestrel. Each direction has a bounded buffer, and then makes its writer wait.
+/// </summary>
 internal sealed class InboundConnection : DefaultConnectionContext, IMemoryPoolFeature
 {
     /// <summary>In bytes, so that a note fits into one frame of the stream.</summary>

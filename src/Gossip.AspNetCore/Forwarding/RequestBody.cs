@@ -41,7 +41,9 @@ internal sealed class RequestBody(HttpContext context, RequestHead head, Outboun
         return client;
     }
 
-    /// <summary>Tells the other instance that the client has gone. An upgraded connection does so after its last bytes, which may still wait here.</summary>
+    /// <summary>
+    /// Tells the other instance that the client has gone. An upgraded connection does so after its last bytes, which may still wait here.
+    /// </summary>
     public void Abort()
     {
         if (!_isUpgraded)

@@ -21,7 +21,9 @@ internal static class Statements
     }
 
     /// <summary>Runs a statement. If the database refuses it, creates the table and runs it again.</summary>
-    /// <exception cref="InvalidOperationException">It was refused again. The message names the rights, or says that the server is read-only.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// It was refused again. The message names the rights, or says that the server is read-only.
+    /// </exception>
     public static async Task RunOrCreateAsync(
         this DbConnection connection, SqlDialect sql, string text, (string, object)[] values, TableNeeds table, CancellationToken cancellationToken)
     {

@@ -1,7 +1,8 @@
 namespace Gossip.Laboratory.Exploration;
 
 /// <summary>
-/// Shrinks a failing plan by delta debugging (Zeller): removes the kinds of load, then chunks of faults, then single faults, then shortens faults, then removes
+/// Shrinks a failing plan by delta debugging (Zeller): removes the kinds of load, then chunks of faults, then single faults, then shortens
+/// faults, then removes
 /// nodes, as long as the same invariant breaks. Each attempt is a separate run.
 /// </summary>
 internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute, int mostRuns = 300)

@@ -19,7 +19,9 @@ internal sealed class EpochRecorder(MapReplica replica, RegistryStorage registry
 
     private bool _isFailing;
 
-    /// <summary>The second half of an id. It differs for each map of an instance, because a database keeps the documents of all maps in one table.</summary>
+    /// <summary>
+    /// The second half of an id. It differs for each map of an instance, because a database keeps the documents of all maps in one table.
+    /// </summary>
     private ulong Writer => replica.Self ^ XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(replica.Name));
 
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -57,7 +57,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// </summary>
     public bool MayKnowOfDrain { get; private set; }
 
-    /// <summary>Whether it has said that it serves, since this process was last paused. What it said before may be long out of date.</summary>
+    /// <summary>
+    /// Whether it has said that it serves, since this process was last paused. What it said before may be long out of date.
+    /// </summary>
     public bool HasServedSincePause { get; private set; }
 
     public bool IsCaughtUp => !sharesData || CaughtUpTerm == Term;

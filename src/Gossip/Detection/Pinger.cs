@@ -136,7 +136,9 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
     }
 
     /// <summary>Tells one node that a member has failed, and does not answer now either.</summary>
-    /// <remarks>memberlist would believe a verdict unchecked. So this is a suspicion, and only nodes of this library read it as a verdict.</remarks>
+    /// <remarks>
+    /// memberlist would believe a verdict unchecked. So this is a suspicion, and only nodes of this library read it as a verdict.
+    /// </remarks>
     public void SendSuspicion(Member silent, NodeAddress receiver)
     {
         sender.Begin();

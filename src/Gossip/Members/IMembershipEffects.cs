@@ -35,7 +35,8 @@ internal interface IMembershipEffects
     bool VerifyClaim(Member holder, Member claimant);
 
     /// <summary>
-    /// Finds out whether a member that has failed and is forgotten runs again. If it does, the result is a <see cref="MembershipCommand.Return"/>.
+    /// Finds out whether a member that has failed and is forgotten runs again. If it does, the result is a
+    /// <see cref="MembershipCommand.Return"/>.
     /// </summary>
     void AskWhetherBack(in AliveNews news, in NewsOrigin origin);
 

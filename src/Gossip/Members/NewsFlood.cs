@@ -3,7 +3,8 @@ using Gossip.Scheduling;
 namespace Gossip.Members;
 
 /// <summary>
-/// Decides whether members join, return or move too fast to be announced one by one, which costs every node more than a dozen messages for each.
+/// Decides whether members join, return or move too fast to be announced one by one, which costs every node more than a dozen messages for
+/// each.
 /// Such news is withheld, and others fetch it in batches (protocol section 10).
 /// </summary>
 internal sealed class NewsFlood(MemberTable table, GossipOptions options)

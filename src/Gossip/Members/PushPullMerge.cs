@@ -7,7 +7,9 @@ internal sealed class PushPullMerge(RuleContext node, AliveRule alive, SuspectRu
 {
     /// <param name="remote">The members of the state.</param>
     /// <param name="sender">The node that sent them, if it is known.</param>
-    /// <param name="isFetched">Whether this node has fetched them from the sender to repair its view. Otherwise they are from a push/pull.</param>
+    /// <param name="isFetched">
+    /// Whether this node has fetched them from the sender to repair its view. Otherwise they are from a push/pull.
+    /// </param>
     /// <returns>The reason why the state was refused, or <see langword="null"/> when it was merged.</returns>
     public string? Apply(ReadOnlySpan<RemoteMember> remote, NodeAddress? sender = null, bool isFetched = false)
     {

@@ -62,7 +62,8 @@ internal ref struct AccusationMessage : IFields
     public ReadOnlySpan<byte> From;
 
     /// <summary>
-    /// In a dead message, whether the member's links broke before it fell silent. In a suspect message, whether the accuser has seen it fail
+    /// In a dead message, whether the member's links broke before it fell silent. In a suspect message, whether the accuser has seen it
+    /// fail
     /// earlier. An extension of this library; others ignore it.
     /// </summary>
     public bool IsWitnessed;

@@ -116,7 +116,7 @@ internal sealed class SeparateFolderTests
     }
 
     [Test]
-    public async Task After_a_start_without_the_epoch_saves_are_checked_again_once_the_registry_is_back()
+    public async Task Saves_are_checked_again_once_the_registry_with_the_epoch_is_back()
     {
         await SaveAloneAsync();
         await (await StartAsync(_folders[1])).StopAsync();
