@@ -35,7 +35,7 @@ def cell($ours; $better; $limit):
 def line: "| \(join(" | ")) |";
 def heading($titles): "", ($titles | line), (["---"] + ($titles[1:] | map("---:")) | line);
 
-def names: {gossip: "Gossip", redis: "Redis", garnet: "Garnet", nats: "NATS", sockets: "bare sockets", memberlist: "memberlist",
+def names: {gossip: "Gossip", redis: "Redis", valkey: "Valkey", garnet: "Garnet", nats: "NATS", sockets: "bare sockets", memberlist: "memberlist",
   akka: "Akka.NET", tls: "Gossip over TLS", forwarded: "Gossip, passed on", native: "Gossip, Native AOT"};
 
 # A table has a column for Gossip, and one for each peer.
@@ -54,7 +54,7 @@ def cluster_versions: "memberlist \($run.memberlist)", (with_akka[] | "Akka.Clus
 
 def source(versions): "", "`\($run.command)` at \($run.commit); \($run.machine); \([".NET SDK \($run.dotnet)", versions] | join(", ")).";
 
-def topics: ["redis", "garnet", "nats", "sockets"] as $peers |
+def topics: ["redis", "valkey", "garnet", "nats", "sockets"] as $peers |
   "## Messages", "",
   "A topic with one publisher and two subscribers, each in its own process, without encryption. Latency is measured at 1,000 messages a second. For the rate, batches of",
   "up to 50,000 messages or 16 MB are published as fast as possible, each timed until both subscribers have all of it. Bare sockets write each message directly to TCP.",
@@ -64,7 +64,8 @@ def topics: ["redis", "garnet", "nats", "sockets"] as $peers |
       row($peers; "99th percentile, µs"; .bytes == $bytes; .p99_us; "less"),
       row($peers; "messages a second"; .bytes == $bytes; .messages_per_second; "more"),
       row($peers; "processor time for each, µs"; .bytes == $bytes; .processor_us; "less")),
-  source("Redis \($run.redis) and Garnet \($run.garnet) with StackExchange.Redis \($run.redis_client)", "NATS \($run.nats) with NATS.Net \($run.nats_client)");
+  source("Redis \($run.redis), Valkey \($run.valkey) and Garnet \($run.garnet) with StackExchange.Redis \($run.redis_client)",
+    "NATS \($run.nats) with NATS.Net \($run.nats_client)");
 
 def signalr: ["forwarded", "redis"] as $peers |
   "## SignalR", "",
@@ -78,7 +79,7 @@ def signalr: ["forwarded", "redis"] as $peers |
   row($peers; "an empty page: median, µs"; true; .request_us; "less"),
   source("Redis \($run.redis)");
 
-def sessions: ["redis", "garnet"] as $peers |
+def sessions: ["redis", "valkey", "garnet"] as $peers |
   "## Sessions", "",
   "Each instance is a process. Values and sessions have 1 KB and a sliding expiry. Single calls come from one instance; for pages, 32 visitors go to the instances in turn.",
   "Gossip encrypts, and a write waits for every other instance. The servers, behind Microsoft's `RedisCache`, do not encrypt.",
@@ -89,7 +90,7 @@ def sessions: ["redis", "garnet"] as $peers |
       (("reading", "writing") as $page
         | row($peers; "\($page) pages a second"; .instances == $n and .page == $page; .pages_per_second; "more"),
           row($peers; "processor time for each, µs"; .instances == $n and .page == $page; .processor_us; "less"))),
-  source("Redis \($run.redis)", "Garnet \($run.garnet)");
+  source("Redis \($run.redis)", "Valkey \($run.valkey)", "Garnet \($run.garnet)");
 
 def stores:
   "## A store behind the sessions", "",

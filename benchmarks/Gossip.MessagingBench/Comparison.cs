@@ -17,7 +17,7 @@ internal sealed class Comparison : IAsyncDisposable
     private Server? _server;
 
     /// <summary>Starts the processes.</summary>
-    /// <param name="system">"gossip", "redis", "garnet", "nats" or "sockets".</param>
+    /// <param name="system">"gossip", "redis", "valkey", "garnet", "nats" or "sockets".</param>
     /// <param name="program">This program, or another build of it.</param>
     public async Task StartAsync(string system, string program)
     {

@@ -6,7 +6,7 @@ if (args is [("publish" or "subscribe") and var role, string kind, string addres
 {
     await using IBus bus = await (kind switch
     {
-        "redis" or "garnet" => RedisBus.ConnectAsync(address),
+        "redis" or "valkey" or "garnet" => RedisBus.ConnectAsync(address),
         "nats" => NatsBus.ConnectAsync(address),
         "sockets" => SocketBus.StartAsync(address),
         _ => GossipBus.StartAsync(address),
@@ -23,12 +23,12 @@ var entries = new Option<int[]>("--entries") { Description = "The numbers of ent
 var mapSize = new Command("map-size", "Measures the memory of a map with confirmed writes, and a newcomer's time to ready.") { entries };
 mapSize.SetAction(parsed => MapSize.MeasureAsync(parsed.GetValue(entries)!));
 
-string[] all = ["gossip", "redis", "garnet", "nats", "sockets"];
+string[] all = ["gossip", "redis", "valkey", "garnet", "nats", "sockets"];
 var systems = new Option<string[]>("--systems") { Description = "What to compare.", DefaultValueFactory = _ => all, AllowMultipleArgumentsPerToken = true }.AcceptOnlyFromAmong(all);
 var lengths = new Option<int[]>("--bytes") { Description = "The lengths of the messages.", DefaultValueFactory = _ => [100, 10_000], AllowMultipleArgumentsPerToken = true };
 Option<int> rate = Turns.Count("--rate", "The messages a second at which the latency is measured.", 1000);
 var against = new Option<FileInfo[]>("--against") { Description = "This program, built with other versions of Gossip. They take turns too.", AllowMultipleArgumentsPerToken = true }.AcceptExistingOnly();
-var root = new RootCommand("Compares topics with Redis, Garnet and NATS: one publisher and two subscribers, each in its own process.")
+var root = new RootCommand("Compares topics with Redis, Valkey, Garnet and NATS: one publisher and two subscribers, each in its own process.")
 {
     systems, lengths, rate, Turns.Milliseconds, Turns.Rounds, Turns.WarmUp, against, busyLink, mapSize,
 };

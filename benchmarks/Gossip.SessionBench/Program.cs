@@ -11,9 +11,9 @@ if (args is ["instance", string kind, string address, string folder, .. var seed
 
 Option<int> instances = Turns.Count("--instances", "The number of instances for each store.", 3);
 Option<int> visitors = Turns.Count("--visitors", "The number of concurrent requests for pages.", 32);
-var earlier = new Option<string>("--earlier") { Description = "This program as another commit builds it. Its cache takes the place of Redis and Garnet." };
+var earlier = new Option<string>("--earlier") { Description = "This program as another commit builds it. Its cache takes the place of the servers." };
 var stores = new Option<bool>("--stores") { Description = "Compares Redis and PostgreSQL alone with each of them behind Gossip." };
-var root = new RootCommand("Compares the distributed cache with Redis and Garnet: single calls with 1 KB, and pages with a session of 1 KB.")
+var root = new RootCommand("Compares the distributed cache with Redis, Valkey and Garnet: single calls with 1 KB, and pages with a session of 1 KB.")
 {
     instances, visitors, earlier, stores, Turns.Rounds, Turns.WarmUp, Turns.Milliseconds,
 };
@@ -21,7 +21,7 @@ root.SetAction(async parsed =>
 {
     await using Turns<Farm> turns = Turns.Of<Farm>(parsed);
     string[] compared = parsed.GetValue(stores) ? ["redis", "gossip+redis", "postgres", "gossip+postgres"]
-        : parsed.GetValue(earlier) is null ? ["redis", "garnet", "gossip"]
+        : parsed.GetValue(earlier) is null ? ["redis", "valkey", "garnet", "gossip"]
         : ["earlier", "gossip"];
     foreach (string store in compared)
     {

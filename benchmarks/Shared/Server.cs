@@ -33,7 +33,7 @@ internal sealed class Server : IAsyncDisposable
     {
         string[]? command = system switch
         {
-            "redis" => ["redis-server", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"],
+            "redis" or "valkey" => [$"{system}-server", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"],
             "garnet" => ["garnet-server", "--bind", "127.0.0.1", "--memory", "1g", "--index", "64m"],
             "nats" => ["nats-server", "--addr", "127.0.0.1", "--log", "/dev/null"],
             _ => null,
