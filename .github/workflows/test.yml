@@ -24,6 +24,9 @@ jobs:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, windows-latest, macos-latest]
+        sdk: [10.0.x]
+        include:
+          - { system: ubuntu-latest, sdk: 11.0.x }
     runs-on: ${{ matrix.system }}
     timeout-minutes: 40
     steps:
@@ -32,13 +35,15 @@ jobs:
           fetch-depth: 0 # the compatibility tests read earlier releases from the history
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: ${{ matrix.sdk }}
+        env:
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet # apart from the runner's own SDKs
       - run: dotnet test
       - run: dotnet test --filter "TestCategory=Medium&TestCategory!=Long&TestCategory!=Exhaustive"
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v4
         with:
-          name: test-results-${{ matrix.system }}
+          name: test-results-${{ matrix.system }}-${{ matrix.sdk }}
           path: artifacts/test-results
 
   pack:
@@ -48,7 +53,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet pack src
       - uses: actions/upload-artifact@v4
         with:

@@ -65,7 +65,7 @@ internal static class InstanceProgram
 
         Directory.CreateDirectory(project);
         File.Delete(builtFrom);
-        await History.ExtractAsync(commit, tree, "src", "Directory.*", "global.json", ".editorconfig");
+        await History.ExtractAsync(commit, tree, "src", "Directory.*", ".editorconfig");
         Array.ForEach(Directory.GetFiles(project), File.Delete);
         Array.ForEach(sources, source => File.Copy(source, Path.Combine(project, Path.GetFileName(source))));
 
@@ -73,7 +73,7 @@ internal static class InstanceProgram
         string[] arguments =
         [
             "build", project, "--configuration", "Debug", "--disable-build-servers", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false",
-            "-p:NuGetAudit=false", "-p:GenerateDocumentationFile=false", "-p:EnableSourceControlManagerQueries=false",
+            "-p:NuGetAudit=false", "-p:GenerateDocumentationFile=false", "-p:EnableSourceControlManagerQueries=false", "-p:RollForward=Major",
             $"-p:ImportDirectoryBuildTargets={File.Exists(Path.Combine(tree, "Directory.Build.targets"))}",
         ];
         (int exitCode, string output, string errors) =
