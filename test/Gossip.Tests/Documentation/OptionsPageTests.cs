@@ -15,7 +15,7 @@ public sealed class OptionsPageTests
         .. TopLevel.Where(option => option.Name != nameof(GossipOptions.Limits))
             .Select(option => KeyValuePair.Create(option.Name, (Func<GossipOptions, object?>)option.GetValue)),
         .. typeof(GossipLimits).GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Select(limit => KeyValuePair.Create($"Limits.{limit.Name}", (Func<GossipOptions, object?>)(options => limit.GetValue(options.Limits)))),
+            .Select(limit => KeyValuePair.Create($"Limits:{limit.Name}", (Func<GossipOptions, object?>)(options => limit.GetValue(options.Limits)))),
     ]);
 
     private static readonly Dictionary<string, string> Listed =

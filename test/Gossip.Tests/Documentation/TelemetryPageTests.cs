@@ -45,7 +45,9 @@ public sealed class TelemetryPageTests
         Assert.That(
             LogKind.All.Select(kind => (kind.Cause, kind.Level)).Distinct(),
             Is.EquivalentTo(Enum.GetValues<LogCause>().Select(cause => (cause, LevelOf($"{cause}")))));
-        Assert.That(Rows("id").Where(row => row[4] == "yes").Select(row => row[1].Trim('`')), Is.EquivalentTo(folded));
+        Assert.That(
+            Rows("id").Where(row => row[3].Contains("{LeftOut}", StringComparison.Ordinal)).Select(row => row[1].Trim('`')),
+            Is.EquivalentTo(folded));
     }
 
     [Test]
