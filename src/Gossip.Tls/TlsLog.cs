@@ -6,7 +6,7 @@ namespace Gossip.Transports.Tls;
 internal static partial class TlsLog
 {
     [LoggerMessage(EventId = 520, Message = "TLS connection {Direction} {Peer} failed: {Reason} ({Untold} more like this since the last line)")]
-    public static partial void HandshakeFailed(ILogger logger, LogLevel level, string direction, string peer, string reason, int untold);
+    public static partial void HandshakeFailed(ILogger logger, LogLevel level, string direction, string peer, string reason, long untold);
 
     [LoggerMessage(EventId = 521, Level = LogLevel.Warning, Message = "Keeping what was read before: {Fault}")]
     public static partial void FileUnusable(ILogger logger, string fault);
@@ -21,5 +21,5 @@ internal static partial class TlsLog
     public static partial void LinkEnded(ILogger logger, System.Net.IPEndPoint peer, string name, string reason);
 
     [LoggerMessage(EventId = 525, Level = LogLevel.Error, Message = "Connection failed unexpectedly ({Untold} more since the last line)")]
-    public static partial void Unexpected(ILogger logger, Exception exception, int untold);
+    public static partial void Unexpected(ILogger logger, Exception exception, long untold);
 }

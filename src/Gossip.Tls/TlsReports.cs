@@ -1,4 +1,4 @@
-using Gossip.Scheduling;
+using Gossip.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Transports.Tls;
@@ -8,10 +8,10 @@ namespace Gossip.Transports.Tls;
 /// </summary>
 internal sealed class TlsReports(ILogger logger, TlsMetrics metrics, TimeSpan interval, TimeProvider timeProvider)
 {
-    private static readonly int Kinds = Enum.GetValues<TlsFailure>().Length;
-
-    private readonly Lock _gate = new();
-    private readonly (long NextAllowed, int Untold)[] _lines = new (long, int)[Kinds + 3];
+    private readonly LineThrottle[] _handshakes = [.. Enum.GetValues<TlsFailure>().Select(_ => new LineThrottle(interval, timeProvider))];
+    private readonly LineThrottle _unusable = new(interval, timeProvider);
+    private readonly LineThrottle _outdated = new(interval, timeProvider);
+    private readonly LineThrottle _unexpected = new(interval, timeProvider);
 
     public TlsMetrics Metrics => metrics;
 
@@ -19,7 +19,7 @@ internal sealed class TlsReports(ILogger logger, TlsMetrics metrics, TimeSpan in
     public void HandshakeFailed(bool outbound, string peer, TlsFailureException failure)
     {
         metrics.HandshakeFailed(outbound, failure.Failure);
-        if (Allows((int)failure.Failure, out int untold))
+        if (_handshakes[(int)failure.Failure].Allows(out long untold))
         {
             LogLevel level = failure.Failure.IsFault() ? LogLevel.Warning : LogLevel.Debug;
             TlsLog.HandshakeFailed(logger, level, outbound ? "to" : "from", peer, failure.Message, untold);
@@ -29,7 +29,7 @@ internal sealed class TlsReports(ILogger logger, TlsMetrics metrics, TimeSpan in
     /// <summary>Reports a changed file whose new content cannot be used.</summary>
     public void FileUnusable(string fault)
     {
-        if (Allows(Kinds, out _))
+        if (_unusable.Allows(out _))
         {
             TlsLog.FileUnusable(logger, fault);
         }
@@ -38,7 +38,7 @@ internal sealed class TlsReports(ILogger logger, TlsMetrics metrics, TimeSpan in
     /// <summary>Reports a revocation list that is due for renewal.</summary>
     public void ListOutdated(string path, DateTimeOffset due)
     {
-        if (Allows(Kinds + 1, out _))
+        if (_outdated.Allows(out _))
         {
             TlsLog.ListOutdated(logger, path, due);
         }
@@ -47,27 +47,9 @@ internal sealed class TlsReports(ILogger logger, TlsMetrics metrics, TimeSpan in
     /// <summary>Reports an unexpected failure, which has ended one connection.</summary>
     public void Unexpected(Exception exception)
     {
-        if (Allows(Kinds + 2, out int untold))
+        if (_unexpected.Allows(out long untold))
         {
             TlsLog.Unexpected(logger, exception, untold);
-        }
-    }
-
-    private bool Allows(int kind, out int untold)
-    {
-        lock (_gate)
-        {
-            ref (long NextAllowed, int Untold) line = ref _lines[kind];
-            untold = line.Untold;
-            long now = timeProvider.GetTimestamp();
-            if (line.NextAllowed != 0 && now < line.NextAllowed)
-            {
-                line.Untold++;
-                return false;
-            }
-
-            line = (timeProvider.After(now, interval), 0);
-            return true;
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -8,19 +9,20 @@ namespace Gossip.AspNetCore.Forwarding;
 /// <summary>Counts the requests that name another instance, and logs those that do not reach it.</summary>
 internal sealed partial class ForwardingReport : IDisposable
 {
-    private readonly GossipOptions _node;
     private readonly ILogger _logger;
     private readonly Meter _meter;
     private readonly Counter<long> _requests;
-    private long _loggedAt;
-    private long _breakLoggedAt;
+    private readonly LineThrottle _notPassedOn;
+    private readonly LineThrottle _notAnswered;
 
     public ForwardingReport(IServiceProvider services)
     {
-        _node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue;
+        GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue;
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
-        _meter = new Meter(new MeterOptions("Gossip.AspNetCore") { Tags = [new("gossip.node", _node.NodeName), .. _node.MetricTags] });
+        _meter = new Meter(new MeterOptions("Gossip.AspNetCore") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
         _requests = _meter.CreateCounter<long>("gossip.forwarding.requests", "{request}", "Requests that named another instance.");
+        _notPassedOn = new LineThrottle(node.Limits.LogInterval, node.TimeProvider);
+        _notAnswered = new LineThrottle(node.Limits.LogInterval, node.TimeProvider);
     }
 
     public void Forwarded(bool isToSuccessor) => Count(isToSuccessor ? "unknown" : "forwarded");
@@ -41,7 +43,7 @@ internal sealed partial class ForwardingReport : IDisposable
     public void Unreachable(string reason)
     {
         Count("unreachable");
-        if (IsDue(ref _loggedAt))
+        if (_notPassedOn.Allows(out _))
         {
             NotPassedOn(reason);
         }
@@ -50,19 +52,13 @@ internal sealed partial class ForwardingReport : IDisposable
     public void Broken(string reason)
     {
         Count("broken");
-        if (IsDue(ref _breakLoggedAt))
+        if (_notAnswered.Allows(out _))
         {
             NotAnswered(reason);
         }
     }
 
     public void Dispose() => _meter.Dispose();
-
-    private bool IsDue(ref long loggedAt)
-    {
-        long last = Volatile.Read(ref loggedAt), now = _node.TimeProvider.GetTimestamp();
-        return (last == 0 || _node.TimeProvider.GetElapsedTime(last, now) >= _node.Limits.LogInterval) && Interlocked.CompareExchange(ref loggedAt, now, last) == last;
-    }
 
     private void Count(string outcome) => _requests.Add(1, KeyValuePair.Create<string, object?>("gossip.outcome", outcome));
 

@@ -14,8 +14,10 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
         new(meter.CreateCounter<long>("gossip.map.refused", "{entry}", "Entries of replicated maps that were received and dropped."));
 
     private readonly MapLog _log = new(logger);
-    private readonly Lock _gate = new();
-    private readonly (long Next, long LeftOut)[] _causes = new (long, long)[5];
+    private readonly LineThrottle[] _refusals = [.. Enum.GetValues<MapRefusal>().Select(_ => new LineThrottle(LogInterval, timeProvider))];
+    private readonly LineThrottle _unreadable = new(LogInterval, timeProvider);
+    private readonly LineThrottle _notWritten = new(LogInterval, timeProvider);
+    private readonly LineThrottle _writeRefused = new(LogInterval, timeProvider);
 
     public ILogger Logger { get; } = logger;
 
@@ -23,9 +25,9 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
     public void EntryRefused(string map, string member, MapRefusal reason)
     {
         _refused.Add(1, Refusals[(int)reason]);
-        if (Allows((int)reason, out LeftOut leftOut))
+        if (_refusals[(int)reason].Allows(out long leftOut))
         {
-            _log.EntryRefused(map, member, reason, leftOut);
+            _log.EntryRefused(map, member, reason, new LeftOut(leftOut));
         }
     }
 
@@ -33,9 +35,9 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
 
     public void ValueUnreadable(string map, Exception exception)
     {
-        if (Allows(2, out LeftOut leftOut))
+        if (_unreadable.Allows(out long leftOut))
         {
-            _log.ValueUnreadable(map, leftOut, exception);
+            _log.ValueUnreadable(map, new LeftOut(leftOut), exception);
         }
     }
 
@@ -45,35 +47,17 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
 
     public void FileNotWritten(string map, string reason)
     {
-        if (Allows(3, out LeftOut leftOut))
+        if (_notWritten.Allows(out long leftOut))
         {
-            _log.FileNotWritten(map, reason, leftOut);
+            _log.FileNotWritten(map, reason, new LeftOut(leftOut));
         }
     }
 
     public void WriteRefused(string map, string reason)
     {
-        if (Allows(4, out LeftOut leftOut))
+        if (_writeRefused.Allows(out long leftOut))
         {
-            _log.WriteRefused(map, reason, leftOut);
-        }
-    }
-
-    private bool Allows(int cause, out LeftOut leftOut)
-    {
-        long now = timeProvider.GetTimestamp();
-        lock (_gate)
-        {
-            ref (long Next, long LeftOut) state = ref _causes[cause];
-            leftOut = new LeftOut(state.LeftOut);
-            if (state.Next != 0 && now < state.Next)
-            {
-                state.LeftOut++;
-                return false;
-            }
-
-            state = (now + (long)(LogInterval.TotalSeconds * timeProvider.TimestampFrequency), 0);
-            return true;
+            _log.WriteRefused(map, reason, new LeftOut(leftOut));
         }
     }
 }

@@ -245,7 +245,13 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         options = options.Copy();
         options.File = UsesFiles ? options.File : null;
         var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set }, quorum);
-        MapSaver? saver = replica.IsSavedTogether ? new MapSaver(replica, Disk, timeProvider, new SaveLog(diagnostics.Logger, replica), FindEpochStorage?.Invoke(replica)) : null;
+        MapSaver? saver = null;
+        if (replica.IsSavedTogether)
+        {
+            var log = new SaveLog(diagnostics.Logger, replica, timeProvider);
+            saver = new MapSaver(replica, Disk, timeProvider, log, FindEpochStorage?.Invoke(replica));
+        }
+
         MapFile? file = saver is null && options.File is { } path ? Load(replica, new MapFile(Disk, path, name, _clock, options.FileKeyring)) : null;
         var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file, saver);
         quorum?.Open();

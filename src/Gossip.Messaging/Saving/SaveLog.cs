@@ -1,14 +1,15 @@
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Diagnostics;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Silence;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Saving;
 
-/// <summary>The log messages about saving one map, with stable event ids. For one thread at a time.</summary>
-internal sealed partial class SaveLog(ILogger logger, MapReplica replica)
+/// <summary>The log messages about saving one map, with stable event ids.</summary>
+internal sealed partial class SaveLog(ILogger logger, MapReplica replica, TimeProvider timeProvider)
 {
-    private long _quietUntil;
+    private readonly LineThrottle _folderFailed = new(TimeSpan.FromMinutes(1), timeProvider);
 
     public MapLog Maps => new(logger);
 
@@ -38,9 +39,8 @@ internal sealed partial class SaveLog(ILogger logger, MapReplica replica)
     /// <returns>Its description.</returns>
     public string Report(Exception failure)
     {
-        if (replica.Clock.Age >= _quietUntil)
+        if (_folderFailed.Allows(out _))
         {
-            _quietUntil = replica.Clock.Age + TimeSpan.TicksPerMinute;
             FolderFailed(replica.Name, Describe(failure));
         }
 

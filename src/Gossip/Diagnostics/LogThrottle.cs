@@ -22,7 +22,9 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider timeProvider)
         [.. Enum.GetValues<LogCause>().Select(cause => Array.FindIndex(LogKind.All, kind => kind.Cause == cause))];
 
     private readonly Lock _gate = new();
-    private readonly Slot[] _slots = new Slot[LogKind.All.Length];
+
+    /// <summary>One for each of <see cref="LogKind.All"/>, created when it first occurs.</summary>
+    private readonly LineThrottle?[] _lines = new LineThrottle?[LogKind.All.Length];
 
     /// <summary>Whether <see cref="TellAsync"/> is running, or has been requested.</summary>
     private bool _tells;
@@ -34,24 +36,23 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider timeProvider)
     public bool Allows(LogCause cause, out LeftOut leftOut, int detail = 0)
     {
         leftOut = default;
-        long now = timeProvider.GetTimestamp();
+        int kind = FirstOfCause[(int)cause] + detail;
+        Repetition repetition = LogKind.All[kind].Repetition;
         lock (_gate)
         {
-            ref Slot slot = ref _slots[FirstOfCause[(int)cause] + detail];
-            Repetition repetition = LogKind.All[FirstOfCause[(int)cause] + detail].Repetition;
-            if (slot.IsOpen(now))
+            LineThrottle line = _lines[kind] ??= new(repetition == Repetition.Once ? Timeout.InfiniteTimeSpan : interval, timeProvider);
+            bool isAllowed = line.Allows(out long count);
+            if (repetition != Repetition.Counted)
             {
-                leftOut = new LeftOut(slot.LeftOut);
-                slot.Close(repetition == Repetition.Once ? long.MaxValue : timeProvider.After(now, interval));
+                return isAllowed;
+            }
+
+            if (isAllowed)
+            {
+                leftOut = new LeftOut(count);
                 return true;
             }
 
-            if (repetition != Repetition.Counted)
-            {
-                return false;
-            }
-
-            slot.LeftOut++;
             if (_tells)
             {
                 return false;
@@ -91,9 +92,9 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider timeProvider)
         lock (_gate)
         {
             long next = long.MaxValue;
-            foreach (ref readonly Slot slot in _slots.AsSpan())
+            for (int kind = 0; kind < _lines.Length; kind++)
             {
-                next = slot.LeftOut > 0 ? Math.Min(next, Due(slot)) : next;
+                next = Math.Min(next, FindDue(kind) ?? long.MaxValue);
             }
 
             _tells = next < long.MaxValue;
@@ -103,9 +104,9 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider timeProvider)
 
     private void Tell(GossipLog log, long now)
     {
-        for (int i = 0; i < _slots.Length; i++)
+        for (int i = 0; i < _lines.Length; i++)
         {
-            if (TakeDue(ref _slots[i], now) is > 0 and var count)
+            if (TakeDue(i, now) is > 0 and var count)
             {
                 log.LinesLeftOut(LogKind.All[i].Level, count, LogKind.All[i].Name);
             }
@@ -113,39 +114,18 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider timeProvider)
     }
 
     /// <returns>The number of messages that were left out, if it is time to report them; otherwise 0.</returns>
-    private long TakeDue(ref Slot slot, long now)
+    private long TakeDue(int kind, long now)
     {
         lock (_gate)
         {
-            long count = slot.LeftOut;
-            if (count == 0 || Due(slot) > now)
-            {
-                return 0;
-            }
-
-            // The report is the message of the interval that begins now.
-            slot.Close(now == long.MaxValue ? now : timeProvider.After(now, interval));
-            return count;
+            return FindDue(kind) <= now ? _lines[kind]!.TakeLeftOut() : 0;
         }
     }
 
-    private long Due(in Slot slot) => timeProvider.After(slot.Opens, interval * Grace);
-
-    private struct Slot
-    {
-        /// <summary>When the next message is let through; 0 before the first one.</summary>
-        public long Opens;
-
-        public long LeftOut;
-
-        public readonly bool IsOpen(long now) => Opens == 0 || now >= Opens;
-
-        public void Close(long opens)
-        {
-            Opens = opens;
-            LeftOut = 0;
-        }
-    }
+    /// <returns>The time of the report of one kind, or <see langword="null"/> if it has nothing to report.</returns>
+    private long? FindDue(int kind) => LogKind.All[kind].Repetition == Repetition.Counted && _lines[kind]?.LeavesOutUntil is { } end
+        ? timeProvider.After(end, interval * Grace)
+        : null;
 }
 
 /// <summary>The number of log messages of one cause that were left out since the last one. It is appended to the next one.</summary>
