@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using System.Xml;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 
 namespace Gossip.DataProtection;
@@ -24,13 +25,12 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     private readonly Request<string, string> _comparison = messenger.Request<string, string>(Name, MessageScope.Application);
     private readonly Subscription<string> _subscription = messenger.Subscribe<string>(MessageScope.Application);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Lock _gate = new();
 
     /// <summary>Has an item while the keys of another instance may differ.</summary>
     private readonly Channel<bool> _doubt = Channel.CreateBounded<bool>(1);
 
     /// <summary>The loops, and the publications that have not completed.</summary>
-    private readonly List<Task> _running = [];
+    private readonly TaskSet _running = new();
 
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
     /// <exception cref="InvalidOperationException">The cluster is not encrypted, or a file is damaged.</exception>
@@ -46,8 +46,8 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
 
         keys.Open();
         _comparison.Answer((request, member, _) => ValueTask.FromResult(Answer(request, member)));
-        Own(ReceiveAsync());
-        Own(CompareWhenInDoubtAsync());
+        _running.Add(ReceiveAsync());
+        _running.Add(CompareWhenInDoubtAsync());
         keys.Changed += Publish;
         messenger.RequireBeforeReady("the data protection keys", stopping => LoadAsync(cluster, stopping));
     }
@@ -57,22 +57,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _subscription.DisposeAsync().ConfigureAwait(false);
-        Task running;
-        lock (_gate)
-        {
-            running = Task.WhenAll(_running);
-        }
-
-        await running.ConfigureAwait(false);
-    }
-
-    private void Own(Task task)
-    {
-        lock (_gate)
-        {
-            _running.RemoveAll(other => other.IsCompletedSuccessfully);
-            _running.Add(task);
-        }
+        await _running.WhenAllAsync().ConfigureAwait(false);
     }
 
     private void Doubt() => _doubt.Writer.TryWrite(true);
@@ -89,7 +74,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     }
 
     /// <summary>Hands the keys to the messenger before it returns, so a flush or a stop that follows includes them.</summary>
-    private void Publish() => Own(PublishAsync());
+    private void Publish() => _running.Add(PublishAsync());
 
     private async Task PublishAsync()
     {

@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Transports.Tls;
 
 /// <summary>
@@ -7,31 +9,19 @@ namespace Gossip.Transports.Tls;
 /// <param name="failed">Called with exceptions that a task has not handled itself.</param>
 internal sealed class RunningTasks(TaskScheduler scheduler, Action<Exception> failed)
 {
-    private readonly Lock _gate = new();
-    private readonly HashSet<Task> _tasks = [];
-    private int _nextPruning = 64;
+    private readonly TaskSet _tasks = new();
 
-    public void Start(Func<Task> work)
-    {
-        Task task = Task.Factory.StartNew(() => RunAsync(work), CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler).Unwrap();
-        lock (_gate)
-        {
-            _tasks.Add(task);
-            if (_tasks.Count >= _nextPruning)
-            {
-                _tasks.RemoveWhere(static task => task.IsCompleted);
-                _nextPruning = Math.Max(64, 2 * _tasks.Count);
-            }
-        }
-    }
+    public void Start(Func<Task> work) => _tasks.Add(
+        Task.Factory.StartNew(() => RunAsync(work), CancellationToken.None, TaskCreationOptions.DenyChildAttach, scheduler).Unwrap());
 
     /// <summary>Waits for all tasks, including tasks that they start meanwhile. Nothing else may start tasks after this call.</summary>
     public async Task WhenAllAsync()
     {
-        while (Take() is { Length: > 0 } tasks)
+        do
         {
-            await Task.WhenAll(tasks);
+            await _tasks.WhenAllAsync();
         }
+        while (_tasks.Running > 0);
     }
 
     private async Task RunAsync(Func<Task> work)
@@ -43,16 +33,6 @@ internal sealed class RunningTasks(TaskScheduler scheduler, Action<Exception> fa
         catch (Exception exception)
         {
             failed(exception);
-        }
-    }
-
-    private Task[] Take()
-    {
-        lock (_gate)
-        {
-            Task[] tasks = [.. _tasks];
-            _tasks.Clear();
-            return tasks;
         }
     }
 }

@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -28,7 +28,7 @@ internal sealed class Router : IAsyncDisposable
     private readonly OutboundRequests _outbound;
     private readonly RollCall _rollCall;
     private readonly UnmarkedConnections? _unmarked;
-    private readonly ConcurrentDictionary<InboundConnection, Task> _inbound = [];
+    private readonly TaskSet _inbound = new();
 
     /// <summary>Only for the application's own ids. A SignalR connection ends with its instance.</summary>
     private readonly Succession? _succession;
@@ -72,21 +72,20 @@ internal sealed class Router : IAsyncDisposable
     {
         await using CancellationTokenRegistration ending = _listening.EndAfterDrain(context, connection);
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _inbound[connection] = ended.Task;
+        _inbound.Add(ended.Task);
         try
         {
             await ServeAsync(context);
         }
         finally
         {
-            _inbound.TryRemove(connection, out _);
             ended.SetResult();
         }
     }
 
     /// <summary>Waits for the requests of other instances that run now, and not for later ones.</summary>
     public async Task WaitForInboundAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(_inbound.Values).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _inbound.WhenAllAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Lets other instances take over the ids that this one has taken over.</summary>
     public ValueTask HandOverAsync() => _succession?.DisposeAsync() ?? default;

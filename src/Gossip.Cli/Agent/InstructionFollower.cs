@@ -1,5 +1,6 @@
 using System.Text;
 using Gossip.Cli.Output;
+using Gossip.Scheduling;
 using Gossip.Security;
 
 namespace Gossip.Cli.Agent;
@@ -19,7 +20,7 @@ internal sealed class InstructionFollower : IAsyncDisposable
     private readonly IAgentOutput _output;
     private readonly StopRequests _stop;
     private readonly TimeProvider _time;
-    private Task _broadcasts = Task.CompletedTask;
+    private readonly TaskSet _broadcasts = new();
 
     /// <summary>Creates an instance.</summary>
     /// <param name="cluster">The node.</param>
@@ -53,7 +54,7 @@ internal sealed class InstructionFollower : IAsyncDisposable
                 await FollowAsync(AgentInstruction.Parse(line), over);
             }
 
-            await _broadcasts; // reports broadcasts that fail
+            await _broadcasts.WhenAllAsync(); // reports broadcasts that fail
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {
@@ -186,7 +187,7 @@ internal sealed class InstructionFollower : IAsyncDisposable
         }
 
         // The next instruction does not wait until this broadcast has been sent.
-        _broadcasts = Task.WhenAll(_broadcasts, ReportOutcomeAsync(_cluster.BroadcastAsync(message, key: null, CancellationToken.None)));
+        _broadcasts.Add(ReportOutcomeAsync(_cluster.BroadcastAsync(message, key: null, CancellationToken.None)));
     }
 
     private async Task ReportOutcomeAsync(Task<BroadcastOutcome> broadcast)
@@ -221,7 +222,7 @@ internal sealed class InstructionFollower : IAsyncDisposable
     private async Task LeaveAsync(CancellationToken over)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(over, _stop.Stopping);
-        await Task.WhenAny(_broadcasts, Task.Delay(Patience, _time, limit.Token));
+        await Task.WhenAny(_broadcasts.WhenAllAsync(), Task.Delay(Patience, _time, limit.Token));
         limit.Cancel();
         _stop.RequestLeave();
     }

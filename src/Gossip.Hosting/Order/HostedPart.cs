@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -15,10 +16,10 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     [SuppressMessage("Usage", "CA2213", Justification = "The source has no timer, and a host may be stopped again after its disposal.")]
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<PartStep> _steps = [];
+    private readonly TaskSet _loops = new();
     private readonly HostOrder _order;
     private readonly LoopWatch _watch;
     private readonly StartInterruption _interruption;
-    private Task _loops = Task.CompletedTask;
     private bool _hasBegun;
     private bool _isHostOld;
 
@@ -79,7 +80,7 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(work);
         ArgumentNullException.ThrowIfNull(run);
-        _loops = Task.WhenAll(_loops, _watch.RunAsync(Cluster, work, run, _stopping.Token));
+        _loops.Add(_watch.RunAsync(Cluster, work, run, _stopping.Token));
     }
 
     /// <summary>Cancels the part's loops, and waits for them.</summary>
@@ -88,7 +89,7 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     public async Task StopLoopsAsync(CancellationToken cancellationToken)
     {
         CancelLoops();
-        await _loops.WaitAsync(cancellationToken)
+        await _loops.WhenAllAsync().WaitAsync(cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 

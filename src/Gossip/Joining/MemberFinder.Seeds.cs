@@ -45,7 +45,7 @@ internal sealed partial class MemberFinder
 
     private async Task WatchSeedsAsync(CancellationToken cancellationToken)
     {
-        List<Task> looks = [];
+        var looks = new TaskSet();
         try
         {
             while (seeds.IsSearchWanted && !node.Local.IsLeaving)
@@ -57,8 +57,8 @@ internal sealed partial class MemberFinder
                 }
 
                 await node.Time.DelayAsync(IsHurried ? s_lookInterval / 2 : s_lookInterval, cancellationToken);
-                looks.RemoveAll(look => look.IsCompleted);
-                if ((IsHurried || MayMissSeed) && !node.Local.IsLeaving && looks.Count < MostLooksUnderWay && _random.Next(node.Table.Snapshot.Count) < LookingMembers)
+                bool mayLook = (IsHurried || MayMissSeed) && !node.Local.IsLeaving && looks.Running < MostLooksUnderWay;
+                if (mayLook && _random.Next(node.Table.Snapshot.Count) < LookingMembers)
                 {
                     looks.Add(LookAsync(cancellationToken));
                 }
@@ -73,7 +73,7 @@ internal sealed partial class MemberFinder
         }
 
         // Looks end only by success or cancellation, and WhenAny does not throw for the latter.
-        await Task.WhenAny([Task.WhenAll(looks)]);
+        await Task.WhenAny([looks.WhenAllAsync()]);
     }
 
     private async Task LookAsync(CancellationToken cancellationToken)

@@ -27,7 +27,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
-    private readonly HashSet<Task> _running = [];
+    private readonly TaskSet _running = new();
     private readonly List<MemberLink> _toldGoodbye = [];
     private bool _isClosed;
     private bool _hasMessenger;
@@ -169,7 +169,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     {
         _isClosed = true;
         Update();
-        return Task.WhenAll(_running);
+        return _running.WhenAllAsync();
     }
 
     private async Task DialAsync(string name, Partner partner, LinkUse use, CancellationToken cancellationToken)
@@ -250,7 +250,6 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         }
 
         Update(link.Member.Name, partner);
-        _running.RemoveWhere(static task => task.IsCompleted);
         _running.Add(RunAsync(link, partner));
         partner.Interrupt();
     }

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Gossip.Diagnostics;
+using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -9,7 +10,7 @@ namespace Gossip.Reception;
 internal sealed class StreamListener(
     NodeContext node, ChannelReader<StreamConnection> connections, StreamConversation conversation, SourceAdmission admission)
 {
-    private readonly HashSet<Task> _conversations = [];
+    private readonly TaskSet _conversations = new();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -19,14 +20,13 @@ internal sealed class StreamListener(
             {
                 while (connections.TryRead(out StreamConnection? connection))
                 {
-                    _conversations.RemoveWhere(static ended => ended.IsCompleted);
                     _conversations.Add(ServeOrRefuseAsync(connection, cancellationToken));
                 }
             }
         }
         finally
         {
-            await Task.WhenAll(_conversations);
+            await _conversations.WhenAllAsync();
             await conversation.Links.CloseAsync();
         }
     }

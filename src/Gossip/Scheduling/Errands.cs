@@ -12,7 +12,7 @@ internal sealed class Errands(Action<string, Exception> failed)
     private readonly Channel<(string Name, Func<CancellationToken, Task> Run)> _new =
         Channel.CreateUnbounded<(string, Func<CancellationToken, Task>)>(new UnboundedChannelOptions { SingleReader = true });
 
-    private readonly HashSet<Task> _underWay = [];
+    private readonly TaskSet _underWay = new();
 
     /// <summary>Starts an errand. Callers limit the number of their errands.</summary>
     /// <param name="name">The name of the errand, for the log; a constant.</param>
@@ -25,7 +25,6 @@ internal sealed class Errands(Action<string, Exception> failed)
         {
             while (await _new.Reader.WaitToReadAsync(cancellationToken))
             {
-                _underWay.RemoveWhere(static errand => errand.IsCompleted);
                 while (_new.Reader.TryRead(out (string Name, Func<CancellationToken, Task> Run) errand))
                 {
                     _underWay.Add(RunAsync(errand.Name, errand.Run, cancellationToken));
@@ -34,7 +33,7 @@ internal sealed class Errands(Action<string, Exception> failed)
         }
         finally
         {
-            await Task.WhenAll(_underWay);
+            await _underWay.WhenAllAsync();
         }
     }
 
