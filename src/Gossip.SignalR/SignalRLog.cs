@@ -36,7 +36,7 @@ internal sealed partial class SignalRLog(ILogger logger)
     [LoggerMessage(
         147, LogLevel.Warning,
         "A message of {Hub} reaches no other server, because the host has not started or has stopped. A command must start a host first "
-        + "(docs/web-applications.md#a-command). This is logged once")]
+        + "(see \"Web applications\", section \"A command\", in the manual). This is logged once")]
     public partial void NotRunning(string hub);
 
     [LoggerMessage(148, LogLevel.Warning, "Other servers are not told that a user is online here")]

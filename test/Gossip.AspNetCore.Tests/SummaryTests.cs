@@ -80,7 +80,8 @@ public sealed class SummaryTests
 
         string[] checklist =
         [
-            "Gossip cannot see everything. Check these, then set Gossip:Checked to true (docs/web-applications.md#checklist):",
+            "Gossip cannot see everything. Check these, then set Gossip:Checked to true "
+                + "(see \"Web applications\", section \"Checklist\", in the manual):",
             "- The framework's rate limiters count for each instance. Limiters such as AddGossipFixedWindowLimiter count for all.",
             "- Signing keys, uploaded files, static state, the caches of libraries, and migrations at the start.",
         ];

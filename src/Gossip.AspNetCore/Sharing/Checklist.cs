@@ -5,7 +5,9 @@ namespace Gossip.AspNetCore.Sharing;
 /// <summary>Says what may be local to each instance although Gossip cannot tell, neither before nor after its cure.</summary>
 internal static class Checklist
 {
-    private const string Heading = "Gossip cannot see everything. Check these, then set Gossip:Checked to true (docs/web-applications.md#checklist):";
+    private const string Heading =
+        "Gossip cannot see everything. Check these, then set Gossip:Checked to true "
+        + "(see \"Web applications\", section \"Checklist\", in the manual):";
     private const string Always = "Signing keys, uploaded files, static state, the caches of libraries, and migrations at the start.";
 
     /// <summary>Libraries with state of their own, by the namespace of their services.</summary>

@@ -16,7 +16,8 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
 {
     private const string NeverStartedText =
         "Writes or removals of the IDistributedCache are lost, and no other instance has seen them: the host was never started, or has "
-        + "stopped before it was ready. A command must start a host before it uses the cache (docs/web-applications.md#a-command)";
+        + "stopped before it was ready. A command must start a host before it uses the cache "
+        + "(see \"Web applications\", section \"A command\", in the manual)";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 

@@ -22,7 +22,8 @@ internal sealed class EntryCarrier(
 
     /// <summary>Why the store cannot be left; <see langword="null"/> if it can.</summary>
     public string? Obstacle => list is not null ? null
-        : $"An instance has no store, and those that have one cannot list its entries. Set {Option} on them (docs/redis.md), or give the store to all instances.";
+        : $"An instance has no store, and those that have one cannot list its entries. Set {Option} on them "
+            + "(see \"Leaving Redis, and returning\" in the manual), or give the store to all instances.";
 
     public bool IsMemoryEmpty => memory.Map.Count == 0;
 

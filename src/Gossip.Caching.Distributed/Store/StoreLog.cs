@@ -49,7 +49,7 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         11,
         LogLevel.Error,
         "{Count} entries were not copied: the store still has them, but ListStore says that they have expired. Take their expiry from the store's time to live, "
-        + "as docs/redis.md does.")]
+        + "as \"Leaving Redis, and returning\" in the manual does.")]
     public partial void ListedAsExpired(int count);
 
     [LoggerMessage(
@@ -67,7 +67,7 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         14,
         LogLevel.Error,
         "The distributed cache starts empty. Its entries, such as sessions, are still in the store, because all instances with the store had stopped before this one "
-        + "started. To keep them, go back, and leave the store by a rolling deployment (docs/redis.md).")]
+        + "started. To keep them, go back, and leave the store by a rolling deployment. See \"Leaving Redis, and returning\" in the manual.")]
     public partial void LeftBehind();
 
     [LoggerMessage(
@@ -81,7 +81,8 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         19,
         LogLevel.Error,
         "The entries that were saved at the last stop, such as sessions, are discarded. Gossip:DistributedCache:Store is Shared, so a release without Gossip may "
-        + "have changed them in the store since. To take entries along to a store, use a rolling deployment, or start with Behind (docs/redis.md).")]
+        + "have changed them in the store since. To take entries along to a store, use a rolling deployment, or start with Behind. "
+        + "See \"Leaving Redis, and returning\" in the manual.")]
     public partial void SaveDiscarded();
 
     [LoggerMessage(20, LogLevel.Error, "The entries in '{Path}', such as sessions, are not loaded, because Gossip:DistributedCache:Folder is set. {Cure}")]
@@ -91,6 +92,7 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         21,
         LogLevel.Error,
         "An instance has brought saved entries, such as sessions, but the store is already in use. They are discarded, because they could undo logouts. "
-        + "To take entries along to a store, use a rolling deployment, or one folder for all instances (docs/redis.md).")]
+        + "To take entries along to a store, use a rolling deployment, or one folder for all instances. "
+        + "See \"Leaving Redis, and returning\" in the manual.")]
     public partial void SaveCameLate();
 }

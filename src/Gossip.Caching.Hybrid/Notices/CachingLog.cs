@@ -6,7 +6,8 @@ internal static partial class CachingLog
 {
     public const string NotAnnouncedText =
         "A change of the cache was not announced to the other instances, because the host had not started, or had stopped. A command must "
-        + "start a host first (docs/web-applications.md#a-command). Take the cache from that host, and not from BuildServiceProvider";
+        + "start a host first (see \"Web applications\", section \"A command\", in the manual). "
+        + "Take the cache from that host, and not from BuildServiceProvider";
 
     [LoggerMessage(120, LogLevel.Information, "Missed changes of {Publisher} on {Topic} (at most {Count}); the local cache is cleared")]
     public static partial void Missed(this ILogger logger, string publisher, string topic, long count);

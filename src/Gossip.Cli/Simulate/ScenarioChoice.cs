@@ -26,7 +26,7 @@ internal sealed record ScenarioChoice(NamedScenario? Scenario, IReadOnlyList<Exp
         [
             .. NamedScenario.All.Select(scenario => $"{scenario.Name}: {scenario.Description}"),
             $"{Year}: a year in production, and what users would have noticed",
-            $"{Evaluation}: all experiments of docs/measurements/evaluation.md",
+            $"{Evaluation}: all experiments of \"Evaluation\" in the manual",
             .. Experiment.All.Select(experiment => $"{experiment.Name}: {experiment.Description}"),
         ]);
 
