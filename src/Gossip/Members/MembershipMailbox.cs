@@ -17,8 +17,6 @@ internal sealed class MembershipMailbox(int depth)
     private readonly Signal _filled = new();
     private volatile bool _isClosed;
 
-    public int NewsCount => AliveCount + AccusationCount;
-
     public int AliveCount => _alive.Count;
 
     public int AccusationCount => _accusations.Reader.Count;

@@ -1,5 +1,5 @@
-using Gossip.Laboratory.Exploration;
 using Gossip.Simulation.Exploration.Invariants;
+using Gossip.SimulationTests.Exploration.Engine;
 using Gossip.Wire;
 
 namespace Gossip.SimulationTests.Exploration;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Gossip.Laboratory.Exploration;
+using Gossip.SimulationTests.Exploration.Engine;
 
 namespace Gossip.SimulationTests.Exploration;
 

@@ -1,4 +1,4 @@
-using Gossip.Laboratory.Exploration;
+using Gossip.SimulationTests.Exploration.Engine;
 
 namespace Gossip.SimulationTests.Exploration;
 

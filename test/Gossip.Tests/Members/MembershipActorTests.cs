@@ -47,7 +47,7 @@ public sealed class MembershipActorTests
         var context = new NodeContext(node.Options, node.Local, node.Table, diagnostics);
         var pause = new LongPause(node.Table, node.Local, new Signal(), node.Options);
         Task running = new MembershipActor(context, mailbox, node.Rules, node.Effects, pause).RunAsync(stop.Token);
-        while (mailbox.NewsCount > 0)
+        while (mailbox.CountNews() > 0)
         {
             await Task.Yield();
         }

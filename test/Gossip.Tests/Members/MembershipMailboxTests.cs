@@ -19,7 +19,7 @@ public sealed class MembershipMailboxTests
         }
 
         Assert.That(_mailbox.TryPostAlive(Alive("b", incarnation: 99)), Is.False);
-        Assert.That(_mailbox.NewsCount, Is.EqualTo(Depth));
+        Assert.That(_mailbox.CountNews(), Is.EqualTo(Depth));
         Assert.That(_mailbox.TryTakeAlive(out AliveNews first) ? first.Incarnation : 0, Is.EqualTo(1u), "the oldest is kept");
     }
 
@@ -111,7 +111,7 @@ public sealed class MembershipMailboxTests
         Assert.That(_mailbox.TryPostAlive(Alive("b")));
         Assert.That(_mailbox.TryPostSuspect(new Accusation("b", "c", 1)));
         Assert.That(_mailbox.TryPostDead(new Accusation("b", "c", 1)));
-        Assert.That(_mailbox.NewsCount, Is.Zero);
+        Assert.That(_mailbox.CountNews(), Is.Zero);
     }
 
     [Test]

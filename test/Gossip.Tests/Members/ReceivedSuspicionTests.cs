@@ -42,7 +42,7 @@ public sealed class ReceivedSuspicionTests
         byte[] body = message.WrittenSpan[1..].ToArray();
         bool isGoodbye = false;
         DropReason? fault = type == MessageType.Suspect ? handler.OnSuspect(body) : handler.OnDead(body, ref isGoodbye);
-        Assert.That(fault, mailbox.NewsCount == 0 ? Is.EqualTo(DropReason.Malformed) : Is.Null);
-        return mailbox.NewsCount;
+        Assert.That(fault, mailbox.CountNews() == 0 ? Is.EqualTo(DropReason.Malformed) : Is.Null);
+        return mailbox.CountNews();
     }
 }

@@ -8,6 +8,7 @@ using Gossip.Messaging;
 using Gossip.Reception;
 using Gossip.Scheduling;
 using Gossip.Security;
+using Gossip.Tests.Members;
 using Gossip.Transports;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -90,7 +91,7 @@ internal sealed class RestingNode : IAsyncDisposable
     public PacketSender Sender { get; }
 
     /// <summary>How much news waits for the membership loop: none at rest.</summary>
-    public int NewsHeard => _mailbox.NewsCount;
+    public int NewsHeard => _mailbox.CountNews();
 
     /// <summary>This node as others know it.</summary>
     public Member Member => new(Local.Name, Local.EndPoint, [], Local.Versions, Local.Incarnation, MemberState.Alive);

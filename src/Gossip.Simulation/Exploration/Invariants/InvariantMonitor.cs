@@ -9,15 +9,11 @@ namespace Gossip.Simulation.Exploration.Invariants;
 /// </summary>
 internal sealed class InvariantMonitor : INetworkObserver
 {
-    /// <summary>The number of breaches to keep. An invariant that breaks once often breaks at every step.</summary>
-    private const int MostBreaches = 32;
-
     private readonly VirtualCluster _cluster;
     private readonly Invariant[] _invariants;
     private readonly INetworkObserver? _next;
     private readonly Dictionary<InMemoryTransport, WatchedNode> _byTransport = [];
     private readonly Dictionary<string, List<NodeLife>> _livesByName = new(StringComparer.Ordinal);
-    private readonly List<InvariantBreach> _breaches = [];
     private readonly SentPacket _packet = new();
 
     /// <summary>Starts to watch a cluster. Existing nodes are not watched.</summary>
@@ -34,11 +30,8 @@ internal sealed class InvariantMonitor : INetworkObserver
         cluster.Network.Observer = this;
     }
 
-    /// <summary>All breaches, in order.</summary>
-    public IReadOnlyList<InvariantBreach> Breaches => _breaches;
-
-    /// <summary>The first breach, if any.</summary>
-    public InvariantBreach? Breach => _breaches.Count > 0 ? _breaches[0] : null;
+    /// <summary>The first breach, if any. An invariant that breaks once often breaks at every step.</summary>
+    public InvariantBreach? Breach { get; private set; }
 
     /// <summary>The virtual time.</summary>
     public TimeSpan Elapsed => TimeSpan.FromTicks(_cluster.Simulator.Clock.Now);
@@ -156,13 +149,7 @@ internal sealed class InvariantMonitor : INetworkObserver
     public IReadOnlySet<string> PresentAt(WatchedNode node) => _invariants.OfType<EventsAlternate>().Single().PresentAt(node);
 
     /// <summary>Reports a broken invariant.</summary>
-    public void Report(string invariant, string node, string message)
-    {
-        if (_breaches.Count < MostBreaches)
-        {
-            _breaches.Add(new InvariantBreach(invariant, Elapsed, node, message));
-        }
-    }
+    public void Report(string invariant, string node, string message) => Breach ??= new InvariantBreach(invariant, Elapsed, node, message);
 
     /// <exception cref="InvariantBrokenException">An invariant is broken.</exception>
     public void ThrowIfBroken()

@@ -1,6 +1,8 @@
+using Gossip.Laboratory;
+using Gossip.Simulation;
 using Gossip.Simulation.Network;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Nodes with new names that start one after another, join through any member, run for some seconds and leave.</summary>
 internal sealed class JobSeries

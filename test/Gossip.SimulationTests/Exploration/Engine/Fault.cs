@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>
 /// A fault of a plan, as data. Examples of its text are <c>at 12.5 for 20 partition 0,1</c>, <c>at 3 for 5 mute 0>1,2</c>,

@@ -1,4 +1,4 @@
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>The limits for randomly generated plans.</summary>
 internal sealed record ExplorationSettings

@@ -1,6 +1,6 @@
 using Gossip.Simulation.Network;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Combines the network faults that are active at the same time into the conditions of all links.</summary>
 internal sealed class ActiveConditions(InMemoryNetwork network)

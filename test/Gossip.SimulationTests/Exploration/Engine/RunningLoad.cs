@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
+using Gossip.Laboratory;
+using Gossip.Simulation;
 using Gossip.Simulation.Network;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Applies the load of a plan to the nodes that run, until it is ended.</summary>
 internal sealed class RunningLoad

@@ -1,4 +1,4 @@
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>
 /// Shrinks a failing plan by delta debugging (Zeller): removes the kinds of load, then chunks of faults, then single faults, then shortens

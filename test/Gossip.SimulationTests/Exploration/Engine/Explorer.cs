@@ -1,4 +1,4 @@
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Searches for bugs: generates a cluster and its faults from each of many seeds, runs them, and shrinks failing plans.</summary>
 internal sealed class Explorer(ExplorationSettings settings, Func<int, GossipOptions, GossipOptions>? tamper = null)

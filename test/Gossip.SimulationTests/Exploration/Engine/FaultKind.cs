@@ -1,4 +1,4 @@
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Specifies the kind of a fault.</summary>
 internal enum FaultKind

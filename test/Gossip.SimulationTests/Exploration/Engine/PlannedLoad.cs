@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>What goes on in a cluster besides its faults. The rates are for the whole cluster, in a second.</summary>
 internal sealed record PlannedLoad

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>
 /// A cluster and all its faults, as data. A plan that is printed, parsed and run again produces the same run, packet by packet.

@@ -1,4 +1,6 @@
-namespace Gossip.Laboratory.Exploration;
+using Gossip.Simulation;
+
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Generates random plans. The same seed and settings always produce the same plan.</summary>
 internal static class PlanGenerator

@@ -1,6 +1,6 @@
 using Gossip.Simulation.Exploration.Invariants;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>The outcome of a plan.</summary>
 /// <param name="Plan">The plan.</param>

@@ -1,7 +1,8 @@
 using System.Net;
+using Gossip.Simulation;
 using Gossip.Simulation.Exploration.Invariants;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>A numbered node of a plan, with its current life.</summary>
 internal sealed class PlannedNode(int number)

@@ -1,7 +1,8 @@
+using Gossip.Simulation;
 using Gossip.Simulation.Exploration.Invariants;
 using Gossip.Simulation.Network;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Applies the faults of a plan to a cluster.</summary>
 internal sealed class FaultInjector

@@ -1,7 +1,8 @@
+using Gossip.Simulation;
 using Gossip.Simulation.Exploration;
 using Gossip.Simulation.Exploration.Invariants;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Runs a plan until all views are equal, or until an invariant is broken.</summary>
 internal sealed class ExplorationRun : IDisposable

@@ -1,6 +1,6 @@
 using Gossip.Members;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>
 /// Checks that views converge when faults stop: in the end, the live members of each running node are exactly the running nodes, with

@@ -1,4 +1,4 @@
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Extension methods for <see cref="FaultKind"/>.</summary>
 internal static class FaultKinds

@@ -1,7 +1,8 @@
+using Gossip.Simulation;
 using Gossip.Simulation.Exploration.Invariants;
 using Gossip.Simulation.Network;
 
-namespace Gossip.Laboratory.Exploration;
+namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>Runs the load of a plan in a cluster without faults, and checks that times and traffic stay bounded.</summary>
 internal sealed class LoadBounds(VirtualCluster cluster, ExplorationPlan plan, FaultInjector nodes, InvariantMonitor monitor)
