@@ -1,6 +1,10 @@
+using System.ComponentModel;
+
 namespace Gossip.Hosting;
 
 /// <summary>A document of the <see cref="RegistryStorage"/>.</summary>
+/// <remarks>For Gossip's packages, not for applications.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RegistryDocument
 {
     internal RegistryDocument(string id) => Id = id;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Gossip.Messaging;
 
 /// <summary>What a <see cref="ReplicatedMap{T}"/> has for a key.</summary>
@@ -7,5 +9,7 @@ namespace Gossip.Messaging;
 public readonly record struct MapRead<T>(bool IsFound, T? Value)
 {
     /// <summary>Whether the entry was written with <see cref="ReplicatedMap{T}.SetMarkedAsync"/>.</summary>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsMarked { get; init; }
 }

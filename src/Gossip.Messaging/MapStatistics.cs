@@ -24,7 +24,7 @@ public sealed record MapStatistics
     /// <summary>The number of entries of this copy that have expired.</summary>
     public long Expired { get; init; }
 
-    /// <summary>The number of calls of <see cref="ReplicatedMap{T}.ReportRefusedWrite"/> on this member.</summary>
+    /// <summary>The number of values that Gossip's packages could not store on this member, because of a limit.</summary>
     public long RefusedWrites { get; init; }
 
     /// <summary>

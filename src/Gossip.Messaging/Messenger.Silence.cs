@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Gossip.Messaging;
 
 /// <content>The judgement of silence, for code that must not wait for a majority.</content>
@@ -9,6 +11,8 @@ public sealed partial class Messenger
     /// </summary>
     /// <param name="memberName">The name of the member.</param>
     /// <returns><see langword="false"/> also for a member that has never been linked.</returns>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsSilent(string memberName)
     {
         ArgumentNullException.ThrowIfNull(memberName);

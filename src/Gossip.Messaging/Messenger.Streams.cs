@@ -1,9 +1,13 @@
+using System.ComponentModel;
+
 namespace Gossip.Messaging;
 
 /// <content>Streams of bytes between the instances of one application.</content>
 public sealed partial class Messenger
 {
     /// <summary>Identifies this run of the messenger. It is random, so it says nothing about the node's name or address.</summary>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ulong InstanceId => _parts.Context.Instance;
 
     /// <summary>Returns what this messenger knows of another instance to which it could open a stream.</summary>
@@ -12,6 +16,8 @@ public sealed partial class Messenger
     /// <see cref="MessengerState.Ready"/>, or <see cref="MessengerState.Draining"/> once its node has left. <see cref="MessengerState.Stopped"/> if it
     /// has ended, is unknown or out of reach, belongs to another application, or has a version without streams.
     /// </returns>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public MessengerState GetInstanceState(ulong instanceId) => _parts.Streams.Find(instanceId) switch
     {
         null => MessengerState.Stopped,
@@ -34,6 +40,8 @@ public sealed partial class Messenger
     /// <exception cref="IOException">The instance is not known, cannot be reached, or does not listen.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<Stream> OpenStreamAsync(ulong instanceId, string name, CancellationToken cancellationToken = default)
     {
         CheckName(name);
@@ -47,6 +55,8 @@ public sealed partial class Messenger
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     /// <exception cref="InvalidOperationException">This name has a listener already.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public StreamAcceptor ListenForStreams(string name)
     {
         CheckName(name);

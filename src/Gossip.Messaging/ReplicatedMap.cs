@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Gossip.Messaging.Maps;
@@ -62,7 +63,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// Whether this copy had no entries when it was first served; <see langword="null"/> until then, and without
     /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>. It is public for Gossip's own packages.
     /// </summary>
-    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool? StartedEmpty => _replica.StartedEmpty;
 
     /// <summary>The number of entries. One that has expired can count for a few seconds more.</summary>
@@ -75,6 +76,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     public IEnumerable<string> Keys => this.Select(entry => entry.Key);
 
     /// <summary>The keys of the entries of <see cref="SetMarkedAsync"/> at one moment. One that has expired can be among them for a few seconds more.</summary>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<string> MarkedKeys => _replica.MarkedKeys;
 
     /// <summary>The values at one moment.</summary>
@@ -112,6 +115,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <param name="key">The key.</param>
     /// <param name="value">The value, if there is a marked entry with this key.</param>
     /// <returns>Whether there is a marked entry with this key.</returns>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool TryGetMarked(string key, [MaybeNullWhen(false)] out T value)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -203,6 +208,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <see cref="MapRead{T}.IsMarked"/>. A member whose version of this library knows no marks gets a removal of the key instead.
     /// </summary>
     /// <inheritdoc cref="SetExpiringAsync"/>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ValueTask SetMarkedAsync(string key, T value, MapExpiry expiry, CancellationToken cancellationToken = default) => Set(
         key, value, isOwned: false, Lifetime.Of(expiry, _replica.Clock) ?? new(Lifetime.Never, Lifetime.Never, Sliding: 0, Renewed: 0), cancellationToken, isMarked: true);
 
@@ -211,6 +218,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// error at most once in 10 seconds.
     /// </summary>
     /// <param name="reason">The limit and the cure, as sentences for people, without the key or the value.</param>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public void ReportRefusedWrite(string reason)
     {
         ArgumentNullException.ThrowIfNull(reason);
@@ -243,6 +252,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Stops waiting for the other members.</param>
     /// <returns>A task that completes, or fails, as that of <see cref="SetAsync"/> does: with confirmed writes, when no member reads an older version.</returns>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ValueTask ConfirmAsync(string key, CancellationToken cancellationToken = default)
     {
         CheckKey(key);

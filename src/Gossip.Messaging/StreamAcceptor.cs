@@ -1,8 +1,11 @@
+using System.ComponentModel;
 using System.Threading.Channels;
 
 namespace Gossip.Messaging;
 
 /// <summary>The streams that other instances open under one name (<see cref="Messenger.ListenForStreams"/>).</summary>
+/// <remarks>For Gossip's packages, not for applications.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StreamAcceptor : IDisposable
 {
     /// <summary>The most streams that wait to be accepted. Further ones are closed.</summary>
