@@ -21,15 +21,16 @@ internal static class Registrations
 
     /// <summary>Whether a type is of one of Gossip's packages.</summary>
     public static bool IsOfGossip(this Type type) =>
-        type.Assembly.GetName().Name is "Gossip.AspNetCore" or "Gossip.Caching.Distributed" or "Gossip.Caching.Hybrid" or "Gossip.Caching.Output"
-            or "Gossip.Hosting" or "Gossip.Jobs" or "Gossip.Messaging" or "Gossip.SignalR";
+        type.Assembly.GetName().Name is "Gossip.AspNetCore" or "Gossip.Caching.Distributed" or "Gossip.Caching.Hybrid"
+            or "Gossip.Caching.Output" or "Gossip.Hosting" or "Gossip.Jobs" or "Gossip.Messaging" or "Gossip.SignalR";
 
     /// <summary>
     /// Lamar injects the last service of a type, even if that has a key. A cluster with a name must not hide the one without.
     /// </summary>
     public static void PutUnkeyedLast(this IServiceCollection services)
     {
-        Type[] keyed = [.. services.Where(service => service.ServiceKey is string { Length: > 0 }).Select(service => service.ServiceType).Distinct()];
+        Type[] keyed =
+            [.. services.Where(service => service.ServiceKey is string { Length: > 0 }).Select(service => service.ServiceType).Distinct()];
         foreach (Type type in keyed.Where(type => type == typeof(Cluster) || type.IsOfGossip()))
         {
             if (services.Find(type) is { } unkeyed)

@@ -35,7 +35,10 @@ internal sealed class CacheParts
         GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster);
         string application = services.GetRequiredService<IOptionsMonitor<MessengerOptions>>().Get(cluster).Application.Trim();
         Context = new CacheContext(
-            services.GetRequiredClusterService<Messenger>(cluster), settings, node.TimeProvider, new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance))
+            services.GetRequiredClusterService<Messenger>(cluster),
+            settings,
+            node.TimeProvider,
+            new StoreLog(services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance))
         {
             ApplicationId = Identify(node.Label, node.Label + application is "" ? services.GetService<IHostEnvironment>()?.ApplicationName : application),
             MetricTags = [new("gossip.node", node.NodeName), .. node.MetricTags],

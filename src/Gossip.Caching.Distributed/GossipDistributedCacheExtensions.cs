@@ -59,10 +59,14 @@ public static class GossipDistributedCacheExtensions
             .PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) => options.Folder = hosting.Get(cluster).DesignTime ? null : options.Folder)
             .ValidateOnStart();
         services.AddKeyedSingleton(cluster, (provider, _) => new CacheParts(provider, cluster));
-        HostedPart.Add(services, cluster, (provider, part) => new PartSweeper(() => PartsOf(provider).Memory.Values, TimeOf(provider)).AddSteps(part));
-        HostedPart.Add(services, cluster, (provider, part) => new StoreService(() => PartsOf(provider).Store, TimeOf(provider)).AddSteps(part));
-        HostedPart.Add(services, cluster, (provider, part) => new LossReporter(() => PartsOf(provider), parts => parts.MemoryRecord).AddSteps(part));
-        HostedPart.Add(services, cluster, (provider, part) => new LossReporter(() => PartsOf(provider), parts => parts.StoreRecord).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) =>
+            new PartSweeper(() => PartsOf(provider).Memory.Values, TimeOf(provider)).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) =>
+            new StoreService(() => PartsOf(provider).Store, TimeOf(provider)).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) =>
+            new LossReporter(() => PartsOf(provider), parts => parts.MemoryRecord).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) =>
+            new LossReporter(() => PartsOf(provider), parts => parts.StoreRecord).AddSteps(part));
         services.OpenWithMessenger(
             (provider, _) =>
             {

@@ -88,7 +88,15 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
             }
 
             _mayHaveRecorded = true;
-            await (!hasEntries ? RemoveAsync(records) : records.Count == 0 ? registry.AddAsync(default, cancellationToken) : Task.CompletedTask);
+            if (!hasEntries)
+            {
+                await RemoveAsync(records);
+            }
+            else if (records.Count == 0)
+            {
+                await registry.AddAsync(default, cancellationToken);
+            }
+
             (_isRecorded, _isFailing) = (hasEntries, false);
         }
         catch (Exception exception)

@@ -77,7 +77,8 @@ public static class GossipHybridCacheExtensions
             includeSet,
             provider.GetRequiredService<ILogger<GossipHybridCache>>()));
         services[services.IndexOf(cache)] = cache.IsKeyedService
-            ? ServiceDescriptor.KeyedSingleton<HybridCache>(cache.ServiceKey, (provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own))
+            ? ServiceDescriptor.KeyedSingleton<HybridCache>(
+                cache.ServiceKey, (provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own))
             : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredClusterService<GossipHybridCache>(own));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own), cluster);
         FrameworkCheck.Add(services, cache);

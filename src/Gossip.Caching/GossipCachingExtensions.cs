@@ -47,8 +47,8 @@ public static class GossipCachingExtensions
                 options.DefaultEntryOptionsProvider = new EmptyKeyOptions(options.DefaultEntryOptionsProvider);
             })
             .WithDefaultEntryOptions(options => options.AllowBackgroundBackplaneOperations = false)
-            .WithBackplane(services =>
-                new GossipBackplane(services.GetRequiredClusterService<Messenger>(cluster), services.GetRequiredService<ILogger<GossipBackplane>>()));
+            .WithBackplane(services => new GossipBackplane(
+                services.GetRequiredClusterService<Messenger>(cluster), services.GetRequiredService<ILogger<GossipBackplane>>()));
     }
 
     /// <inheritdoc cref="GossipHybridCacheExtensions.AddGossipInvalidation"/>

@@ -101,8 +101,10 @@ public static class GossipDataProtectionExtensions
         {
             GuardsReadiness = provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().CurrentValue.AloneStatus != HealthStatus.Healthy,
         });
-        HostedPart.Add(services, Options.DefaultName, (provider, part) => provider.GetRequiredClusterService<KeyArchiver>(name).AddSteps(part));
-        services.AddKeyedSingleton<IClusterReadiness>(Options.DefaultName, (provider, _) => provider.GetRequiredClusterService<KeyArchiver>(name));
+        HostedPart.Add(
+            services, Options.DefaultName, (provider, part) => provider.GetRequiredClusterService<KeyArchiver>(name).AddSteps(part));
+        services.AddKeyedSingleton<IClusterReadiness>(
+            Options.DefaultName, (provider, _) => provider.GetRequiredClusterService<KeyArchiver>(name));
         services.OpenWithMessenger((provider, messenger) => provider.GetRequiredClusterService<KeyArchiver>(name).Open(messenger));
     }
 }

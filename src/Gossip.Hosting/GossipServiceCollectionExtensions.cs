@@ -149,9 +149,11 @@ public static class GossipServiceCollectionExtensions
         }
 
         services.AddKeyedSingleton(name, (provider, _) => new ClusterAccessor(name, () => ClusterHost.StartOnDemand(provider, name)));
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new NameReadiness(provider.GetRequiredClusterService<ClusterAccessor>(name)));
+        services.AddKeyedSingleton<IClusterReadiness>(
+            name, (provider, _) => new NameReadiness(provider.GetRequiredClusterService<ClusterAccessor>(name)));
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
-        services.AddKeyedSingleton(name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredClusterService<ClusterHost>(name)));
+        services.AddKeyedSingleton(
+            name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredClusterService<ClusterHost>(name)));
         HostedPart.Add(services, name, (provider, part) => provider.GetRequiredClusterService<ClusterHost>(name).AddSteps(part));
         RegistryHost.Add(services, name);
         AddInjectable<IClusterAccessor>(services, name, accessor => accessor);

@@ -68,7 +68,8 @@ public sealed class RegistryStorage
     {
         List<(string Id, byte[] Content)> found = [];
         await CallAsync(async token => found = await _store.ReadAsync(_scope, token), cancellationToken);
-        return [.. found.Select(document => Open(document.Id, document.Content)).Where(document => document.Fault is null || !HasDevelopmentKey)];
+        IEnumerable<RegistryDocument> opened = found.Select(document => Open(document.Id, document.Content));
+        return [.. opened.Where(document => document.Fault is null || !HasDevelopmentKey)];
     }
 
     /// <summary>Adds a document, encrypted with the primary key.</summary>

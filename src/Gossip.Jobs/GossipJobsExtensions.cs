@@ -84,7 +84,8 @@ public static class GossipJobsExtensions
         services.AddSingleton(job);
         services.AddKeyedSingleton(cluster, (provider, _) => Job.Create(job, provider));
         services.AddSingleton<IHostedService>(provider => new JobHost(
-            provider.GetClusterServices<Job>(cluster).Single(each => each.Name == name), provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)));
+            provider.GetClusterServices<Job>(cluster).Single(each => each.Name == name),
+            provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)));
         services.TryAddKeyedSingleton<IJobMonitor>(cluster, (provider, _) => new JobMonitor(provider.GetClusterServices<Job>(cluster)));
         if (cluster.Length == 0)
         {

@@ -28,7 +28,9 @@ internal static partial class JobLog
     [LoggerMessage(306, LogLevel.Warning, "The schedule of {Job} was at {Reached:O}, more than a day ahead. It continues from now. Check the clocks of the instances")]
     public static partial void ClockWasAhead(this ILogger logger, string job, DateTimeOffset reached);
 
-    [LoggerMessage(316, LogLevel.Warning, "The run of {Job} for {DueTime:O} is left out, because the job has already run at that time. Check the clocks of the instances")]
+    [LoggerMessage(
+        316, LogLevel.Warning,
+        "The run of {Job} for {DueTime:O} is left out, because the job has already run at that time. Check the clocks of the instances")]
     public static partial void HasRunBefore(this ILogger logger, string job, DateTimeOffset dueTime);
 
     [LoggerMessage(307, LogLevel.Warning, "The run of {Job} that is due at {DueTime:O} begins although not all members know of it")]

@@ -40,7 +40,8 @@ public static class GossipMessagingExtensions
         services.AddKeyedSingleton<IMessengerAccessor>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
         services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name).Messenger);
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
-        services.AddKeyedSingleton(name, (provider, _) => new MessengerHost.EarlyDisposal(provider.GetRequiredClusterService<MessengerHost>(name)));
+        services.AddKeyedSingleton(
+            name, (provider, _) => new MessengerHost.EarlyDisposal(provider.GetRequiredClusterService<MessengerHost>(name)));
         if (name.Length == 0)
         {
             services.TryAddSingleton(provider => provider.GetRequiredClusterService<IMessengerAccessor>(name));

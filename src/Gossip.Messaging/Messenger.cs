@@ -188,7 +188,8 @@ public sealed partial class Messenger : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _stopping.Value;
 
     /// <summary>Creates a messenger for a node that starts later. <see cref="Attach"/> must follow.</summary>
-    internal static Messenger Create(GossipOptions node, MessengerOptions options) => new(node, options, TaskScheduler.Default, options.RandomSeed);
+    internal static Messenger Create(GossipOptions node, MessengerOptions options) =>
+        new(node, options, TaskScheduler.Default, options.RandomSeed);
 
     /// <summary>Why a map will never be served, if one has too little memory for what the others have.</summary>
     internal string? Withdrawal => _parts.Maps.Replicas.Select(map => map.Withdrawal).FirstOrDefault(reason => reason is not null);

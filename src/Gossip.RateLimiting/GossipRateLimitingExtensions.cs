@@ -46,7 +46,8 @@ public static class GossipRateLimitingExtensions
             provider.GetRequiredService<ILogger<SharedRateLimits>>()));
         var request = new CurrentRequest();
         services.AddSingleton(provider => new SharedRateLimits(provider.GetRequiredService<Participant>(), request));
-        HostedPart.Add(services, cluster, (provider, part) => new ParticipantHost(provider.GetRequiredService<Participant>()).AddSteps(part));
+        HostedPart.Add(services, cluster, (provider, part) =>
+            new ParticipantHost(provider.GetRequiredService<Participant>()).AddSteps(part));
         services.PostConfigure<RateLimiterOptions>(options => options.GlobalLimiter = new AskedOnce(options.GlobalLimiter, request));
         return builder;
     }

@@ -9,7 +9,8 @@ internal sealed class RateLimitConfiguration(IConfiguration? configuration = nul
 {
     private const string Section = "Gossip:RateLimiting";
 
-    private static readonly SettingsReader<SharedRateLimitOptions> Reader = new SettingsReader<SharedRateLimitOptions>("an option of the rate limits")
+    private static readonly SettingsReader<SharedRateLimitOptions> Reader = new SettingsReader<SharedRateLimitOptions>(
+            "an option of the rate limits")
         .Time(nameof(SharedRateLimitOptions.Timeout), (options, value) => options.Timeout = value)
         .Number(nameof(SharedRateLimitOptions.MaximumKeys), (options, value) => options.MaximumKeys = value);
 

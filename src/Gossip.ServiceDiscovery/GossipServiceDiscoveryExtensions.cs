@@ -146,11 +146,14 @@ public static class GossipServiceDiscoveryExtensions
         {
             builder.Services.AddKeyedSingleton(name, (provider, _) => new ServicePublisher(
                 provider,
-                name.Length > 0 ? provider.GetRequiredClusterService<IClusterAccessor>(name) : provider.GetRequiredService<IClusterAccessor>(),
+                name.Length > 0
+                    ? provider.GetRequiredClusterService<IClusterAccessor>(name)
+                    : provider.GetRequiredService<IClusterAccessor>(),
                 provider.GetClusterServices<IPublicationSource>(name),
                 provider.GetClusterService<HealthGate>(name),
                 provider.GetRequiredService<ILoggerFactory>()));
-            HostedPart.Add(builder.Services, name, (provider, part) => provider.GetRequiredClusterService<ServicePublisher>(name).AddSteps(part));
+            HostedPart.Add(
+                builder.Services, name, (provider, part) => provider.GetRequiredClusterService<ServicePublisher>(name).AddSteps(part));
         }
 
         return builder;

@@ -33,8 +33,16 @@ public static class GossipSignalRExtensions
         return builder;
     }
 
-    private static HubMessenger MessengerOf(IServiceProvider services, string cluster) => services.GetClusterService<Messenger>(cluster) is { } messenger
-        ? new HubMessenger(messenger, services.GetRequiredClusterService<IMessengerAccessor>(cluster), services.GetRequiredService<HubReach>())
-        : throw new InvalidOperationException(
-            $"SignalR needs the messenger of a cluster. Add one: services.AddGossip({(cluster.Length > 0 ? $"\"{cluster}\", " : "")}…).AddMessaging().");
+    private static HubMessenger MessengerOf(IServiceProvider services, string cluster)
+    {
+        if (services.GetClusterService<Messenger>(cluster) is not { } messenger)
+        {
+            string name = cluster.Length > 0 ? $"\"{cluster}\", " : "";
+            throw new InvalidOperationException(
+                $"SignalR needs the messenger of a cluster. Add one: services.AddGossip({name}…).AddMessaging().");
+        }
+
+        return new HubMessenger(
+            messenger, services.GetRequiredClusterService<IMessengerAccessor>(cluster), services.GetRequiredService<HubReach>());
+    }
 }

@@ -47,8 +47,8 @@ internal sealed partial class SignalRLog(ILogger logger)
 
     [LoggerMessage(
         150, LogLevel.Warning,
-        "Messages of {Hub} reach no client: no connected instance with the ClusterName '{ClusterName}' and the Application '{Application}' maps "
-        + "that hub. If a web application serves it, set Gossip:ClusterName and Gossip:Application here to the values in its start message. "
-        + "This is logged once")]
+        "Messages of {Hub} reach no client: no connected instance with the ClusterName '{ClusterName}' and the Application "
+        + "'{Application}' maps that hub. If a web application serves it, set Gossip:ClusterName and Gossip:Application here to the "
+        + "values in its start message. This is logged once")]
     public partial void NotServed(string hub, string clusterName, string application);
 }

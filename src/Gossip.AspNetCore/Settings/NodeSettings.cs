@@ -11,7 +11,8 @@ using Microsoft.Extensions.Options;
 namespace Gossip.AspNetCore.Settings;
 
 /// <summary>Gives the node what the application has not set. Its code comes before its configuration, and that before the defaults of its place.</summary>
-internal sealed class NodeSettings(Application application, LocalFolder folder, DevelopmentKey made, IOptionsMonitor<GossipHostingOptions> hosting)
+internal sealed class NodeSettings(
+    Application application, LocalFolder folder, DevelopmentKey made, IOptionsMonitor<GossipHostingOptions> hosting)
     : IConfigureOptions<GossipOptions>, IPostConfigureOptions<GossipOptions>, IValidateOptions<GossipOptions>
 {
     /// <summary>One for the process, so that a test can connect its factories with nothing but a seed.</summary>

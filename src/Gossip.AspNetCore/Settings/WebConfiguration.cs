@@ -7,7 +7,8 @@ namespace Gossip.AspNetCore.Settings;
 /// <summary>Reads <see cref="GossipWebOptions"/> without reflection.</summary>
 internal static class WebConfiguration
 {
-    private static readonly SettingsReader<GossipSharingOptions> Parts = new SettingsReader<GossipSharingOptions>("a part that can be shared")
+    private static readonly SettingsReader<GossipSharingOptions> Parts = new SettingsReader<GossipSharingOptions>(
+            "a part that can be shared")
         .Flag(nameof(GossipSharingOptions.LoginKeys), (share, value) => share.LoginKeys = value)
         .Flag(nameof(GossipSharingOptions.Sessions), (share, value) => share.Sessions = value)
         .Flag(nameof(GossipSharingOptions.SignalR), (share, value) => share.SignalR = value)

@@ -23,7 +23,10 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         ServiceDescriptor cache = services.Find(typeof(IBufferDistributedCache))!;
         var hostStarts = new CancellationTokenSource();
         services.AddSingleton(provider => new EarlyChanges(
-            Shared(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"), hostStarts.Token));
+            Shared(provider),
+            Time(provider),
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"),
+            hostStarts.Token));
         services.AddSingleton(provider => new EarlyCache(Shared(provider), provider.GetRequiredService<EarlyChanges>(), Time(provider)));
         services[services.IndexOf(cache)] = ServiceDescriptor.Singleton<IBufferDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
         services[services.IndexOf(services.Find(typeof(IDistributedCache))!)] =
@@ -47,7 +50,8 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
 
         IBufferDistributedCache Shared(IServiceProvider provider) => (IBufferDistributedCache)cache.ImplementationFactory!(provider);
 
-        static TimeProvider Time(IServiceProvider provider) => provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider;
+        static TimeProvider Time(IServiceProvider provider) =>
+            provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider;
     }
 
     public byte[]? Get(string key) => TryRead(key, out byte[]? value) ? value : shared.Get(key);
@@ -143,7 +147,8 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         return false;
     }
 
-    private async ValueTask SetLaterAsync(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token)
+    private async ValueTask SetLaterAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token)
     {
         await early.WaitAsync(token).ConfigureAwait(false);
         await shared.SetAsync(key, value, options, token).ConfigureAwait(false);

@@ -24,7 +24,8 @@ internal static class SharedParts
 
     public static void Add(IServiceCollection services, Application application)
     {
-        Decorated[] decorated = [.. Decoratable.Select(part => Decorated.Find(services, part)).OfType<Decorated>().Where(part => !IsStore(part.Plain))];
+        Decorated[] decorated =
+            [.. Decoratable.Select(part => Decorated.Find(services, part)).OfType<Decorated>().Where(part => !IsStore(part.Plain))];
         Array.ForEach(decorated, part => part.SetAside(services));
         AddUndecorated(services, application);
         Array.ForEach(decorated, part => part.Restore(services));

@@ -67,7 +67,8 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         14,
         LogLevel.Error,
         "The distributed cache starts empty. Its entries, such as sessions, are still in the store, because all instances with the store had stopped before this one "
-        + "started. To keep them, go back, and leave the store by a rolling deployment. See \"Leaving Redis, and returning\" in the manual.")]
+        + "started. To keep them, go back, and leave the store by a rolling deployment. "
+        + "See \"Leaving Redis, and returning\" in the manual.")]
     public partial void LeftBehind();
 
     [LoggerMessage(

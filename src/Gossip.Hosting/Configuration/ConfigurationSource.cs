@@ -8,5 +8,8 @@ internal sealed record ConfigurationSource(IConfiguration Section)
 {
     /// <summary>Returns the paths of the sections of all clusters. One can be inside another.</summary>
     public static string[] PathsOfAll(IServiceProvider services) =>
-        [.. services.GetClusterServices<ConfigurationSource>(KeyedService.AnyKey).Select(source => source.Section).OfType<IConfigurationSection>().Select(section => section.Path)];
+    [
+        .. services.GetClusterServices<ConfigurationSource>(KeyedService.AnyKey)
+            .Select(source => source.Section).OfType<IConfigurationSection>().Select(section => section.Path),
+    ];
 }

@@ -49,7 +49,8 @@ internal sealed class GossipOptionsCompletion(IServiceProvider services, IOption
 
     private ISeedProvider? SeedProviderOf(string name, string? file)
     {
-        List<ISeedProvider> providers = [.. name.Length > 0 ? services.GetClusterServices<ISeedProvider>(name) : services.GetServices<ISeedProvider>()];
+        List<ISeedProvider> providers =
+            [.. name.Length > 0 ? services.GetClusterServices<ISeedProvider>(name) : services.GetServices<ISeedProvider>()];
         if (!string.IsNullOrWhiteSpace(file))
         {
             providers.Add(new FileSeedProvider(file));

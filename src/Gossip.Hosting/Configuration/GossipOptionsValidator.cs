@@ -50,7 +50,8 @@ internal sealed class GossipOptionsValidator(IServiceProvider services, IOptions
         if (faults.Count > 0)
         {
             // A misread value may be the cause, and the warnings of a start will not be logged.
-            faults.AddRange(services.GetClusterServices<ConfigurationSource>(name).SelectMany(source => HostingConfiguration.Doubts(source.Section)));
+            faults.AddRange(services.GetClusterServices<ConfigurationSource>(name)
+                .SelectMany(source => HostingConfiguration.Doubts(source.Section)));
         }
 
         return faults.Count == 0

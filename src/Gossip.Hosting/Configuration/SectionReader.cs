@@ -140,7 +140,9 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
     {
         if (!string.IsNullOrEmpty(section.Value))
         {
-            faults.Add($"{section.Path} is '{SettingText.Show(section.Value)}', allowed is a section with options such as {known.Keys.FirstOrDefault()}");
+            faults.Add(
+                $"{section.Path} is '{SettingText.Show(section.Value)}', "
+                + $"allowed is a section with options such as {known.Keys.FirstOrDefault()}");
         }
 
         foreach (IConfigurationSection child in section.GetChildren())
@@ -151,7 +153,8 @@ internal readonly struct SectionReader(IConfigurationSection section, IConfigura
             }
             else
             {
-                faults.Add($"{child.Path} is not {(kind is null ? "an option of a cluster" : $"{kind}, allowed are {string.Join(", ", known.Keys)}")}");
+                string expected = kind is null ? "an option of a cluster" : $"{kind}, allowed are {string.Join(", ", known.Keys)}";
+                faults.Add($"{child.Path} is not {expected}");
             }
         }
     }

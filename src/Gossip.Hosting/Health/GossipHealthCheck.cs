@@ -5,7 +5,8 @@ namespace Gossip.Hosting.Health;
 
 /// <summary>Checks whether this node is a healthy member of its cluster.</summary>
 internal sealed class GossipHealthCheck(
-    ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IClusterReadiness> parts, Func<string?> findFailedLoop) : IHealthCheck
+    ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IClusterReadiness> parts, Func<string?> findFailedLoop)
+    : IHealthCheck
 {
     private const int MostFailuresReported = 3;
 
@@ -18,7 +19,9 @@ internal sealed class GossipHealthCheck(
     /// <summary>Only degrades: the same defect may end the loop on all instances, and they still serve.</summary>
     private HealthCheckResult WithFailedLoop(HealthCheckResult result) => findFailedLoop() is { } failure
         ? new HealthCheckResult(
-            result.Status == HealthStatus.Healthy ? HealthStatus.Degraded : result.Status, $"{result.Description} {failure}", data: result.Data)
+            result.Status == HealthStatus.Healthy ? HealthStatus.Degraded : result.Status,
+            $"{result.Description} {failure}",
+            data: result.Data)
         : result;
 
     private HealthCheckResult Check(Cluster cluster, HealthCheckContext context)

@@ -40,11 +40,12 @@ internal sealed class FolderStore(Disk disk, string folder, string cluster) : IR
     });
 
     /// <inheritdoc />
-    public Task<IReadOnlyList<RegistryRow>> ReadAsync(CancellationToken cancellationToken) => disk.RunAsync<IReadOnlyList<RegistryRow>>(() =>
-    [
-        .. disk.List(folder, $"{_prefix}*{Extension}").Take(MaximumFilesListed)
-            .OrderByDescending(file => file.Written).Take(IRegistryStore.MaximumRows).Select(Read).OfType<RegistryRow>(),
-    ]);
+    public Task<IReadOnlyList<RegistryRow>> ReadAsync(CancellationToken cancellationToken) =>
+        disk.RunAsync<IReadOnlyList<RegistryRow>>(() =>
+        [
+            .. disk.List(folder, $"{_prefix}*{Extension}").Take(MaximumFilesListed)
+                .OrderByDescending(file => file.Written).Take(IRegistryStore.MaximumRows).Select(Read).OfType<RegistryRow>(),
+        ]);
 
     /// <inheritdoc />
     public Task RemoveAsync(string id, CancellationToken cancellationToken) => disk.RunAsync(() =>

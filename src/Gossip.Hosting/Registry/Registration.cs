@@ -1,7 +1,8 @@
 namespace Gossip.Hosting.Registry;
 
 /// <summary>Keeps one instance in the registry while its node runs. Each round writes first and then reads, so two that start together cannot both miss the other.</summary>
-internal sealed class Registration(IRegistryStore store, RegistryView view, RegistryReport report, TimeProvider time, string? keyMark = null)
+internal sealed class Registration(
+    IRegistryStore store, RegistryView view, RegistryReport report, TimeProvider time, string? keyMark = null)
 {
     /// <summary>How long a stopping instance waits for the removal of its entry. One that stays behind expires.</summary>
     public static readonly TimeSpan RemovalLimit = TimeSpan.FromSeconds(2);
@@ -19,9 +20,11 @@ internal sealed class Registration(IRegistryStore store, RegistryView view, Regi
     public int Rounds => Volatile.Read(ref _rounds);
 
     /// <summary>Says that the entry is missing or has expired, and why; <see langword="null"/> while it is alive.</summary>
-    public string? Warning => _written is { } write && (write.Renewed is not { } renewed || time.GetElapsedTime(renewed) > Sightings.Lifetime)
-        ? $"This instance has no live entry in the registry, {store.Description}, so new instances may not find it. {write.Failure?.Message}".TrimEnd()
-        : null;
+    public string? Warning =>
+        _written is { } write && (write.Renewed is not { } renewed || time.GetElapsedTime(renewed) > Sightings.Lifetime)
+            ? ($"This instance has no live entry in the registry, {store.Description}, so new instances may not find it. "
+                + write.Failure?.Message).TrimEnd()
+            : null;
 
     /// <summary>Runs until the token is cancelled or the node has ended, and then removes the entry.</summary>
     public async Task RunAsync(Cluster cluster, CancellationToken stopping)

@@ -29,7 +29,8 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         services.AddKeyedSingleton(name, (provider, _) => new RegistryHost(name, provider));
         services.AddKeyedSingleton(name, (provider, _) => new RegistryView(provider.GetRequiredClusterService<ClusterAccessor>(name)));
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<RegistryView>(name));
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => new EntryHealth(provider.GetRequiredClusterService<RegistryHost>(name)));
+        services.AddKeyedSingleton<IClusterReadiness>(
+            name, (provider, _) => new EntryHealth(provider.GetRequiredClusterService<RegistryHost>(name)));
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
     }

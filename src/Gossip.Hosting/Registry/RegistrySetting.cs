@@ -44,7 +44,9 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
     public IRegistryStore CreateStore(GossipOptions options)
     {
         string cluster = options.Label.Length > 0 ? options.Label : Hosting.ClusterName ?? "";
-        return IsDatabase ? new DatabaseStore(GetDataSource(), cluster) : new FolderStore(Storage.Disk.Of(services), Path.GetFullPath(Value), cluster);
+        return IsDatabase
+            ? new DatabaseStore(GetDataSource(), cluster)
+            : new FolderStore(Storage.Disk.Of(services), Path.GetFullPath(Value), cluster);
     }
 
     private DbDataSource GetDataSource() => services.GetClusterService<DataSourceChoice>(clusterName) is { } choice

@@ -32,7 +32,8 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
 
     private static readonly string s_readWithLimit = $"SELECT {OfCluster} LIMIT {IRegistryStore.MaximumRows}";
 
-    public static SqlDialect PostgreSql { get; } = WithOnConflict("PostgreSQL", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS bigint)", LocateInPostgreSql) with
+    public static SqlDialect PostgreSql { get; } = WithOnConflict(
+        "PostgreSQL", "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS bigint)", LocateInPostgreSql) with
     {
         Replica = new(
             "SELECT 1 WHERE current_setting('transaction_read_only') = 'on'",

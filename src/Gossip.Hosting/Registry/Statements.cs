@@ -25,7 +25,12 @@ internal static class Statements
     /// It was refused again. The message names the rights, or says that the server is read-only.
     /// </exception>
     public static async Task RunOrCreateAsync(
-        this DbConnection connection, SqlDialect sql, string text, (string, object)[] values, TableNeeds table, CancellationToken cancellationToken)
+        this DbConnection connection,
+        SqlDialect sql,
+        string text,
+        (string, object)[] values,
+        TableNeeds table,
+        CancellationToken cancellationToken)
     {
         if (await TryAsync(connection, text, values, cancellationToken) is null)
         {
@@ -39,7 +44,9 @@ internal static class Statements
             await ThrowIfReadOnlyAsync(connection, sql, refused, cancellationToken);
             throw new InvalidOperationException(
                 $"{table.Action} failed: {refused.Message.TrimEnd('.')}. The account needs {table.Rights} on the table."
-                + (notCreated is null ? "" : $" Creating the table failed too: {notCreated.Message.TrimEnd('.')}. If it is missing, run: {table.Create}"),
+                + (notCreated is null
+                    ? ""
+                    : $" Creating the table failed too: {notCreated.Message.TrimEnd('.')}. If it is missing, run: {table.Create}"),
                 refused);
         }
     }
@@ -60,7 +67,8 @@ internal static class Statements
         return command;
     }
 
-    private static async Task ThrowIfReadOnlyAsync(DbConnection connection, SqlDialect sql, DbException refused, CancellationToken cancellationToken)
+    private static async Task ThrowIfReadOnlyAsync(
+        DbConnection connection, SqlDialect sql, DbException refused, CancellationToken cancellationToken)
     {
         if (sql.Replica is { } replica && await SelectsAsync(connection, replica.Query, cancellationToken))
         {

@@ -112,7 +112,10 @@ internal sealed class ClusterHost : IAsyncDisposable
                 .. _services.GetClusterServices<IEventLoop>(_name).Select(
                     loop => watch.RunAsync(_name, "passes events to a handler", token => loop.RunAsync(cluster, token), _handling.Token)),
                 watch.RunAsync(
-                    _name, "passes messages to handlers", token => MessageDistributor.RunAsync(cluster, messageLoops, token), _handling.Token),
+                    _name,
+                    "passes messages to handlers",
+                    token => MessageDistributor.RunAsync(cluster, messageLoops, token),
+                    _handling.Token),
             ]);
         }
     }
@@ -191,7 +194,8 @@ internal sealed class ClusterHost : IAsyncDisposable
             return;
         }
 
-        await (_standingIn ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await (_standingIn ?? Task.CompletedTask)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         bool isStopped = _isStopping;
         _isStopping = true;
         _accessor.Abandoned();

@@ -101,7 +101,8 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
                 ReportLeftOut(progress, now);
             }
 
-            progress = new Progress(schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0, now, ran);
+            progress = new Progress(
+                schedule.Text, progress?.Reached > now ? progress.Reached : beginning, progress?.LastRun, progress?.Repeats ?? 0, now, ran);
             await _shared.WriteAsync(progress);
         }
 

@@ -252,7 +252,9 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
             saver = new MapSaver(replica, Disk, timeProvider, log, FindEpochStorage?.Invoke(replica));
         }
 
-        MapFile? file = saver is null && options.File is { } path ? Load(replica, new MapFile(Disk, path, name, _clock, options.FileKeyring)) : null;
+        MapFile? file = saver is null && options.File is { } path
+            ? Load(replica, new MapFile(Disk, path, name, _clock, options.FileKeyring))
+            : null;
         var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file, saver);
         quorum?.Open();
         _mapsByName[name] = entry;

@@ -91,12 +91,19 @@ internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? k
         var numbers = new MapReader(head.AsSpan(Format.Length));
         (long length, long epoch) = (numbers.ReadInt64(), hasEpoch ? numbers.ReadInt64() : 0);
         file.Position = head.Length - numbers.Rest.Length;
-        Require((hasEpoch || head.AsSpan().StartsWith(FormatWithoutEpoch)) && read >= file.Position && epoch is >= 0 and < long.MaxValue / 2, path);
+        bool isKnownFormat = hasEpoch || head.AsSpan().StartsWith(FormatWithoutEpoch);
+        Require(isKnownFormat && read >= file.Position && epoch is >= 0 and < long.MaxValue / 2, path);
         Require(length >= file.Position && length <= Math.Min(file.Length, Array.MaxLength), path);
         return (length, epoch);
     }
 
-    private static void Require(bool isValid, string path) => _ = isValid ? 0 : throw new InvalidDataException($"its journal '{path}' is damaged.");
+    private static void Require(bool isValid, string path)
+    {
+        if (!isValid)
+        {
+            throw new InvalidDataException($"its journal '{path}' is damaged.");
+        }
+    }
 
     private void WriteRecord(Stream file, MapWriter entries, int least)
     {

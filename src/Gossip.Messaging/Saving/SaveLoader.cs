@@ -268,7 +268,8 @@ internal sealed class SaveLoader(MapReplica replica, SaveFolder folder, FolderSh
 
     private void SetAside(string path, string reason)
     {
-        log.Maps.FileNotRead(replica.Name, MapFile.SetAside(folder.Disk, path, reason, isEncrypted: replica.Options.FileKeyring is not null));
+        log.Maps.FileNotRead(
+            replica.Name, MapFile.SetAside(folder.Disk, path, reason, isEncrypted: replica.Options.FileKeyring is not null));
         _isExplained = true;
     }
 

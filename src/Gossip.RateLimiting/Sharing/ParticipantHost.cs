@@ -20,6 +20,7 @@ internal sealed class ParticipantHost(Participant participant)
             }
         });
         part.On(HostStep.StopWork, _ => _hasStarted ? participant.RetireAsync() : Task.CompletedTask);
-        part.On(HostStep.CloseParts, cancellationToken => Task.WhenAll(part.StopLoopsAsync(cancellationToken), participant.DisposeAsync().AsTask()));
+        part.On(HostStep.CloseParts, cancellationToken =>
+            Task.WhenAll(part.StopLoopsAsync(cancellationToken), participant.DisposeAsync().AsTask()));
     }
 }

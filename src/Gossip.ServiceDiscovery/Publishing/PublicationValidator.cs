@@ -13,7 +13,8 @@ internal sealed class PublicationValidator(IServiceProvider services) : IValidat
     {
         try
         {
-            PublishedEndpoint[] endpoints = [.. services.GetClusterServices<IPublicationSource>(name ?? "").SelectMany(source => source.Longest)];
+            PublishedEndpoint[] endpoints =
+                [.. services.GetClusterServices<IPublicationSource>(name ?? "").SelectMany(source => source.Longest)];
             if (endpoints.Length > 0)
             {
                 new GossipOptions { Tags = options.Tags, Metadata = ServiceRecord.Write(options.Metadata.Span, endpoints) }.Validate();
