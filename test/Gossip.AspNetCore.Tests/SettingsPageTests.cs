@@ -75,8 +75,11 @@ public sealed class SettingsPageTests
         return top.Except(nested.Select(name => name.Split(':')[0])).Concat(nested);
     }
 
-    private static IEnumerable<string> TableOf(string type, string field) =>
-        NamesIn(typeof(GossipHostingOptions).Assembly.GetType($"Gossip.Hosting.Configuration.{type}")!.GetField(field, Any)!.GetValue(null));
+    private static IEnumerable<string> TableOf(string type, string field)
+    {
+        Type owner = typeof(GossipHostingOptions).Assembly.GetType($"Gossip.Hosting.Configuration.{type}", throwOnError: true)!;
+        return NamesIn(owner.GetField(field, Any)!.GetValue(null));
+    }
 
     private static IEnumerable<string> NamesInReaderOf(Type options)
     {
