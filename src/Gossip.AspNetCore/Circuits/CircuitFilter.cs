@@ -24,10 +24,10 @@ internal sealed class CircuitFilter(CircuitMover mover, CircuitStore store, IOpt
     public ValueTask<object?> InvokeMethodAsync(HubInvocationContext invocationContext, Func<HubInvocationContext, ValueTask<object?>> next) =>
         (invocationContext.HubMethodName, invocationContext.HubMethodArguments) switch
         {
-            ("StartCircuit", _) => StartAsync(invocationContext, next, mover.Create()),
-            ("ResumeCircuit", [string secret, ..]) => ResumeAsync(invocationContext, next, CircuitStore.NameOf(secret)),
-            ("ConnectCircuit", [string secret, ..]) => ConnectAsync(invocationContext, next, secret),
-            ("UpdateRootComponents", _) => CallAsync(invocationContext, next, CircuitOf(invocationContext.Context)),
+            (BlazorInternals.StartCircuit, _) => StartAsync(invocationContext, next, mover.Create()),
+            (BlazorInternals.ResumeCircuit, [string secret, ..]) => ResumeAsync(invocationContext, next, CircuitStore.NameOf(secret)),
+            (BlazorInternals.ConnectCircuit, [string secret, ..]) => ConnectAsync(invocationContext, next, secret),
+            (BlazorInternals.UpdateRootComponents, _) => CallAsync(invocationContext, next, CircuitOf(invocationContext.Context)),
             _ => next(invocationContext),
         };
 

@@ -6,27 +6,40 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.Circuits;
 
 /// <summary>Lets the pages of a Blazor Server application resume on another instance.</summary>
-internal static class CircuitSetup
+internal static partial class CircuitSetup
 {
     public const string HubName = "Microsoft.AspNetCore.Components.Server.ComponentHub";
 
     public static void Add(IServiceCollection services)
     {
         // Blazor Server needs JSON by reflection. Where that is off, trimming removes all of this folder.
-        if (JsonSerializer.IsReflectionEnabledByDefault && services.Select(service => service.ServiceType).FirstOrDefault(ConfiguresHub) is { } hubSetup)
+        if (!JsonSerializer.IsReflectionEnabledByDefault || BlazorInternals.Find(services) is not { } internals)
         {
-            Add(services, hubSetup);
+            return;
         }
+
+        string missing = string.Join(", ", internals.FindMissing());
+        if (missing.Length == 0)
+        {
+            Add(services, internals.HubSetup!, internals.Registry!);
+            return;
+        }
+
+        HostedPart.Add(services, Options.DefaultName, (provider, part) =>
+        {
+            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+            part.On(HostStep.StartWork, () => InternalsMissing(logger, missing));
+        });
     }
 
-    private static void Add(IServiceCollection services, Type hubSetup)
+    private static void Add(IServiceCollection services, Type hubSetup, Type registry)
     {
-        Type? registry = services.Select(service => service.ServiceType).FirstOrDefault(type => type.FullName == DisconnectedCircuits.RegistryName);
         services.AddSingleton(provider => new DisconnectedCircuits(registry, provider));
         services.AddSingleton<CircuitStore>().AddSingleton<CircuitMover>().AddSingleton<CircuitFilter>();
         HostedPart.Add(services, Options.DefaultName, (provider, part) => provider.GetRequiredService<CircuitMover>().AddSteps(part));
@@ -47,9 +60,6 @@ internal static class CircuitSetup
         })));
     }
 
-    private static bool ConfiguresHub(Type service) =>
-        service.GenericTypeArguments is [{ GenericTypeArguments: [{ FullName: HubName }] }] && service.GetGenericTypeDefinition() == typeof(IConfigureOptions<>);
-
     /// <summary>Whether it is the framework's cache, and keeps its values in this process only.</summary>
     private static bool IsLocal(ServiceDescriptor cache, IServiceProvider provider)
     {
@@ -58,4 +68,11 @@ internal static class CircuitSetup
             && (options.DefaultEntryOptions?.Flags?.HasFlag(HybridCacheEntryFlags.DisableDistributedCacheWrite) == true
                 || (options.DistributedCacheServiceKey is null && provider.GetService<IDistributedCache>() is null or MemoryDistributedCache));
     }
+
+    [LoggerMessage(
+        15,
+        LogLevel.Warning,
+        "Blazor pages will reload when their instance stops, because this version of ASP.NET Core lacks internals that Gossip reads: "
+            + "{Missing}. Update Gossip, or run the application on .NET 10 or 11")]
+    private static partial void InternalsMissing(ILogger logger, string missing);
 }

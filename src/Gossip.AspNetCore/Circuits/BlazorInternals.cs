@@ -1,0 +1,77 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Gossip.AspNetCore.Circuits;
+
+/// <summary>The internal parts of Blazor Server that Gossip uses. Any version of ASP.NET Core may change them.</summary>
+/// <param name="HubSetup">The service that configures Blazor's hub.</param>
+/// <param name="Registry">The service that has the circuits.</param>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Blazor Server does not support trimming.")]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Blazor Server does not support trimming.")]
+internal sealed record BlazorInternals(Type? HubSetup, Type? Registry)
+{
+    public const string StartCircuit = "StartCircuit";
+    public const string ResumeCircuit = "ResumeCircuit";
+    public const string ConnectCircuit = "ConnectCircuit";
+    public const string UpdateRootComponents = "UpdateRootComponents";
+
+    /// <summary>A property of the registry.</summary>
+    public const string Disconnected = "DisconnectedCircuits";
+
+    /// <summary>A property of each entry of <see cref="Disconnected"/>.</summary>
+    public const string Expiry = "TokenSource";
+
+    private const string Namespace = "Microsoft.AspNetCore.Components.Server.Circuits";
+    private const BindingFlags AnyAccess = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    /// <summary>Returns <see langword="null"/> if the application does not use Blazor Server.</summary>
+    public static BlazorInternals? Find(IServiceCollection services)
+    {
+        Type[] types = [.. services.Select(service => service.ServiceType)];
+        Type? hubSetup = types.FirstOrDefault(ConfiguresHub);
+        bool usesBlazorServer = hubSetup is not null || types.Any(type => type is { Namespace: Namespace, IsNotPublic: true });
+        return usesBlazorServer ? new(hubSetup, types.FirstOrDefault(type => type.FullName == $"{Namespace}.CircuitRegistry")) : null;
+    }
+
+    public static object? Read(object target, string property) => target.GetType().GetProperty(property, AnyAccess)?.GetValue(target);
+
+    /// <summary>Returns the names of the parts that this version of ASP.NET Core lacks.</summary>
+    public string[] FindMissing() => [.. MissingInHub(), .. MissingInRegistry()];
+
+    private IEnumerable<string> MissingInHub()
+    {
+        if (HubSetup?.GenericTypeArguments is not [{ GenericTypeArguments: [var hub] }])
+        {
+            return ["ComponentHub"];
+        }
+
+        string[] needed = [StartCircuit, ResumeCircuit, ConnectCircuit, UpdateRootComponents];
+        return needed.Except(hub.GetMethods().Select(method => method.Name)).Select(method => $"ComponentHub.{method}");
+    }
+
+    private IEnumerable<string> MissingInRegistry()
+    {
+        if (Registry is null)
+        {
+            return ["CircuitRegistry"];
+        }
+
+        if (!Has<IMemoryCache>(Registry, Disconnected))
+        {
+            return [$"CircuitRegistry.{Disconnected}"];
+        }
+
+        bool entriesExpire = Registry.GetNestedTypes(AnyAccess).Any(entry => Has<CancellationTokenSource>(entry, Expiry));
+        return entriesExpire ? [] : [$"the {Expiry} of a disconnected circuit"];
+    }
+
+    private static bool Has<T>(Type type, string property) =>
+        type.GetProperty(property, AnyAccess)?.PropertyType.IsAssignableTo(typeof(T)) == true;
+
+    private static bool ConfiguresHub(Type service) =>
+        service.GenericTypeArguments is [{ GenericTypeArguments: [{ FullName: CircuitSetup.HubName }] }]
+        && service.GetGenericTypeDefinition() == typeof(IConfigureOptions<>);
+}
