@@ -114,6 +114,20 @@ public sealed partial class ManifestTests
     public void The_user_of_the_image_can_write_to_a_volume() => Assert.That(Pod.SecurityContext.FsGroup, Is.EqualTo(ImageUser));
 
     [Test]
+    public void The_pods_pass_the_security_level_restricted()
+    {
+        V1SecurityContext container = Container.SecurityContext;
+
+        Assert.That((Pod.SecurityContext.RunAsNonRoot, Pod.SecurityContext.RunAsUser), Is.EqualTo((true, ImageUser)));
+        Assert.That(Pod.SecurityContext.SeccompProfile.Type, Is.EqualTo("RuntimeDefault"));
+        Assert.That(container.AllowPrivilegeEscalation, Is.False);
+        Assert.That(container.Capabilities.Drop, Has.Member("ALL"));
+        Assert.That(new object?[] { container.Capabilities.Add, container.Privileged, Pod.HostNetwork }, Has.All.Null);
+        Assert.That(Container.Ports.Select(port => port.HostPort), Has.All.Null);
+        Assert.That(Pod.Volumes.Select(volume => volume.EmptyDir), Has.None.Null);
+    }
+
+    [Test]
     public void A_sidecar_of_Istio_passes_streams_on_and_outlasts_the_shutdown()
     {
         using IHost pod = BuildPod();

@@ -58,12 +58,18 @@ spec:
           labelSelector:
             matchLabels: { app: gossip-web-app }
           matchLabelKeys: [pod-template-hash] # the pods of the release that is being replaced do not count
-      securityContext:
-        fsGroup: 1654 # the group of the user in the images of .NET, so that it can write to a persistent volume
+      securityContext: # with that of the container, this passes the Pod Security level "restricted"
+        runAsNonRoot: true
+        runAsUser: 1654 # the user in the images of .NET
+        fsGroup: 1654 # its group, so that it can write to a persistent volume
+        seccompProfile: { type: RuntimeDefault }
       terminationGracePeriodSeconds: 40 # longer than the host's ShutdownTimeout of 30 s
       containers:
         - name: web
           image: registry.example.com/gossip-web-app:latest
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           ports:
             - { containerPort: 8080 }
             - { containerPort: 7946, protocol: TCP }
