@@ -9,7 +9,10 @@ public sealed class ToolTests
 
     [Test]
     [Category("Long")]
-    public async Task The_tool_installs_from_a_local_feed_and_runs()
+    public async Task The_tool_installs_from_a_local_feed_and_runs() => await AssertRunsAsync(await InstallAsync());
+
+    /// <summary>Installs the tool into a new folder, and returns the path of its command.</summary>
+    internal static async Task<string> InstallAsync()
     {
         string feed = await LocalFeed.FolderAsync();
         string folder = TemporaryFolder.Create("tool");
@@ -18,7 +21,7 @@ public sealed class ToolTests
 
         await LocalFeed.DotnetAsync("tool", "install", "Gossip.Cli", "--tool-path", folder, "--add-source", feed, "--configfile", configuration);
 
-        await AssertRunsAsync(Path.Combine(folder, "gossip"));
+        return Path.Combine(folder, "gossip");
     }
 
     [Test, RequiresPeer("clang"), RequiresPeer("/usr/include/zlib.h", Package = "zlib1g-dev")]
