@@ -15,6 +15,9 @@ internal interface IRunningInstances
     /// <summary>The names of the other instances whose entries are alive.</summary>
     IEnumerable<string> Names => [];
 
+    /// <summary>Those of them that were registered before this instance, unless it may be ready without the others.</summary>
+    IEnumerable<string> Elders => [];
+
     /// <summary>Returns <see langword="false"/> only if the instance has stopped renewing its entry, and no other runs that may have taken over its data.</summary>
     bool MayBeRunning(string name);
 }

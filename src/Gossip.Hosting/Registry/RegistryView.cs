@@ -47,6 +47,9 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     /// <inheritdoc />
     public IEnumerable<string> Names => Alive.Select(other => other.Row.Entry!.Name);
 
+    /// <inheritdoc />
+    public IEnumerable<string> Elders => Alive.Where(other => GuardsReadiness && other.IsElder).Select(other => other.Row.Entry!.Name);
+
     private IEnumerable<string> Linked => FindLinked?.Invoke() ?? [];
 
     private Sighting[] Alive => _latest?.Alive ?? [];

@@ -80,6 +80,22 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <inheritdoc cref="IRunningInstances.NotReadyReason"/>
     public string? FindUnregistered() => GoesOnAlone ? null : Registry?.NotReadyReason;
 
+    /// <summary>
+    /// Says which earlier instances of the registry may have the entries, for a new one that has met only new ones. The registry admits it
+    /// as soon as one of those has joined the others, although that one may never have got their entries.
+    /// </summary>
+    public string? FindUnmetElders()
+    {
+        if (GoesOnAlone || Registry is not { } registry)
+        {
+            return null;
+        }
+
+        string[] unmet = [.. registry.Elders.Where(name => IsUnlinked(name) && !peers.All.Any(peer => peer.Member.Name == name))];
+        return unmet is [] ? null
+            : $"This instance has met only new ones. It waits for a link with {string.Join(", ", unmet)}, which the registry lists.";
+    }
+
     /// <summary>Says that an instance which was paused for long has to meet those that the registry lists.</summary>
     public string? FindStandIn() => Registry is { } registry && (!registry.IsListed || registry.Names.Any(IsUnlinked))
         ? "This instance was paused for long. It waits until it has renewed its entry in the registry, "

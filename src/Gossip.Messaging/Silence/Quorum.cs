@@ -136,8 +136,10 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         Observe(clock);
         bool isNew = _rule.Vote == VoteState.New;
         string? unmet = isNew ? leases.FindUnmet() : null;
-        string? unfound = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting)) ? leases.FirstContact.FindDoubt(_isStarted) : null;
+        bool mayBeFirst = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting));
+        string? unfound = mayBeFirst ? leases.FirstContact.FindDoubt(_isStarted) : null;
         string? unregistered = isNew ? leases.FindUnregistered() : null;
+        unregistered ??= mayBeFirst ? leases.FindUnmetElders() : null;
         if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
         {
             _absence = null; // that one knows of all newcomers
