@@ -31,6 +31,9 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
 
     /// <summary>Whether the registry says that there are entries; <see langword="null"/> until it has answered.</summary>
     private bool? _isRecorded;
+
+    /// <summary>The <see cref="StoreParts.Admissions"/> when the entries were last seen in the store.</summary>
+    private int _admissions;
     private bool _isFailing;
 
     public void AddSteps(HostedPart part)
@@ -73,6 +76,13 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
     private async Task RecordAsync(CancellationToken cancellationToken)
     {
         (ReplicatedMap<ReadOnlyMemory<byte>> map, RegistryStorage registry, StoreLog log) = (_parts!.Memory.Map, _record!.Registry, _parts.Context.Log);
+        if (_parts.Store is { Admissions: var admissions, HasEntries: true } && admissions != _admissions)
+        {
+            // An instance without the store has changed the record. It may have come and gone between two rounds.
+            _admissions = admissions;
+            _isRecorded = null;
+        }
+
         bool hasEntries = _record.IsDue();
         if (map.IsBehind || map.StartedEmpty is null || hasEntries == _isRecorded)
         {

@@ -13,6 +13,7 @@ internal sealed class StoreParts
     private readonly CopyChecker _checker;
     private readonly Whereabouts _entries;
     private readonly Mover _mover;
+    private int _admissions;
 
     public StoreParts(IServiceProvider services, IDistributedCache store, CacheContext context, GossipDistributedCache memory, bool trustsSave)
     {
@@ -33,11 +34,13 @@ internal sealed class StoreParts
     /// <summary>Whether the entries are in the store.</summary>
     public bool HasEntries => !_entries.AreInMemory;
 
+    /// <summary>How often this instance has said that it serves from memory. An instance without the store starts only after that.</summary>
+    public int Admissions => Volatile.Read(ref _admissions);
+
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
     public void Open()
     {
-        InstanceStatus.RequestOf(_messenger).Answer((_, _, _) => ValueTask.FromResult(
-            new InstanceStatus(_roster.Self, _roster.Role, _board.Seen, _entries.Stage == Stage.Memory, _mover.Obstacle).ToText()));
+        InstanceStatus.RequestOf(_messenger).Answer((_, _, _) => ValueTask.FromResult(TellStatus()));
         _messenger.RequireBeforeReady("the place of the cache's entries", _mover.LoadAsync);
     }
 
@@ -51,4 +54,15 @@ internal sealed class StoreParts
 
     /// <summary>Gives the store the renewals that still wait.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => _checker.CheckAllAsync(cancellationToken);
+
+    private string TellStatus()
+    {
+        bool servesMemory = _entries.Stage == Stage.Memory;
+        if (servesMemory)
+        {
+            Interlocked.Increment(ref _admissions);
+        }
+
+        return new InstanceStatus(_roster.Self, _roster.Role, _board.Seen, servesMemory, _mover.Obstacle).ToText();
+    }
 }
