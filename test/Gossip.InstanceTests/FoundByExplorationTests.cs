@@ -47,5 +47,28 @@ internal sealed class FoundByExplorationTests
     public Task A_write_after_a_move_waits_until_all_read_from_the_new_place([Values(26, 56, 60)] int seed) =>
         PassesAsync($"own {seed} store latency:25 start:b ready start:e ready wait:1.2 bare:c ready wait:0.588 term:c gone wait:3");
 
+    [TestCase("registry 18055 latency:10 start:d ready start:b after:b:join cut:d wait:1.181 start:a ready term:b:2 gone")]
+    [TestCase("folder 18222 start:c ready start:b ready cut:c wait:3.582 start:d after:d:load kill:b start:a ready wait:0.423 kill:a")]
+    public async Task A_newcomer_that_has_met_only_new_instances_waits_for_the_elder(string script) =>
+        Assert.That(await ResultAsync(script), Is.EqualTo("passed"));
+
+    [TestCase("none 15436 store check bare:d ready term:d wait:0.903 term:a:2")]
+    [TestCase("own 9680 store check bare:e ready term:e wait:8 start:b")]
+    public Task A_brief_instance_without_the_store_causes_no_report_of_a_loss(string script) => PassesAsync(script);
+
+    /// <summary>The checker has once missed the exception in each of these.</summary>
+    [TestCase("own 11148 slow latency:25 start:a start:b ready wait:1.2 pause:b wait:3.118 hang:a wait:1.182 term:a:2 after:ab:save",
+        "LastCopyEnded")]
+    [TestCase("folder 18021 latency:10 start:a wait:1.2 start:b wait:0.505 pause:b hang:a start:c wait:1.616 kill:c term:ab:8 gone",
+        "LastCopyEnded")]
+    [TestCase("seeds-own 11242 slow latency:25 start:a start:c ready wait:1.2 term:c:0.3 wait:0.046 term:a:0 gone start:a",
+        "SaveElsewhere")]
+    [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
+        + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
+    [TestCase("folder 13500 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join cut:d kill:d "
+        + "wait:1.181 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll NoMajorityAtStop")]
+    public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
+        Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

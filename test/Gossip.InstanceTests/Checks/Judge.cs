@@ -52,12 +52,16 @@ internal sealed class Judge(Site site, Observer observer)
     private bool IsGone(Write write) => !site.Running.Any(other => other.Serves && write.IsAt(other));
 
     /// <summary>
-    /// Returns whether an instance was out of touch during a write, and has served after all that had the write were gone.
+    /// Returns whether an instance was out of touch during a write, and has served or saved after all that had the write were gone.
     /// </summary>
     private bool HasMissed(Instance survivor, Write write) =>
         observer.Of(survivor).Separations.Overlaps(write.Returned - 3, write.Returned)
         && !write.Holders.Contains(survivor)
-        && write.Holders.All(holder => holder.Ended < observer.Of(survivor).LastServed || observer.Of(holder).FirstServed is null);
+        && write.Holders.All(holder => observer.Of(holder).FirstServed is null || IsExiting(holder)
+            || (holder.Ended is { } end && (end < observer.Of(survivor).LastServed || HasSaved(survivor, end))));
+
+    /// <summary>Returns whether an instance has answered its last request. Its goodbye arrives a moment before its process ends.</summary>
+    private static bool IsExiting(Instance instance) => instance is { HasEnded: false, Signalled: not null, Server.IsOpen: false };
 
     private bool HasLoadedUnchecked(Write write) => site.Log.Exists(line => line.Id == 231 && line.Time > write.Returned)
         && (!site.Layout.HasRegistry || site.Machines.Exists(machine => machine.Registry.Failures.Overlaps(0, Now)));
@@ -84,7 +88,10 @@ internal sealed class Judge(Site site, Observer observer)
             return reason == Excuse.KilledWhileSaving ? Excuse.CrashOfAll : reason;
         }
 
-        if (site.Log.FindLast(line => line.Id == 230 && line.Time >= stop && write.Holders.Contains(line.Instance)) is { } save)
+        // An earlier save was rightly given up, if a successor has served since.
+        double since = site.Instances.Select(other => observer.Of(other).LastInCharge ?? stop)
+            .Where(time => time < write.Returned).Append(stop).Max();
+        if (site.Log.FindLast(line => line.Id == 230 && line.Time >= since && write.Holders.Contains(line.Instance)) is { } save)
         {
             return FindExcuseForStart(save);
         }
@@ -98,7 +105,7 @@ internal sealed class Judge(Site site, Observer observer)
     private bool HasSaved(Instance instance, double since) =>
         site.Log.Exists(line => line.Id == 230 && line.Instance == instance && line.Time >= since);
 
-    private bool HasWithdrawn(LogLine save) => observer.Of(save.Instance).LastDeletion > save.Time;
+    private bool HasWithdrawn(LogLine save) => observer.Of(save.Instance).LastDeletion >= save.Time;
 
     /// <summary>Returns what has kept an instance from saving that served when it was told to stop.</summary>
     private Excuse? FindObstacle(Instance instance)
@@ -125,8 +132,10 @@ internal sealed class Judge(Site site, Observer observer)
             return Excuse.FolderFailed;
         }
 
+        // Of several saves, the latest is that of an instance which has outdated the others, or else of the one that ended last.
         Instance lastSaver = site.Log.Where(line => line.Id == 230 && line.Time <= save.Time && !HasWithdrawn(line))
-            .Select(line => line.Instance).MaxBy(other => other.Ended ?? Now) ?? next;
+            .Select(line => line.Instance)
+            .MaxBy(other => (observer.Of(other).Takeovers.FindLast(time => time > save.Time), other.Ended ?? Now)) ?? next;
         bool isOutdated = next.Machine != lastSaver.Machine || site.Instances.Exists(other =>
             other.Started > save.Time && other.Machine != lastSaver.Machine
                 && observer.Of(other).Takeovers.Exists(time => time < next.Started));

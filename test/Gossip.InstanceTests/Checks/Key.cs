@@ -63,7 +63,12 @@ internal sealed class Write(Key key, int number, Instance writer, bool isRemoval
     public void Return(double time, IEnumerable<Instance> running)
     {
         Returned = time;
-        Holders.UnionWith(running.Where(other => (other.Serves || key.ValueAt(other) is not null) && key.Allows(key.ValueAt(other), this)));
+        Holders.UnionWith(running.Where(Holds));
+
+        // What a paused instance has in place of this write is its own, which has not returned. An earlier write can still replace that.
+        bool Holds(Instance other) => other.Clock.IsPaused
+            ? key.ValueAt(other) == number
+            : (other.Serves || key.ValueAt(other) is not null) && key.Allows(key.ValueAt(other), this);
     }
 
     public override string ToString() => $"{key.Name}={(isRemoval ? $"none({number})" : $"{number}")}";

@@ -20,6 +20,7 @@ internal sealed class Instance
     private readonly InMemoryTransport _transport;
     private readonly IHost _host;
     private readonly IClusterAccessor _node;
+    private readonly IHostApplicationLifetime _lifetime;
     private Messenger? _messenger;
 
     public Instance(Site site, Machine machine, bool hasStore, Func<Instance, CancellationToken, Task> visit)
@@ -40,6 +41,7 @@ internal sealed class Instance
         HasStore = hasStore;
         _host = Build();
         _node = _host.Services.GetRequiredService<IClusterAccessor>();
+        _lifetime = _host.Services.GetRequiredService<IHostApplicationLifetime>();
     }
 
     public string Name { get; }
@@ -108,7 +110,7 @@ internal sealed class Instance
             _site.Tell(this, "signal");
             Signalled = _site.Clock.Now;
             Server.Drain = drain;
-            _host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+            _lifetime.StopApplication();
         }
     });
 
