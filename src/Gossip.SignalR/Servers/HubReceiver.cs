@@ -15,6 +15,9 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
 
     private static readonly string s_hub = typeof(THub).Name;
 
+    /// <summary>Blazor sends only to the connections of its own server, so no message for its clients is lost with another server.</summary>
+    private static readonly bool s_isBlazor = typeof(THub).FullName == "Microsoft.AspNetCore.Components.Server.ComponentHub";
+
     private readonly HubTopics _topics = new(typeof(THub));
     private readonly HubBus _bus;
     private readonly HubAudiences _audiences;
@@ -56,7 +59,11 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
             {
                 if (message.IsEstimate)
                 {
-                    _log.MayHaveMissed(message.Publisher.Name, s_hub);
+                    if (!s_isBlazor)
+                    {
+                        _log.MayHaveMissed(message.Publisher.Name, s_hub);
+                    }
+
                     continue;
                 }
 

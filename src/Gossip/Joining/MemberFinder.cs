@@ -296,12 +296,25 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     {
         if (await joiner.TryMemberAsync(address, join, cancellationToken) is { } failure)
         {
-            node.Diagnostics.PushPullFailed(address, failure.Error);
+            if (!IsKnownToHaveEnded(address, failure))
+            {
+                node.Diagnostics.PushPullFailed(address, failure.Error);
+            }
+
             return false;
         }
 
         node.Diagnostics.Log.Healed(address.ToString());
         return true;
+    }
+
+    /// <summary>Seeds and registries go on naming a member that has crashed. That its port is closed is no news.</summary>
+    private bool IsKnownToHaveEnded(NodeAddress address, JoinFailure failure)
+    {
+        MemberSnapshot members = node.Table.Snapshot;
+        bool isLost = absent.FindLost(members).Any(lost => lost.Address.EndPoint.Equals(address.EndPoint));
+        bool isBackElsewhere = members.Any(member => member.Name == address.Name && !member.EndPoint.Equals(address.EndPoint));
+        return failure.Error is TransportException { IsConnectionRefused: true } && (isLost || isBackElsewhere);
     }
 
     /// <summary>

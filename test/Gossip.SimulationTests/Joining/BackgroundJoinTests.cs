@@ -274,6 +274,24 @@ public sealed class BackgroundJoinTests
     }
 
     [Test]
+    public void The_closed_port_of_a_seed_that_is_known_to_have_failed_is_not_logged()
+    {
+        using var cluster = new VirtualCluster(seed: 1);
+        using var log = new RecordedLog();
+        VirtualNode first = cluster.AddNode(), second = cluster.AddNode();
+        VirtualNode node = cluster.AddNode(
+            configure: options => options with { Seeds = [$"{first.EndPoint}", $"{second.EndPoint}"], LoggerFactory = log });
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Longest));
+
+        second.Crash(CrashKind.ProcessLost);
+        Assert.That(cluster.RunUntil(() => node.StateOf(second) == MemberState.Failed, Longest));
+        int before = log.Lines.Count;
+        cluster.Advance(10 * GossipOptions.Lan().HealInterval);
+
+        Assert.That(log.Lines.Skip(before), Has.None.StartsWith("Push/pull with "));
+    }
+
+    [Test]
     public void A_node_that_has_left_stops_looking_for_members()
     {
         using var cluster = new VirtualCluster(seed: 1);
