@@ -43,7 +43,8 @@ public static class GossipEndpointRouteBuilderExtensions
             () => services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(clusterName))
         {
             // Lamar would create a public class that is not registered.
-            Summary = clusterName.Length == 0 && services.GetService<IServiceProviderIsService>()?.IsService(typeof(SharingSummary)) != false
+            Summary = clusterName.Length == 0
+                && services.GetService<IServiceProviderIsService>()?.IsService(typeof(SharingSummary)) != false
                 ? services.GetService<SharingSummary>()
                 : null,
         });

@@ -39,6 +39,27 @@ internal sealed class MapsTests
 
     [Test]
     [Category("Long")]
+    public async Task The_page_names_sessions_and_logins_and_omits_healthy_bookkeeping()
+    {
+        const string Titles = "[...document.querySelectorAll('#copies td:first-child')].map(cell => cell.textContent).join('|')";
+        MapStatistics[] maps =
+        [
+            new() { Name = "gossip: jobs" }, new() { Name = "gossip: circuits", Evicted = 3 }, new() { Name = "carts" },
+            new() { Name = "signalr/users" }, new() { Name = "IDistributedCache" },
+        ];
+        await using Site site = await Site.StartAsync(new MadeUpNode(1) { MapsOf = _ => maps }, isReal: true);
+        await using Chromium browser = await Chromium.StartAsync(width: 390);
+        await browser.OpenAsync(site.Address);
+
+        await browser.WaitUntilAsync($"{Titles} === 'Sessions|Logins online|carts|Saved Blazor pages'", Patience.Limit);
+        Assert.That(await browser.EvaluateAsync("document.getElementById('shared').innerText"), Does.Contain("Evicted"));
+        await browser.EvaluateAsync("document.getElementById('bookkeeping').click()");
+
+        Assert.That(await browser.EvaluateAsync(Titles), Is.EqualTo("Sessions|Logins online|carts|Runs of jobs|Saved Blazor pages"));
+    }
+
+    [Test]
+    [Category("Long")]
     public async Task The_page_shows_each_copy_and_first_the_one_that_is_behind()
     {
         await using Site site = await Site.StartAsync(Node, isReal: true);

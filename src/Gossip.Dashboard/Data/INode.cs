@@ -1,3 +1,4 @@
+using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Messaging;
 using Gossip.Security;
@@ -27,6 +28,9 @@ internal interface INode
 
     /// <summary>The jobs that its application has registered.</summary>
     IReadOnlyList<JobStatus> Jobs { get; }
+
+    /// <summary>What the instances of its application share; <see langword="null"/> if that is unknown.</summary>
+    SharingSummary? Summary => null;
 
     /// <summary>What the instances of its application share, as lines for people; empty if that is unknown.</summary>
     IReadOnlyList<string> Sharing => [];

@@ -23,6 +23,12 @@ internal static class PageJson
         json.WriteNumber("failed", counts.Failed);
         json.WriteNumber("left", counts.Left);
         json.WriteString("messages", node.Messages);
+        if (node.Summary is { } summary)
+        {
+            WriteTexts(json, "shared", summary.Shared);
+            WriteTexts(json, "local", summary.Local);
+        }
+
         json.WriteEndObject();
     });
 
@@ -89,6 +95,17 @@ internal static class PageJson
         json.WriteEndArray();
         json.WriteEndObject();
     });
+
+    private static void WriteTexts(Utf8JsonWriter json, string name, IReadOnlyList<string> texts)
+    {
+        json.WriteStartArray(name);
+        foreach (string text in texts)
+        {
+            json.WriteStringValue(text);
+        }
+
+        json.WriteEndArray();
+    }
 
     private static void WriteMaps(Utf8JsonWriter json, IReadOnlyList<MapStatistics> maps)
     {
