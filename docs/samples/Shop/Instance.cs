@@ -11,10 +11,8 @@ namespace Shop;
 /// <summary>One instance of the shop. It needs nothing but the other instances.</summary>
 internal static class Instance
 {
-    public static async Task RunAsync(string[] args)
+    public static async Task RunAsync(WebApplicationBuilder builder)
     {
-        WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
-
         // The instances find each other, and share the logins, the carts in the session, the chat and the evictions of the cached price list.
         GossipBuilder gossip = builder.AddGossip();
         builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();
@@ -27,7 +25,7 @@ internal static class Instance
         builder.Services.AddRazorComponents().AddInteractiveServerComponents();
 
         // The front finds this instance as http://shop.
-        gossip.PublishService("shop");
+        gossip.PublishService(Front.Service);
 
         // A new price reaches all instances before the price list is evicted.
         gossip.AddMap<decimal>("prices", new ReplicatedMapOptions { ConfirmWrites = true });
@@ -37,8 +35,6 @@ internal static class Instance
 
         // The shop accepts 30 logins a minute, whichever instances get them.
         builder.Services.AddRateLimiter(limiters => limiters.AddGossipFixedWindowLimiter("login", limit => (limit.PermitLimit, limit.Window) = (30, TimeSpan.FromMinutes(1))));
-
-        builder.Services.AddHostedService<EndWithFront>();
 
         WebApplication app = builder.Build();
         app.UseDefaultFiles().UseStaticFiles();
@@ -55,17 +51,11 @@ internal static class Instance
         app.MapHub<ShopHub>("/hub");
         app.UseAntiforgery();
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
+        app.MapHealthChecks("/health");
+        app.MapGossip("/cluster");
         await app.RunAsync();
     }
 
-    /// <summary>Ends this instance when the front ends, which closes its standard input.</summary>
-    private sealed class EndWithFront(IHostApplicationLifetime host) : BackgroundService
-    {
-        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-        {
-            // A read of the console cannot be cancelled.
-            await Task.Run(Console.In.ReadLine, stoppingToken).WaitAsync(stoppingToken);
-            host.StopApplication();
-        }
-    }
+    /// <summary>Returns the command that ends a process without warning, as a crash would.</summary>
+    public static string KillCommand(int process) => OperatingSystem.IsWindows() ? $"taskkill /F /PID {process}" : $"kill -9 {process}";
 }

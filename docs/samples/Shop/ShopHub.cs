@@ -3,6 +3,7 @@ using Gossip;
 using Gossip.Messaging;
 using Gossip.SignalR;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 
@@ -18,6 +19,13 @@ internal sealed class ShopHub(Cluster cluster, Messenger messenger, IPresence pr
 
     /// <summary>The name of the instance that serves this visitor.</summary>
     public string Server() => cluster.LocalMember.Name;
+
+    /// <summary>What the page needs to greet the visitor. Only a developer is invited to kill the instance.</summary>
+    public object Welcome([FromServices] IHostEnvironment environment) => new
+    {
+        Visitor = Context.UserIdentifier,
+        Kill = environment.IsDevelopment() ? Instance.KillCommand(Environment.ProcessId) : null,
+    };
 
     /// <summary>Sends a chat message to all visitors, whichever instance serves them.</summary>
     public Task Say(string text) => Clients.All.SendAsync("said", Context.UserIdentifier, text);
