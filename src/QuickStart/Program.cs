@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Xml.Linq;
+using QuickStart;
 
 const string Example = "dotnet run --project src/QuickStart -- ../MyShop";
 
@@ -9,11 +10,13 @@ if (args is not [[not ('-' or ' '), ..] target, .. string[] applicationArguments
 }
 
 string root = (string)AppContext.GetData("Gossip.Root")!;
+string version = (string)AppContext.GetData("Gossip.Version")!;
 string packages = Path.Combine(root, "artifacts", "packages");
 string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(target));
 
 // Ctrl+C also reaches the running step. Waiting for its end lets the application say goodbye before the prompt returns.
-Console.CancelKeyPress += (_, press) => press.Cancel = true;
+bool isInterrupted = false;
+Console.CancelKeyPress += (_, press) => press.Cancel = isInterrupted = true;
 
 try
 {
@@ -29,20 +32,19 @@ try
     }
 
     Directory.CreateDirectory(folder);
-    Console.WriteLine($"Packing Gossip into {packages}. This takes a minute or two.");
-    if (await DotnetAsync(root, "pack", "src", "--verbosity", "quiet", "-p:Precompile=false", "-p:RunAnalyzers=false") != 0)
+    Console.WriteLine($"Creating a shop in {folder}. This takes a minute or two.");
+    ProcessStartInfo pack = Step.Dotnet(root, "pack", "src", "--verbosity", "quiet", "-p:Precompile=false", "-p:RunAnalyzers=false");
+    if (!await RunAsync("[1/3] Packing Gossip", $"The packages in {packages} were not built.", pack)
+        || !await CreateApplicationAsync()
+        || !await RunAsync("[3/3] Building the shop", "The application was not built.", Step.Dotnet(folder, "build", "--verbosity", "quiet")))
     {
-        return Fail("The packages were not built.");
+        return 1;
     }
 
-    if (!await CreateApplicationAsync())
-    {
-        return Fail("The application was not created.");
-    }
-
-    Console.WriteLine($"Starting {folder}. Ctrl+C stops it.");
-    Console.WriteLine("When it runs, start a second instance in that folder: dotnet run --launch-profile second --no-build");
-    return await DotnetAsync(folder, ["run", "--", .. applicationArguments]);
+    Console.WriteLine($"The project is yours to build on. To start it again, use 'dotnet run' in {folder}.");
+    using Process shop = Process.Start(Step.Dotnet(folder, ["run", "--no-build", "--", .. applicationArguments]))!;
+    await shop.WaitForExitAsync();
+    return shop.ExitCode;
 }
 catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
 {
@@ -55,14 +57,16 @@ async Task<bool> CreateApplicationAsync()
     DirectoryInfo templates = Directory.CreateTempSubdirectory("gossip-templates-");
     try
     {
-        string template = Path.Combine(packages, $"Gossip.Templates.{AppContext.GetData("Gossip.Version")}.nupkg");
+        string template = Path.Combine(packages, $"Gossip.Templates.{version}.nupkg");
         string[] hive = ["--debug:custom-hive", templates.FullName];
-        if (await DotnetAsync(folder, ["new", "install", template, .. hive]) != 0
-            || await DotnetAsync(folder, ["new", "gossip-web", "--output", folder, "--no-update-check", .. hive]) != 0)
+        ProcessStartInfo install = Step.Dotnet(folder, ["new", "install", template, .. hive]);
+        ProcessStartInfo create = Step.Dotnet(folder, ["new", "gossip-web", "--output", folder, "--no-update-check", .. hive]);
+        if (!await RunAsync("[2/3] Creating the project", "The application was not created.", install, create))
         {
             return false;
         }
 
+        new ShopSample(root, version).CopyTo(folder);
         var source = new XElement("add", new XAttribute("key", "gossip"), new XAttribute("value", packages));
         new XElement("configuration", new XElement("packageSources", source)).Save(Path.Combine(folder, "nuget.config"));
         return true;
@@ -73,12 +77,16 @@ async Task<bool> CreateApplicationAsync()
     }
 }
 
-static async Task<int> DotnetAsync(string folder, params string[] arguments)
+async Task<bool> RunAsync(string title, string failure, params ProcessStartInfo[] commands)
 {
-    string dotnet = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
-    using Process process = Process.Start(new ProcessStartInfo(dotnet, arguments) { WorkingDirectory = folder })!;
-    await process.WaitForExitAsync();
-    return process.ExitCode;
+    string? output = await new Step(title).RunAsync(commands);
+    if (isInterrupted || output is not null)
+    {
+        await Console.Error.WriteLineAsync(isInterrupted ? "Stopped." : $"{output}{failure}");
+        return false;
+    }
+
+    return true;
 }
 
 static int Fail(string message)

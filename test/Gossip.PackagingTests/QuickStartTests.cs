@@ -1,11 +1,13 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.IO.Compression;
+using System.Text.RegularExpressions;
 
 namespace Gossip.PackagingTests;
 
 /// <summary>The README's command for a new application.</summary>
 [Category("Long")]
-public sealed class QuickStartTests
+public sealed partial class QuickStartTests
 {
     private const string Command = "run --project src/QuickStart -- ../MyShop";
 
@@ -13,8 +15,10 @@ public sealed class QuickStartTests
     private const string Remote = "https://github.com/example/example";
 
     [Test, RequiresPeer("git")]
-    public async Task One_command_in_a_new_clone_packs_with_Source_Link_and_runs_the_template()
+    [Platform("Linux", Reason = "Ctrl+C is sent to a process group that setsid has made.")]
+    public async Task One_command_in_a_new_clone_runs_a_shop_that_survives_a_kill()
     {
+        Assert.That(new DocumentationPage("README.md").Blocks.First().Text.Trim(), Is.EqualTo($"dotnet {Command}"));
         Assert.That(Repository.Read("src/README.md"), Does.Contain($"dotnet {Command}"));
         string parent = TemporaryFolder.Create("quick start"), clone = Path.Combine(parent, "gossip");
         string commit = await CreateCloneAsync(clone);
@@ -24,17 +28,17 @@ public sealed class QuickStartTests
             Path.Combine(parent, "Directory.Build.props"),
             "<Project><PropertyGroup><RestorePackagesPath>$(MSBuildThisFileDirectory)packages</RestorePackagesPath></PropertyGroup></Project>");
         var address = new Uri($"http://{FreePort.Next()}");
-        var start = new ProcessStartInfo("dotnet", [.. Command.Split(' '), "--urls", $"{address}"]) { WorkingDirectory = clone };
+        ProcessStartInfo start = Terminal.Dotnet(clone, [.. Command.Split(' '), "--urls", $"{address}"]);
         start.Environment["Gossip__KeyFolder"] = Path.Combine(parent, "keys");
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
 
         await using ChildProcess command = ChildProcess.Start(start);
         using Process tree = Process.GetProcessById(command.Id);
         try
         {
-            await command.Output.WaitForAsync(line => line.Contains("Application started", StringComparison.Ordinal), 10 * Patience.Limit, "the application starts");
-            using var client = new HttpClient();
-            Assert.That(await client.GetStringAsync(address), Does.EndWith(" is one of 1 instances."));
+            await WaitForInvitationAsync(command);
+            await AssertSourceLinkAsync(clone, commit);
+            await ShopAndKillAsync(address, command);
+            await StopAsync(command);
         }
         finally
         {
@@ -42,10 +46,12 @@ public sealed class QuickStartTests
             await TestContext.Out.WriteLineAsync(command.Transcript);
         }
 
-        string core = Path.Combine(clone, "artifacts", "packages", $"Gossip.Membership.{LocalFeed.Version}");
-        Assert.That(await ReadAsync($"{core}.nupkg", "Gossip.Membership.nuspec"), Does.Contain($"url=\"{Remote}\"").And.Contain(commit));
-        Assert.That((await ReadAsync($"{core}.snupkg", "lib/net10.0/Gossip.pdb")).Contains($"/example/example/{commit}/*", StringComparison.Ordinal), "Source Link");
-        Assert.That(Directory.Exists(Path.Combine(clone, "src", "Gossip", "bin", "Release")));
+        Assert.That(command.Errors.ToList(), Is.Empty);
+        Assert.That(command.Output.ToList().Where(line => Noise().IsMatch(line)), Is.Empty);
+        Assert.That(
+            Directory.GetFiles(Path.Combine(parent, "MyShop")).Select(Path.GetFileName),
+            Is.SupersetOf(new[] { "MyShop.csproj", "Instance.cs", "compose.yaml", "kubernetes.yaml" }));
+        Assert.That(await File.ReadAllTextAsync(Path.Combine(parent, "MyShop", "README.md")), Does.Contain("`Instance.cs`").And.Contain("## The key"));
     }
 
     [TestCase("", "Name a folder for the new application")]
@@ -64,11 +70,80 @@ public sealed class QuickStartTests
         Assert.That(errors, Does.Contain(reason));
     }
 
+    /// <summary>Before the first line, the SDK compiles the command itself, which cannot report that.</summary>
+    private static async Task WaitForInvitationAsync(ChildProcess command)
+    {
+        var time = Stopwatch.StartNew();
+        string line = await command.Output.WaitForAsync(_ => true, 3 * Patience.Limit, "the command starts");
+        await TestContext.Out.WriteLineAsync($"The first line came after {time.Elapsed.TotalSeconds:0.0} s.");
+        for (int next = 1; !line.StartsWith("Open ", StringComparison.Ordinal); next++)
+        {
+            Assert.That(time.Elapsed, Is.LessThan(10 * Patience.Limit), "the shop starts");
+            line = await command.Output.WaitForAsync(_ => true, TimeSpan.FromSeconds(10), $"a line follows '{line}'", from: next);
+        }
+    }
+
+    private static async Task AssertSourceLinkAsync(string clone, string commit)
+    {
+        string core = Path.Combine(clone, "artifacts", "packages", $"Gossip.Membership.{LocalFeed.Version}");
+        Assert.That(await ReadAsync($"{core}.nupkg", "Gossip.Membership.nuspec"), Does.Contain($"url=\"{Remote}\"").And.Contain(commit));
+        Assert.That((await ReadAsync($"{core}.snupkg", "lib/net10.0/Gossip.pdb")).Contains($"/example/example/{commit}/*", StringComparison.Ordinal), "Source Link");
+        Assert.That(Directory.Exists(Path.Combine(clone, "src", "Gossip", "bin", "Release")));
+    }
+
+    /// <summary>Does what the console and the page invite the user to do.</summary>
+    private static async Task ShopAndKillAsync(Uri address, ChildProcess command)
+    {
+        await using Chromium browser = await Chromium.StartAsync();
+        await browser.OpenAsync($"{address}");
+        await browser.WaitUntilAsync($"!{Element("login")}.hidden", Patience.Limit);
+        await browser.EvaluateAsync($"({Element("name")}.value = 'Ada', {Element("login")}.requestSubmit())");
+        await browser.WaitUntilAsync("document.querySelector('[data-buy=Coffee]') !== null", Patience.Limit);
+        await browser.EvaluateAsync("['Bread', 'Coffee'].forEach(product => document.querySelector(`[data-buy=${product}]`).click())");
+        string isShopping = $"{Element("cart")}.textContent === 'Bread× 1Coffee× 1' && {Element("visitor")}.textContent === 'logged in as Ada'";
+        await browser.WaitUntilAsync(isShopping, Patience.Limit);
+        string server = await browser.EvaluateAsync($"{Element("server")}.textContent");
+        string kill = await browser.EvaluateAsync($"{Element("kill")}.textContent");
+        Assert.That(command.Output.ToList(), Has.One.StartsWith($"{server} runs as process").And.One.EndsWith($"To kill it: {kill}"));
+
+        Assert.That((await ChildProcess.RunAsync("sh", ["-c", kill])).ExitCode, Is.Zero);
+
+        await command.Output.WaitForAsync(line => line.StartsWith($"{server} has ended", StringComparison.Ordinal), Patience.Limit, "it ends");
+        await browser.WaitUntilAsync($"{Element("moved")}.innerText.includes('from {server} to shop-')", Patience.Limit);
+
+        // A new page has nothing but the cookies.
+        await browser.OpenAsync($"{address}?again");
+        await browser.WaitUntilAsync($"location.search === '?again' && {isShopping}", Patience.Limit);
+
+        await browser.OpenAsync(await browser.EvaluateAsync("[...document.links].find(link => link.text === 'Dashboard').href"));
+        await browser.WaitUntilAsync($"{Element("copies")}.innerText.includes('Sessions')", Patience.Limit);
+        await browser.WaitUntilAsync($"{Element("parts")}.innerText.includes('Logins')", Patience.Limit);
+        Assert.That(await browser.EvaluateAsync($"{Element("copies")}.innerText"), Does.Not.Match("IDistributedCache|signalr/|gossip:"));
+
+        // The killed instance comes back. It tells its port when it has started.
+        string row = $"document.querySelector('#members [data-name={server}][data-state=alive]')";
+        await browser.WaitUntilAsync($"{row}.innerText.includes('HTTP port')", 2 * Patience.Limit);
+
+        static string Element(string id) => $"document.getElementById('{id}')";
+    }
+
+    private static async Task StopAsync(ChildProcess command)
+    {
+        await Terminal.PressCtrlCAsync(command);
+
+        Assert.That(await command.ExitAsync(Patience.Limit), Is.Zero);
+        Assert.That(command.Output.ToList()[^1], Is.EqualTo("All instances have stopped."));
+        IEnumerable<int> instances = InstanceRuns().Matches(command.Transcript)
+            .Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
+        Assert.That(instances.Select(id => $"/proc/{id}").ToArray(), Has.Length.AtLeast(3).And.None.Exist);
+    }
+
     /// <summary>Copies the sources as they are now into a repository with a remote. Returns its commit.</summary>
     private static async Task<string> CreateCloneAsync(string clone)
     {
         IEnumerable<string> top = new DirectoryInfo(LocalFeed.Root).GetFiles().Select(file => file.Name).Except([".git"]);
-        foreach (string file in top.Concat(Repository.Files("src", "*")).Concat(Repository.Files("test", "*.props")))
+        IEnumerable<string> sources = Repository.Files("src", "*").Concat(Repository.Files("docs/samples/Shop", "*"));
+        foreach (string file in top.Concat(sources).Concat(Repository.Files("test", "*.props")))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(clone, file))!);
             File.Copy(Path.Combine(LocalFeed.Root, file), Path.Combine(clone, file));
@@ -94,4 +169,11 @@ public sealed class QuickStartTests
         using var reader = new StreamReader(await archive.GetEntry(entry)!.OpenAsync());
         return await reader.ReadToEndAsync();
     }
+
+    /// <summary>Not every warning: a kill can lose a chat message, and a busy machine makes instances wait. Both are worth a line.</summary>
+    [GeneratedRegex(@"Exception|   at |Yarp|DataProtection|ComponentHub")]
+    private static partial Regex Noise();
+
+    [GeneratedRegex(@"runs as process (\d+)")]
+    private static partial Regex InstanceRuns();
 }
