@@ -14,6 +14,7 @@ internal static class SecondInstanceSample
 
         WebApplication app = builder.Build();
         app.MapGossip("/cluster"); // optional: a live page of the cluster
+        app.Run();
         #endregion
     }
 }

@@ -14,8 +14,8 @@ public sealed partial class SampleTests
 
     private static IEnumerable<string> Samples => Regions.Select(sample => sample.Name);
 
-    /// <summary>TutorialTests compiles and runs the tutorial's code from the page itself.</summary>
-    private static IEnumerable<string> PagesWithSamples => Pages.Except(["docs/tutorial.md"]);
+    /// <summary>ReadmeTests and TutorialTests compile and run the code from the page itself.</summary>
+    private static IEnumerable<string> PagesWithSamples => Pages.Except(["README.md", "docs/tutorial.md"]);
 
     [TestCaseSource(nameof(PagesWithSamples))]
     public void A_page_shows_samples_that_were_compiled_and_nothing_else(string page) =>

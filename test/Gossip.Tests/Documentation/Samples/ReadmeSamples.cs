@@ -29,20 +29,6 @@ internal static class ReadmeSamples
         #endregion
     }
 
-    public static async Task CoreAsync(GossipOptions options, Action<string> print, CancellationToken stopping)
-    {
-        #region the core
-        // When the token is cancelled, the node says goodbye and shuts down.
-        await using Cluster cluster = await Cluster.StartAsync(options with { NodeName = "web-1" }, stopping);
-        await cluster.JoinAsync(["10.0.0.5", "10.0.0.6:7946"], stopping);
-
-        await foreach (NodeEvent change in cluster.WatchAsync(CancellationToken.None)) // the members, then every change, until the shutdown
-        {
-            print($"{change.Member.Name} is {change.Member.State}");
-        }
-        #endregion
-    }
-
     public static async Task MessagesAsync(Cluster cluster, Member member, byte[] report, CancellationToken cancellationToken)
     {
         #region messages in brief

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Gossip.Security;
 using Gossip.Simulation.Network;
@@ -24,22 +23,6 @@ public sealed class SampleRunTests : IAsyncDisposable
         (JoinResult joined, bool heard) = await LifecycleSamples.StartJoinLeaveAsync(Options(1), cancellationToken);
 
         Assert.That((joined.Contacted, joined.Failures.Single().Address, heard), Is.EqualTo((1, "db-1/10.0.0.6", true)));
-    }
-
-    [Test]
-    public async Task The_node_of_the_front_page_joins_watches_and_leaves_by_its_token()
-    {
-        Cluster seed = await StartAsync("seed", 5);
-        var lines = new ConcurrentQueue<string>();
-        using var stopping = new CancellationTokenSource();
-
-        Task running = ReadmeSamples.CoreAsync(Options(1), lines.Enqueue, stopping.Token);
-        await Eventually.Async(() => lines.Contains("seed is Alive") && seed.AliveCount == 2);
-        await stopping.CancelAsync();
-        await running;
-
-        await Eventually.Async(() => seed.AliveCount == 1);
-        Assert.That(seed.Members.Departed.Single().State, Is.EqualTo(MemberState.Left));
     }
 
     [Test]

@@ -1,0 +1,70 @@
+using System.Diagnostics;
+
+namespace Gossip.PackagingTests;
+
+/// <summary>Pastes each of the README's two programs into a new project, and runs it.</summary>
+[Category("Long")]
+public sealed class ReadmeTests
+{
+    private static readonly DocumentationPage Readme = new("README.md");
+
+    private string _workspace = "";
+
+    [OneTimeSetUp]
+    public async Task CreateWorkspaceAsync()
+    {
+        Assert.That(Readme.CSharpBlocks.Count(), Is.EqualTo(2), "each program of the README needs a test here");
+        _workspace = await LocalFeed.CreateWorkspaceAsync("readme");
+    }
+
+    [Test]
+    public async Task The_web_application_serves_the_page_of_its_cluster()
+    {
+        string program = await PasteAsync("web", "Gossip.AspNetCore", Readme.CSharpBlocks.First());
+
+        await using var web = new WebInstance(program, _workspace, Path.Combine(_workspace, "home"), ("ASPNETCORE_ENVIRONMENT", "Development"));
+        await WaitForAsync(web.Process, "Application started");
+
+        using var client = new HttpClient();
+        Assert.That(await client.GetStringAsync(new Uri(web.Address, "cluster")), Does.Contain("<title>Cluster</title>"));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Ctrl+C is sent to a process group that setsid has made.")]
+    public async Task The_nodes_find_each_other_and_Ctrl_C_says_goodbye()
+    {
+        string program = await PasteAsync("console", "Gossip.Membership", Readme.CSharpBlocks.Last());
+        string commands = Readme.Blocks.Single(block => block.Text.Contains(" -- alice ", StringComparison.Ordinal)).Text
+            .Replace("127.0.0.1:7946", $"{FreePort.Next()}", StringComparison.Ordinal)
+            .Replace("127.0.0.1:7947", $"{FreePort.Next()}", StringComparison.Ordinal);
+        ProcessStartInfo[] nodes =
+        [
+            .. from command in commands.Trim().Split('\n')
+               select Terminal.Dotnet(_workspace, [program, .. command.Split(" -- ")[1].Split(' ')]),
+        ];
+
+        await using ChildProcess alice = ChildProcess.Start(nodes[0]);
+        await WaitForAsync(alice, "alice is Alive");
+        await using ChildProcess bob = ChildProcess.Start(nodes[1]);
+        await WaitForAsync(alice, "bob is Alive");
+        await WaitForAsync(bob, "alice is Alive");
+        await Terminal.PressCtrlCAsync(bob);
+
+        Assert.That(await bob.ExitAsync(Patience.Limit), Is.Zero, bob.Transcript);
+        await WaitForAsync(alice, "bob is Left");
+    }
+
+    private static Task<string> WaitForAsync(ChildProcess process, string text) =>
+        process.Output.WaitForAsync(line => line.Contains(text, StringComparison.Ordinal), Patience.Limit, $"it prints '{text}'");
+
+    /// <summary>Returns the path of the assembly.</summary>
+    private async Task<string> PasteAsync(string template, string package, string code)
+    {
+        string name = $"My{template}", folder = Path.Combine(_workspace, name), output = Path.Combine(folder, "bin");
+        await LocalFeed.DotnetAsync("new", template, "--output", folder, "--no-restore", "--no-update-check");
+        await LocalFeed.DotnetAsync("add", folder, "package", package, "--version", LocalFeed.Version, "--no-restore");
+        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), code);
+        await LocalFeed.DotnetAsync("build", folder, "--output", output, "-p:TreatWarningsAsErrors=true");
+        return Path.Combine(output, $"{name}.dll");
+    }
+}
