@@ -12,10 +12,11 @@ internal sealed class ShopSample(string root, string version)
         dotnet run
         ```
 
-        This starts three instances behind a proxy, at <http://localhost:5080>. <http://localhost:5080/cluster> shows them live. Ctrl+C ends all.
+        This starts three instances behind a proxy, at <http://localhost:5080>. <http://localhost:5080/cluster> shows them live.
+        Ctrl+C ends all.
 
-        Begin with `Instance.cs`, which is an ordinary web application with `builder.AddGossip()`. Its login checks no password, so replace that
-        before you deploy. The folder `Front` has the proxy, which runs only in Development.
+        Begin with `Instance.cs`, which is an ordinary web application with `builder.AddGossip()`. Its login checks no password,
+        so replace that before you deploy. The folder `Front` has the proxy, which runs only in Development.
 
         To debug an instance, start the launch profile `second`. It runs one instance at <http://localhost:5081>, which joins any others:
 

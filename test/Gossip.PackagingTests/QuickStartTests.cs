@@ -51,7 +51,8 @@ public sealed partial class QuickStartTests
         Assert.That(
             Directory.GetFiles(Path.Combine(parent, "MyShop")).Select(Path.GetFileName),
             Is.SupersetOf(new[] { "MyShop.csproj", "Instance.cs", "compose.yaml", "kubernetes.yaml" }));
-        Assert.That(await File.ReadAllTextAsync(Path.Combine(parent, "MyShop", "README.md")), Does.Contain("`Instance.cs`").And.Contain("## The key"));
+        string readme = await File.ReadAllTextAsync(Path.Combine(parent, "MyShop", "README.md"));
+        Assert.That(readme, Does.Contain("`Instance.cs`").And.Contain("## The key"));
     }
 
     [TestCase("", "Name a folder for the new application")]
@@ -100,7 +101,8 @@ public sealed partial class QuickStartTests
         await browser.EvaluateAsync($"({Element("name")}.value = 'Ada', {Element("login")}.requestSubmit())");
         await browser.WaitUntilAsync("document.querySelector('[data-buy=Coffee]') !== null", Patience.Limit);
         await browser.EvaluateAsync("['Bread', 'Coffee'].forEach(product => document.querySelector(`[data-buy=${product}]`).click())");
-        string isShopping = $"{Element("cart")}.textContent === 'Bread× 1Coffee× 1' && {Element("visitor")}.textContent === 'logged in as Ada'";
+        string isShopping = $"{Element("cart")}.textContent === 'Bread× 1Coffee× 1' "
+            + $"&& {Element("visitor")}.textContent === 'logged in as Ada'";
         await browser.WaitUntilAsync(isShopping, Patience.Limit);
         string server = await browser.EvaluateAsync($"{Element("server")}.textContent");
         string kill = await browser.EvaluateAsync($"{Element("kill")}.textContent");
@@ -108,7 +110,8 @@ public sealed partial class QuickStartTests
 
         Assert.That((await ChildProcess.RunAsync("sh", ["-c", kill])).ExitCode, Is.Zero);
 
-        await command.Output.WaitForAsync(line => line.StartsWith($"{server} has ended", StringComparison.Ordinal), Patience.Limit, "it ends");
+        await command.Output.WaitForAsync(
+            line => line.StartsWith($"{server} has ended", StringComparison.Ordinal), Patience.Limit, "it ends");
         await browser.WaitUntilAsync($"{Element("moved")}.innerText.includes('from {server} to shop-')", Patience.Limit);
 
         // A new page has nothing but the cookies.
@@ -170,7 +173,7 @@ public sealed partial class QuickStartTests
         return await reader.ReadToEndAsync();
     }
 
-    /// <summary>Not every warning: a kill can lose a chat message, and a busy machine makes instances wait. Both are worth a line.</summary>
+    /// <summary>Not every warning: a kill can lose a chat message, and a busy machine makes instances wait.</summary>
     [GeneratedRegex(@"Exception|   at |Yarp|DataProtection|ComponentHub")]
     private static partial Regex Noise();
 

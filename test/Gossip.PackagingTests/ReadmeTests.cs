@@ -22,7 +22,8 @@ public sealed class ReadmeTests
     {
         string program = await PasteAsync("web", "Gossip.AspNetCore", Readme.CSharpBlocks.First());
 
-        await using var web = new WebInstance(program, _workspace, Path.Combine(_workspace, "home"), ("ASPNETCORE_ENVIRONMENT", "Development"));
+        await using var web = new WebInstance(
+            program, _workspace, Path.Combine(_workspace, "home"), ("ASPNETCORE_ENVIRONMENT", "Development"));
         await WaitForAsync(web.Process, "Application started");
 
         using var client = new HttpClient();

@@ -1,6 +1,7 @@
 using Shop;
 
-WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
+WebApplicationBuilder builder = WebApplication.CreateBuilder(
+    new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 
 // In Development, this program is the front: a proxy, which starts three instances. Elsewhere, your platform does both.
 bool isStartedByFront = args is ["instance", ..];

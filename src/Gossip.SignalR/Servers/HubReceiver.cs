@@ -15,7 +15,7 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
 
     private static readonly string s_hub = typeof(THub).Name;
 
-    /// <summary>Blazor sends only to the connections of its own server, so no message for its clients is lost with another server.</summary>
+    /// <summary>Blazor sends only to the connections of its own server, so its clients miss nothing of another.</summary>
     private static readonly bool s_isBlazor = typeof(THub).FullName == "Microsoft.AspNetCore.Components.Server.ComponentHub";
 
     private readonly HubTopics _topics = new(typeof(THub));

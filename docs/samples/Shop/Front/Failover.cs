@@ -3,7 +3,7 @@ using Yarp.ReverseProxy.Model;
 
 namespace Shop;
 
-/// <summary>Sends each request to a random instance. If that one refuses the connection, it has not seen the request, so another gets it.</summary>
+/// <summary>Sends each request to a random instance. If that one refuses the connection, another gets the request.</summary>
 internal sealed partial class Failover(RequestDelegate next, IHostApplicationLifetime host, ILogger<Failover> logger)
 {
     public async Task InvokeAsync(HttpContext context)

@@ -15,8 +15,9 @@ internal sealed class Instances(string[] args, IProxyStateLookup proxy, IServer 
     private static readonly TimeSpan TimeToRestart = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenReports = TimeSpan.FromSeconds(4);
 
-    private int ReadyCount =>
-        proxy.TryGetCluster(Front.Service, out ClusterState? shop) ? shop.DestinationsState.AvailableDestinations.Count(Front.IsInstance) : 0;
+    private int ReadyCount => proxy.TryGetCluster(Front.Service, out ClusterState? shop)
+        ? shop.DestinationsState.AvailableDestinations.Count(Front.IsInstance)
+        : 0;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
