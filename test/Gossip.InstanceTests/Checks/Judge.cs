@@ -88,12 +88,15 @@ internal sealed class Judge(Site site, Observer observer)
             return reason == Excuse.KilledWhileSaving ? Excuse.CrashOfAll : reason;
         }
 
-        // An earlier save was rightly given up, if a successor has served since.
-        double since = site.Instances.Select(other => observer.Of(other).LastInCharge ?? stop)
-            .Where(time => time < write.Returned).Append(stop).Max();
-        if (site.Log.FindLast(line => line.Id == 230 && line.Time >= since && write.Holders.Contains(line.Instance)) is { } save)
+        if (site.Log.FindLast(line => line.Id == 230 && line.Time >= stop && write.Holders.Contains(line.Instance)) is { } save)
         {
-            return FindExcuseForStart(save);
+            // The save may rightly have been given up, if a successor served between it and the write.
+            bool hadSuccessor = site.Instances.Exists(other =>
+                observer.Of(other).LastInCharge is { } time && time > save.Time && time < write.Returned);
+            if (FindExcuseForStart(save) is var excuse && (excuse is not null || !hadSuccessor))
+            {
+                return excuse;
+            }
         }
 
         List<Instance> bound =
