@@ -154,8 +154,12 @@ public sealed class ContractTests(Maker maker, Kind kind) : IDisposable
         (RateLimitLease granted, RateLimitLease refused) = (Acquire(1).Result, Acquire(1).Result);
 
         Assert.That(granted.TryGetMetadata(MetadataName.RetryAfter, out _), Is.False);
-        Assert.That(refused.TryGetMetadata(MetadataName.RetryAfter, out TimeSpan wait), Is.EqualTo(_instances is not null || kind != Kind.SlidingWindow));
-        Assert.That(wait, _instances is null && kind == Kind.SlidingWindow ? Is.EqualTo(TimeSpan.Zero) : Is.InRange(Window * 0.9, Window));
+
+        // The framework's sliding window says it since .NET 11. Its limiters then deduct the real time that has passed.
+        bool isSilent = _instances is null && kind == Kind.SlidingWindow && Environment.Version.Major < 11;
+        TimeSpan least = _instances is null && Environment.Version.Major >= 11 ? TimeSpan.Zero : Window * 0.9;
+        Assert.That(refused.TryGetMetadata(MetadataName.RetryAfter, out TimeSpan wait), Is.EqualTo(!isSilent));
+        Assert.That(wait, isSilent ? Is.EqualTo(TimeSpan.Zero) : Is.InRange(least, Window));
     }
 
     [Test]
