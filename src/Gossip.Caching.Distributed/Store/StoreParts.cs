@@ -34,7 +34,9 @@ internal sealed class StoreParts
     /// <summary>Whether the entries are in the store.</summary>
     public bool HasEntries => !_entries.AreInMemory;
 
-    /// <summary>How often this instance has said that it serves from memory. An instance without the store starts only after that.</summary>
+    /// <summary>
+    /// How often this instance has said that it serves from memory. An instance without the store starts only after that.
+    /// </summary>
     public int Admissions => Volatile.Read(ref _admissions);
 
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
