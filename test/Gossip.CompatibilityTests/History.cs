@@ -24,6 +24,9 @@ internal static class History
     /// <summary>Version 0.6, whose packages have the number 0.5.0.</summary>
     public const string SixthRelease = "58eec014e6aae0ae8358afcf8e62dc01004ddaf2";
 
+    /// <summary>Version 0.7, which pushes and repairs broadcasts.</summary>
+    public const string SeventhRelease = "092cc9d2f7466d43803fb72de17e00568a809aed";
+
     /// <summary>Writes files of a commit into a folder. Skips the test if this copy of the repository does not have the commit.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="folder">An existing folder.</param>

@@ -17,7 +17,10 @@ internal enum Code
     /// <summary>Commit 60b15924, the first that saves sessions when a stop begins.</summary>
     WithEarlySave,
 
-    /// <summary>Commit 58eec014, the release before this tree.</summary>
+    /// <summary>Commit 58eec014, the first with a note beside the snapshot.</summary>
+    WithNote,
+
+    /// <summary>Commit 092cc9d2, the release before this tree.</summary>
     LastRelease,
 
     /// <summary>This tree.</summary>
@@ -38,7 +41,8 @@ internal static class InstanceProgram
         [Code.WithSessions] = new(() => BuildReleasedAsync(History.ThirdRelease)),
         [Code.WithMajority] = new(() => BuildReleasedAsync(History.FourthRelease)),
         [Code.WithEarlySave] = new(() => BuildReleasedAsync(History.FifthRelease)),
-        [Code.LastRelease] = new(() => BuildReleasedAsync(History.SixthRelease)),
+        [Code.WithNote] = new(() => BuildReleasedAsync(History.SixthRelease)),
+        [Code.LastRelease] = new(() => BuildReleasedAsync(History.SeventhRelease)),
     };
 
     /// <summary>Call this first, so that no process starts for a test that is skipped, and none runs during a build.</summary>

@@ -22,6 +22,9 @@ internal sealed class MixedStopTests
     [TestCase(Code.WithEarlySave, Code.Present, Code.Present, Category = "Release")]
     [TestCase(Code.Present, Code.WithEarlySave, Code.Present, Category = "Release")]
     [TestCase(Code.WithEarlySave, Code.Present, Code.WithEarlySave, Category = "Release")]
+    [TestCase(Code.WithNote, Code.Present, Code.Present, Category = "Release")]
+    [TestCase(Code.Present, Code.WithNote, Code.Present, Category = "Release")]
+    [TestCase(Code.WithNote, Code.Present, Code.WithNote, Category = "Release")]
     public async Task A_stop_of_all_keeps_the_writes_of_both_versions(Code first, Code last, Code next)
     {
         _cluster = new InstanceCluster(

@@ -26,6 +26,7 @@ internal sealed class SessionUpgradeTests
     [TestCase(Code.WithSessions, Category = "Release")]
     [TestCase(Code.WithMajority, Category = "Release")]
     [TestCase(Code.WithEarlySave, Category = "Release")]
+    [TestCase(Code.WithNote, Category = "Release")]
     public async Task A_rolling_deployment_from_a_release_with_sessions_loses_none(Code release)
     {
         _serving = [];
