@@ -3,43 +3,43 @@
   - href: is-it-for-me.md
   - href: tutorial.md
   - href: how-it-works.md
-  - href: guarantees.md
-  - href: glossary.md
+  - href: reference/guarantees.md
+  - href: reference/glossary.md
 - name: Build a web application
   items:
-  - href: web-applications.md
-  - href: local-development.md
-  - href: data-protection.md
-  - href: sessions.md
-  - href: signalr.md
-  - href: caching.md
-  - href: jobs.md
-  - href: rate-limits.md
-  - href: service-discovery.md
+  - href: web/web-applications.md
+  - href: web/local-development.md
+  - href: web/data-protection.md
+  - href: web/sessions.md
+  - href: web/signalr.md
+  - href: web/caching.md
+  - href: web/jobs.md
+  - href: web/rate-limits.md
+  - href: web/service-discovery.md
 - name: Use the cluster in your own code
   items:
-  - href: getting-started.md
-  - href: broadcasts.md
-  - href: hosting.md
-  - href: messaging.md
-  - href: replicated-maps.md
-  - href: simulation.md
-  - href: coming-from-memberlist.md
+  - href: cluster/getting-started.md
+  - href: cluster/broadcasts.md
+  - href: cluster/hosting.md
+  - href: cluster/messaging.md
+  - href: cluster/replicated-maps.md
+  - href: cluster/simulation.md
+  - href: cluster/coming-from-memberlist.md
 - name: Run it in production
   items:
-  - href: deploy.md
-  - href: joining.md
-  - href: security.md
-  - href: operating.md
-  - href: troubleshooting.md
-  - href: looking-into-a-cluster.md
-  - href: redis.md
-  - href: upgrading.md
-  - href: upgrading/earlier-versions.md
+  - href: operations/deploy.md
+  - href: cluster/joining.md
+  - href: operations/security.md
+  - href: operations/operating.md
+  - href: operations/troubleshooting.md
+  - href: operations/looking-into-a-cluster.md
+  - href: operations/redis.md
+  - href: operations/upgrading.md
+  - href: operations/earlier-versions.md
 - name: Reference
   items:
-  - href: options.md
-  - href: telemetry.md
+  - href: reference/options.md
+  - href: reference/telemetry.md
 - name: Samples
   items:
   - href: samples/Shop/README.md
@@ -50,14 +50,14 @@
   - href: samples/Aspire/README.md
 - name: For contributors
   items:
-  - href: contributing.md
-  - href: security-policy.md
-  - href: architecture.md
-  - href: protocol.md
-  - href: measurements/tests.md
-  - href: measurements/exploration.md
-  - href: measurements/fuzzing.md
-  - href: measurements/why-gossip.md
+  - href: contributing/contributing.md
+  - href: contributing/security-policy.md
+  - href: design/architecture.md
+  - href: design/protocol.md
+  - href: contributing/tests.md
+  - href: contributing/exploration.md
+  - href: contributing/fuzzing.md
+  - href: design/known-problems.md
 - name: Measurements
   items:
   - href: measurements/benchmarks.md

@@ -9,7 +9,7 @@ using Gossip.Transports.Tls;
 namespace Gossip.MessagingBench;
 
 /// <summary>
-/// Shows why packets over TLS avoid a busy link (docs/architecture.md). A short reliable message goes before all data that waits for its link, as a
+/// Shows why packets over TLS avoid a busy link (docs/design/architecture.md). A short reliable message goes before all data that waits for its link, as a
 /// ping would, but not before the data that the kernel has taken. Needs a slow network.
 /// </summary>
 internal static class BusyLink

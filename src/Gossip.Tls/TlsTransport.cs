@@ -16,7 +16,7 @@ namespace Gossip.Transports.Tls;
 /// counted. Each stream has its own connection.
 /// </para>
 /// <para>
-/// Both ends need this transport. Other implementations, such as memberlist in Go, do not support it. See docs/security.md for the setup.
+/// Both ends need this transport. Other implementations, such as memberlist in Go, do not support it. See docs/operations/security.md for the setup.
 /// </para>
 /// <para>
 /// The <see cref="Packet.Source"/> of a packet is the address that its connection came from, with the port on which the sender says it listens.

@@ -2,7 +2,7 @@ namespace Gossip;
 
 /// <summary>
 /// The limits of a node: what it keeps, what it does concurrently and how long it waits. The defaults fit nearly every cluster;
-/// docs/options.md says when to change one.
+/// docs/reference/options.md says when to change one.
 /// </summary>
 public sealed record GossipLimits
 {

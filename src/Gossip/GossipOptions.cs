@@ -155,7 +155,7 @@ public sealed partial record GossipOptions
 
     /// <summary>
     /// The keys that encrypt and authenticate all traffic (AES-GCM). None by default, which leaves all traffic unencrypted. Keys may be
-    /// changed while the cluster runs. docs/security.md says how to rotate keys and how to turn encryption on in a running cluster.
+    /// changed while the cluster runs. docs/operations/security.md says how to rotate keys and how to turn encryption on in a running cluster.
     /// </summary>
     public Keyring? Keyring { get; set; }
 

@@ -11,14 +11,14 @@ using Microsoft.Extensions.Configuration;
 namespace Gossip.AspNetCore.Tests;
 
 /// <summary>
-/// docs/options.md lists exactly the settings that the section "Gossip" accepts, with their defaults. OptionsPageTests checks the defaults
+/// docs/reference/options.md lists exactly the settings that the section "Gossip" accepts, with their defaults. OptionsPageTests checks the defaults
 /// of the node's options, which are in the tables with the head "option".
 /// </summary>
 public sealed class SettingsPageTests
 {
     private const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
-    private static readonly DocumentationPage Page = new("docs/options.md");
+    private static readonly DocumentationPage Page = new("docs/reference/options.md");
 
     private static readonly IConfigurationSection NoSettings = new ConfigurationBuilder().Build().GetSection("Gossip");
 

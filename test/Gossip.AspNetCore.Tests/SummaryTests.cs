@@ -86,7 +86,7 @@ public sealed class SummaryTests
             "- Signing keys, uploaded files, static state, the caches of libraries, and migrations at the start.",
         ];
         Assert.That(app.Summary().Describe(1).SkipWhile(line => line != checklist[0]), Is.EqualTo(isChecked ? [] : checklist));
-        Assert.That(Repository.Read("docs/web-applications.md"), Does.Contain("## Checklist"));
+        Assert.That(Repository.Read("docs/web/web-applications.md"), Does.Contain("## Checklist"));
     }
 
     [Test]

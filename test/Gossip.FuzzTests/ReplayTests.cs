@@ -1,6 +1,6 @@
 namespace Gossip.FuzzTests;
 
-/// <summary>Everything that fuzzing has found worth keeping, through every entry, with no fuzzer (docs/measurements/fuzzing.md).</summary>
+/// <summary>Everything that fuzzing has found worth keeping, through every entry, with no fuzzer (docs/contributing/fuzzing.md).</summary>
 public sealed class ReplayTests
 {
     private static IEnumerable<string> Targets => FuzzTargets.All.Select(target => target.Name);

@@ -6,7 +6,7 @@ using Gossip.InstanceTests.World;
 
 namespace Gossip.InstanceTests;
 
-/// <summary>The explorer of whole instances. docs/measurements/exploration.md describes it.</summary>
+/// <summary>The explorer of whole instances. docs/contributing/exploration.md describes it.</summary>
 internal static class Program
 {
     private const string Usage = """

@@ -355,7 +355,7 @@ internal sealed class TopicRun : IDisposable
         }
     }
 
-    /// <summary>The limit in docs/messaging.md: a publisher that stayed out of reach to its end.</summary>
+    /// <summary>The limit in docs/cluster/messaging.md: a publisher that stayed out of reach to its end.</summary>
     private bool IsExcused(Published message, Life subscriber)
     {
         Published? lastHeard = _readers.Where(reader => reader.Life == subscriber).SelectMany(reader => reader.Messages)

@@ -23,7 +23,10 @@ public sealed class ReferenceTests
         string site = Path.Combine(LocalFeed.Root, "artifacts", "reference", "site");
         Assert.That(File.Exists(Path.Combine(site, "api", "Gossip.Cluster.html")));
         string contents = await File.ReadAllTextAsync(Path.Combine(site, "docs", "toc.json"));
-        IEnumerable<string> pages = Directory.GetFiles(Path.Combine(site, "docs"), "*.html").Select(path => Path.GetFileName(path));
+        string docs = Path.Combine(site, "docs");
+        IEnumerable<string> pages =
+            from path in Directory.GetFiles(docs, "*.html", SearchOption.AllDirectories)
+            select Path.GetRelativePath(docs, path).Replace('\\', '/');
         Assert.That(pages.Except(["README.html", "toc.html"]).Where(page => !contents.Contains($"\"{page}\"", StringComparison.Ordinal)), Is.Empty);
     }
 }

@@ -183,7 +183,7 @@ public sealed class MiddlewareTests : IAsyncDisposable
         listener.Start();
         listener.RecordObservableInstruments();
 
-        IEnumerable<string> documented = Repository.Read("docs/telemetry.md").Split('\n')
+        IEnumerable<string> documented = Repository.Read("docs/reference/telemetry.md").Split('\n')
             .Where(line => line.StartsWith("| `gossip.ratelimit.", StringComparison.Ordinal)).Select(row => row.Split('`')[1]);
         Assert.That(values.Keys, Is.EquivalentTo(documented));
         Assert.That((values["gossip.ratelimit.owner"], values["gossip.ratelimit.keys"]), Is.EqualTo((1L, 1L)));

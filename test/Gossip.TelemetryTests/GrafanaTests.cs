@@ -8,7 +8,7 @@ namespace Gossip.TelemetryTests;
 
 /// <summary>
 /// The dashboard in docs/grafana-dashboard.json asks for what the exporter for Prometheus gives. Most counters appear only after something went wrong,
-/// so a meter measures everything that docs/telemetry.md lists; other tests compare that page with the code.
+/// so a meter measures everything that docs/reference/telemetry.md lists; other tests compare that page with the code.
 /// </summary>
 internal sealed partial class GrafanaTests : TelemetryTest
 {
@@ -55,14 +55,14 @@ internal sealed partial class GrafanaTests : TelemetryTest
             real.Names.Where(name => name.StartsWith("gossip_", StringComparison.Ordinal)), Is.SubsetOf((await ExportEverythingAsync()).Names));
     }
 
-    /// <summary>Measures each instrument of docs/telemetry.md once with every combination of its tags, and reads what comes out.</summary>
+    /// <summary>Measures each instrument of docs/reference/telemetry.md once with every combination of its tags, and reads what comes out.</summary>
     private static async Task<Scrape> ExportEverythingAsync()
     {
         string name = $"{Guid.NewGuid()}";
         using var meter = new Meter(new MeterOptions(name) { Tags = [new("gossip.node", "a")] });
         int port = FreePort.Next().Port;
         using MeterProvider metrics = Sdk.CreateMeterProviderBuilder().AddMeter(name).AddPrometheusHttpListener(options => options.Port = port).Build();
-        var page = new DocumentationPage("docs/telemetry.md");
+        var page = new DocumentationPage("docs/reference/telemetry.md");
         foreach (string[] row in page.RowsOf("instrument").Concat(page.RowsOf("metric")))
         {
             Action<KeyValuePair<string, object?>[]> measure = Create(meter, row[0].Trim('`'), row[1], row[2].Trim('`'));

@@ -39,7 +39,7 @@ internal static class Seeds
             {
                 throw new AssertionException(
                     $"Seed {seed} has failed, after {count:N0} that passed. {SeedVariable}={seed} repeats it. "
-                    + $"Keep it as a test, as docs/measurements/exploration.md says.\n{exception.Message}",
+                    + $"Keep it as a test, as docs/contributing/exploration.md says.\n{exception.Message}",
                     exception);
             }
         }

@@ -3,7 +3,7 @@ using Gossip.Transports.Tls;
 
 namespace Gossip.Tests;
 
-/// <summary>The folders of the library depend on each other in one direction only (docs/architecture.md).</summary>
+/// <summary>The folders of the library depend on each other in one direction only (docs/design/architecture.md).</summary>
 public sealed class LayeringTests
 {
     /// <summary>From the ground up; a folder may use what stands before it, and its own floor.</summary>

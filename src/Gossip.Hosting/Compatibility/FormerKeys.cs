@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Gossip.Hosting.Compatibility;
 
-/// <summary>Reads the configuration keys of commit 1f37465 that have moved or gone since: docs/upgrading.md.</summary>
+/// <summary>Reads the configuration keys of commit 1f37465 that have moved or gone since: docs/operations/upgrading.md.</summary>
 internal static class FormerKeys
 {
     private static readonly string[] MovedToLimits =

@@ -162,7 +162,7 @@ public sealed class Scenario
     public Scenario WithoutEvents() => Change(scenario => scenario.KeepsEvents = false);
 
     /// <summary>
-    /// Turns off the invariants (docs/measurements/exploration.md). Otherwise, every step of every node is checked, which makes the run about 50 % longer.
+    /// Turns off the invariants (docs/contributing/exploration.md). Otherwise, every step of every node is checked, which makes the run about 50 % longer.
     /// </summary>
     /// <returns>The scenario.</returns>
     public Scenario WithoutInvariants() => Change(scenario => scenario.ChecksInvariants = false);

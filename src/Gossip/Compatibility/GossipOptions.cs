@@ -4,7 +4,7 @@ using Gossip.Joining;
 
 namespace Gossip;
 
-// The options of commit 1f37465 that have moved or gone since: docs/upgrading.md.
+// The options of commit 1f37465 that have moved or gone since: docs/operations/upgrading.md.
 // A setter replaces Limits instead of changing it, because a copy made with "with" shares that object with the original.
 public sealed partial record GossipOptions
 {

@@ -5,7 +5,7 @@ namespace Gossip.Diagnostics;
 
 /// <summary>
 /// The activities of one node, of the source "Gossip": joins and their seeds, push/pulls in both roles, and leaves. They cost nothing while
-/// there is no listener. Their times come from the system's clock, as for all activities. docs/telemetry.md lists them.
+/// there is no listener. Their times come from the system's clock, as for all activities. docs/reference/telemetry.md lists them.
 /// </summary>
 internal sealed class GossipActivities(string nodeName)
 {

@@ -6,7 +6,7 @@ namespace Gossip.Diagnostics;
 
 /// <summary>
 /// The meter "Gossip" of one node. It counts everything that is sent, received, dropped or decided. Counting costs next to nothing while
-/// there is no listener, and never allocates. docs/telemetry.md lists every instrument.
+/// there is no listener, and never allocates. docs/reference/telemetry.md lists every instrument.
 /// </summary>
 internal sealed class GossipMetrics : IDisposable
 {

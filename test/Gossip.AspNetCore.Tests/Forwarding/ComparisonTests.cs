@@ -98,7 +98,7 @@ public sealed partial class ComparisonTests
             }
         }
 
-        string[] listed = [.. new DocumentationPage("docs/signalr.md").RowsOf("what differs").SelectMany(row => DocumentationPage.CodeIn(row[0]))];
+        string[] listed = [.. new DocumentationPage("docs/web/signalr.md").RowsOf("what differs").SelectMany(row => DocumentationPage.CodeIn(row[0]))];
         Assert.That(string.Join('\n', differences.Where(difference => !listed.Contains(difference.Name)).Select(difference => difference.Case)), Is.Empty);
         Assert.That(differences.Select(difference => difference.Name).Distinct(), Is.EquivalentTo(listed));
 

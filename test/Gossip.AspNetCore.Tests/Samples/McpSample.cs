@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Gossip.AspNetCore.Tests.Samples;
 
-/// <summary>The stateful MCP server of docs/signalr.md.</summary>
+/// <summary>The stateful MCP server of docs/web/signalr.md.</summary>
 internal static class McpSample
 {
     public static void Add(WebApplicationBuilder builder)

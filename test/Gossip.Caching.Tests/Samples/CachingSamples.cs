@@ -8,7 +8,7 @@ using ZiggyCreatures.Caching.Fusion;
 
 namespace Gossip.Caching.Tests.Samples;
 
-/// <summary>The code of docs/caching.md.</summary>
+/// <summary>The code of docs/web/caching.md.</summary>
 internal static class CachingSamples
 {
     public static void AddHybridCache(IServiceCollection services, IConfiguration configuration)

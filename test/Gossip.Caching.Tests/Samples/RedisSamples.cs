@@ -6,7 +6,7 @@ using StackExchange.Redis;
 
 namespace Gossip.Caching.Tests.Samples;
 
-/// <summary>The code of docs/redis.md.</summary>
+/// <summary>The code of docs/operations/redis.md.</summary>
 internal static class RedisSamples
 {
     public static void AddList(WebApplicationBuilder builder, IConnectionMultiplexer redis)

@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.Caching.Tests.Samples;
 
-/// <summary>The code of docs/sessions.md.</summary>
+/// <summary>The code of docs/web/sessions.md.</summary>
 internal static class SessionSamples
 {
     public static void AddSessions(WebApplicationBuilder builder)

@@ -34,10 +34,10 @@ internal sealed class Recipe(object? value)
     /// <summary>Reads the documents of a file of <c>dotnet new gossip-web</c>.</summary>
     public static Recipe[] FromTemplate(string file) => [.. Repository.Read($"src/Gossip.Templates/content/gossip-web/{file}").Split("\n---\n").Select(FromYaml)];
 
-    /// <summary>Reads the block of docs/deploy.md that has a word.</summary>
+    /// <summary>Reads the block of docs/operations/deploy.md that has a word.</summary>
     public static Recipe FromDocs(string word)
     {
-        (string language, string text) = new DocumentationPage("docs/deploy.md").Blocks.Single(block => block.Text.Contains(word, StringComparison.Ordinal));
+        (string language, string text) = new DocumentationPage("docs/operations/deploy.md").Blocks.Single(block => block.Text.Contains(word, StringComparison.Ordinal));
         return language == "toml" ? new Recipe(Toml.ToModel(text)) : FromYaml(text);
     }
 

@@ -1,7 +1,7 @@
 namespace Gossip.ChaosTests.Expectations;
 
 /// <summary>
-/// By when something must have happened, from the formulas of docs/protocol.md: the one place of these tests where times come from.
+/// By when something must have happened, from the formulas of docs/design/protocol.md: the one place of these tests where times come from.
 /// Each is the latest moment the rules allow, and <see cref="BusyMachine"/> on top; what was measured is far less as a rule.
 /// </summary>
 /// <param name="options">The preset.</param>

@@ -11,7 +11,7 @@ internal sealed class ShippedApiTests
 
     /// <summary>The commits in the manual's table of versions.</summary>
     private static IEnumerable<string> Releases =>
-        Regex.Matches(Repository.Read("docs/upgrading.md"), @"^\| [\d.]+ \| ([0-9a-f]{7,}) \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value);
+        Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"^\| [\d.]+ \| ([0-9a-f]{7,}) \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value);
 
     private static IEnumerable<string> LaterReleases => Releases.Where(commit => !History.FirstRelease.StartsWith(commit, StringComparison.Ordinal));
 
@@ -29,7 +29,7 @@ internal sealed class ShippedApiTests
         ];
 
         Assert.That(Releases.Select(commit => commit[..7]), Is.SupersetOf(known.Select(commit => commit[..7])));
-        Assert.That(Releases.Count(), Is.AtLeast(typeof(Cluster).Assembly.GetName().Version!.Minor - 1), "Add the commit to docs/upgrading.md.");
+        Assert.That(Releases.Count(), Is.AtLeast(typeof(Cluster).Assembly.GetName().Version!.Minor - 1), "Add the commit to docs/operations/upgrading.md.");
     }
 
     [TestCaseSource(nameof(LaterReleases))]
@@ -41,7 +41,7 @@ internal sealed class ShippedApiTests
     [RequiresPeer("git")]
     public async Task Every_entry_of_1f37465_is_still_shipped_or_listed_as_not_forwarded()
     {
-        // The transport for TLS has a package of its own since then: docs/upgrading.md.
+        // The transport for TLS has a package of its own since then: docs/operations/upgrading.md.
         IEnumerable<Entry> shipped = Shipped().Select(entry => entry.Package == "Gossip.Tls" ? entry with { Package = "Gossip" } : entry);
         string[] gone = [.. (await ReleasedAsync(History.FirstRelease)).Except(shipped).Select(entry => entry.Text)];
         string[] listed = [.. Lines(Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Api/NotForwarded.txt"))];

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Gossip.Dashboard.Tests.Samples;
 
-/// <summary>The code of docs/looking-into-a-cluster.md.</summary>
+/// <summary>The code of docs/operations/looking-into-a-cluster.md.</summary>
 internal static class DashboardSamples
 {
     public static void Map(WebApplication app)

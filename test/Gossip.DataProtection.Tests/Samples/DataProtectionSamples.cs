@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.DataProtection.Tests.Samples;
 
-/// <summary>The code of docs/data-protection.md.</summary>
+/// <summary>The code of docs/web/data-protection.md.</summary>
 internal static class DataProtectionSamples
 {
     public static void Add(IServiceCollection services, IConfiguration configuration)

@@ -427,7 +427,7 @@ public sealed class FolderRegistryTests
         {
             if (instrument.Meter is { Name: "Gossip.Hosting", Tags: { } tags } && tags.Contains(new("gossip.node", node)))
             {
-                Assert.That(Repository.Read("docs/telemetry.md"), Does.Contain($"| `{instrument.Name}` |"));
+                Assert.That(Repository.Read("docs/reference/telemetry.md"), Does.Contain($"| `{instrument.Name}` |"));
                 listener.EnableMeasurementEvents(instrument);
             }
         };

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.Hosting.Tests.Samples;
 
-/// <summary>The code of docs/hosting.md.</summary>
+/// <summary>The code of docs/cluster/hosting.md.</summary>
 internal static class HostingSamples
 {
     public static async Task WholeProgramAsync(string[] args)

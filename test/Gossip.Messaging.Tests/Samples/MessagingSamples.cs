@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.Messaging.Tests.Samples;
 
-/// <summary>The code of docs/messaging.md.</summary>
+/// <summary>The code of docs/cluster/messaging.md.</summary>
 internal static class MessagingSamples
 {
     public static void Host(IServiceCollection services, IConfiguration configuration)

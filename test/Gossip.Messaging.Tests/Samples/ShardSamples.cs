@@ -1,6 +1,6 @@
 namespace Gossip.Messaging.Tests.Samples;
 
-/// <summary>The code of docs/messaging.md about shards.</summary>
+/// <summary>The code of docs/cluster/messaging.md about shards.</summary>
 internal static class ShardSamples
 {
     public static async Task WatchAsync(Messenger messenger, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Gossip.PackagingTests.Blazor;
 
-/// <summary>Blazor's counter and a chat in real browsers, behind an nginx without sticky sessions. docs/signalr.md has what their users see.</summary>
+/// <summary>Blazor's counter and a chat in real browsers, behind an nginx without sticky sessions. docs/web/signalr.md has what their users see.</summary>
 [Category("Long"), FixtureLifeCycle(LifeCycle.InstancePerTestCase), RequiresPeer("/usr/sbin/nginx", Package = "nginx")]
 [Category("Release")]
 public sealed class TakingTurnsTests
@@ -39,7 +39,7 @@ public sealed class TakingTurnsTests
         await DeployAsync(nginx, count: 1);
         await SeeAsync("kill -9 of the circuit's instance", () => KillAsync(owner), () => pages.WaitForCircuitAsync(otherThan: circuit), count: 1);
 
-        // The steps of docs/deploy.md. A reload would count from 0 again.
+        // The steps of docs/operations/deploy.md. A reload would count from 0 again.
         int clicks = 1;
         foreach (WebInstance old in _running.ToArray())
         {

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.RateLimiting.Tests.Samples;
 
-/// <summary>The code of docs/rate-limits.md.</summary>
+/// <summary>The code of docs/web/rate-limits.md.</summary>
 internal static class RateLimitSamples
 {
     public static void AddLimit(IServiceCollection services, IConfiguration configuration)

@@ -10,7 +10,7 @@ public sealed class KillUnderLoadTests
 {
     private const int PerSecond = 200;
 
-    /// <summary>What docs/service-discovery.md promises of the LAN preset.</summary>
+    /// <summary>What docs/web/service-discovery.md promises of the LAN preset.</summary>
     private static readonly TimeSpan DetectionTime = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(3);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.ServiceDiscovery.Tests.Samples;
 
-/// <summary>The code of docs/service-discovery.md.</summary>
+/// <summary>The code of docs/web/service-discovery.md.</summary>
 internal static class ServiceDiscoverySamples
 {
     public static void Publish(IServiceCollection services, IConfiguration configuration)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.ServiceDiscovery.Tests.Samples;
 
-/// <summary>How a service with a cluster is tested: the code of docs/hosting.md, with docs/samples/WebService as the service.</summary>
+/// <summary>How a service with a cluster is tested: the code of docs/cluster/hosting.md, with docs/samples/WebService as the service.</summary>
 public sealed class WebApplicationFactorySamples
 {
     [Test]

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.SignalR.Tests.Samples;
 
-/// <summary>The code of docs/signalr.md.</summary>
+/// <summary>The code of docs/web/signalr.md.</summary>
 internal static class SignalRSamples
 {
     public static void Add(IServiceCollection services, IConfiguration configuration)

@@ -4,7 +4,7 @@ using Gossip.SimulationTests.Exploration.Engine;
 
 namespace Gossip.SimulationTests.Exploration;
 
-/// <summary>Random clusters with random faults. More seeds: see docs/measurements/exploration.md.</summary>
+/// <summary>Random clusters with random faults. More seeds: see docs/contributing/exploration.md.</summary>
 public sealed class ExplorerTests
 {
     /// <summary>Shrinking takes hundreds of runs.</summary>

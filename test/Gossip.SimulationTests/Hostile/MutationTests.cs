@@ -10,7 +10,7 @@ namespace Gossip.SimulationTests.Hostile;
 
 /// <summary>
 /// Damaged packets and streams thrown at a whole node. The suite throws some; a long run throws as many as
-/// GOSSIP_MUTATED_PACKETS and GOSSIP_MUTATED_STREAMS say (docs/measurements/fuzzing.md).
+/// GOSSIP_MUTATED_PACKETS and GOSSIP_MUTATED_STREAMS say (docs/contributing/fuzzing.md).
 /// </summary>
 [NonParallelizable] // measures the memory of the whole process
 public sealed class MutationTests

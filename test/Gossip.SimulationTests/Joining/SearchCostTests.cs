@@ -3,7 +3,7 @@ using Gossip.Simulation.Network;
 
 namespace Gossip.SimulationTests.Joining;
 
-/// <summary>What looking for others costs, as docs/joining.md has it.</summary>
+/// <summary>What looking for others costs, as docs/cluster/joining.md has it.</summary>
 public sealed class SearchCostTests
 {
     [TestCase(3, 100, 140)]

@@ -2,7 +2,7 @@ using Gossip.Simulation.Scenarios;
 
 namespace Gossip.SimulationTests.Scenarios;
 
-/// <summary>What docs/service-discovery.md promises its users.</summary>
+/// <summary>What docs/web/service-discovery.md promises its users.</summary>
 public sealed class DetectionTimeTests
 {
     [TestCase(4, 15, 20)]

@@ -12,7 +12,7 @@ public sealed class HostilePeerTests
 {
     private const int Pings = 200;
 
-    /// <summary>What docs/options.md states for streams, and room for the test itself.</summary>
+    /// <summary>What docs/reference/options.md states for streams, and room for the test itself.</summary>
     private const long MemoryLimit = (256L + 64L) << 20;
 
     [Test]

@@ -5,7 +5,7 @@ namespace Gossip.Tests.Concurrency;
 /// <summary>Concurrent calls from many threads, in an order and with pauses that a seed determines.</summary>
 internal static class Schedule
 {
-    /// <summary>How often to do something: the suite does it a little, a long run as often as the variable says (docs/measurements/fuzzing.md).</summary>
+    /// <summary>How often to do something: the suite does it a little, a long run as often as the variable says (docs/contributing/fuzzing.md).</summary>
     public static int Count(string variable, int otherwise) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
 

@@ -11,7 +11,7 @@ public sealed class MetricsDocumentationTests
     /// <summary>Their values are told by a list of their own, or are names of types.</summary>
     private static readonly string[] ListedElsewhere = ["gossip.queue", "gossip.policy", "gossip.part"];
 
-    private static readonly DocumentationPage Page = new("docs/telemetry.md");
+    private static readonly DocumentationPage Page = new("docs/reference/telemetry.md");
 
     [Test]
     public void Every_measurement_is_listed_and_nothing_else()
@@ -45,7 +45,7 @@ public sealed class MetricsDocumentationTests
     [Test]
     public void Every_metric_of_memberlist_maps_to_an_existing_one()
     {
-        string[] names = [.. new DocumentationPage("docs/coming-from-memberlist.md").RowsOf("instrument").Select(row => row[0].Trim('`'))];
+        string[] names = [.. new DocumentationPage("docs/cluster/coming-from-memberlist.md").RowsOf("instrument").Select(row => row[0].Trim('`'))];
 
         Assert.That(names, Is.Not.Empty.And.SubsetOf(Measure().Keys.Select(instrument => instrument.Name)));
     }

@@ -5,11 +5,16 @@ namespace Gossip.Tests.Documentation;
 /// <summary>Promises, earlier versions and tests each have their own pages of the manual, and appear on no other.</summary>
 public sealed partial class OneHomeTests
 {
-    private static readonly string[] AboutVersions = ["docs/upgrading.md", "docs/protocol.md"];
+    private static readonly string[] AboutVersions =
+        ["docs/operations/upgrading.md", "docs/operations/earlier-versions.md", "docs/design/protocol.md"];
 
-    private static readonly string[] ForContributors = ["docs/contributing.md", "docs/architecture.md"];
+    private static readonly string[] ForContributors = ["docs/contributing/contributing.md", "docs/design/architecture.md"];
 
-    private static IEnumerable<string> Manual => Repository.Files("docs", "*.md").Where(page => page.Count(letter => letter == '/') == 1);
+    private static readonly string[] AboutTests =
+        ["docs/contributing/tests.md", "docs/contributing/exploration.md", "docs/contributing/fuzzing.md", "docs/design/known-problems.md"];
+
+    private static IEnumerable<string> Manual =>
+        Repository.Files("docs", "*.md").Where(page => page.Split('/')[1] is not ("measurements" or "samples")).Except(AboutTests);
 
     [Test]
     public void No_page_has_its_own_section_of_promises() => Assert.That(Find(HeadingOfPromises(), Manual), Is.Empty);

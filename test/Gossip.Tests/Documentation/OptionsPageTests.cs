@@ -4,7 +4,7 @@ using System.Reflection;
 
 namespace Gossip.Tests.Documentation;
 
-/// <summary>docs/options.md lists every option, with the defaults that the presets really have.</summary>
+/// <summary>docs/reference/options.md lists every option, with the defaults that the presets really have.</summary>
 public sealed class OptionsPageTests
 {
     private static readonly PropertyInfo[] TopLevel =
@@ -19,7 +19,7 @@ public sealed class OptionsPageTests
     ]);
 
     private static readonly Dictionary<string, string> Listed =
-        new DocumentationPage("docs/options.md").RowsOf("option").ToDictionary(row => row[0].Trim('`'), row => row[1]);
+        new DocumentationPage("docs/reference/options.md").RowsOf("option").ToDictionary(row => row[0].Trim('`'), row => row[1]);
 
     private static IEnumerable<string> Names => Options.Keys;
 

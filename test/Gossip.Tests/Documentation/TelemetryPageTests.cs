@@ -9,10 +9,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.Tests.Documentation;
 
-/// <summary>docs/telemetry.md lists every activity and every log message, with what they bear, and none that is not there.</summary>
+/// <summary>docs/reference/telemetry.md lists every activity and every log message, with what they bear, and none that is not there.</summary>
 public sealed class TelemetryPageTests
 {
-    private static readonly DocumentationPage Page = new("docs/telemetry.md");
+    private static readonly DocumentationPage Page = new("docs/reference/telemetry.md");
 
     [Test]
     public void Every_log_message_is_listed_with_its_id_level_and_text_and_nothing_else()

@@ -14,7 +14,7 @@ public sealed class TlsMetricsDocumentationTests
         using var metrics = new TlsMetrics(node);
         metrics.Observe(() => 0, () => 0);
 
-        IEnumerable<string> listed = new DocumentationPage("docs/telemetry.md").TableRows
+        IEnumerable<string> listed = new DocumentationPage("docs/reference/telemetry.md").TableRows
             .Where(row => row[0].StartsWith("`gossip.tls.", StringComparison.Ordinal))
             .Select(row => row[0].Trim('`'));
 

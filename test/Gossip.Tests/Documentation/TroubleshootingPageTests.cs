@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Gossip.Tests.Documentation;
 
-/// <summary>A reader searches docs/troubleshooting.md for a message, so what it has in quotation marks is in the source to the letter.</summary>
+/// <summary>A reader searches docs/operations/troubleshooting.md for a message, so what it has in quotation marks is in the source to the letter.</summary>
 public sealed partial class TroubleshootingPageTests
 {
     /// <summary>The lines of the product without its comments. A text that is continued with <c>+</c> is one line.</summary>
@@ -17,7 +17,7 @@ public sealed partial class TroubleshootingPageTests
     [Test]
     public void Every_quoted_text_is_in_the_source()
     {
-        string[] quotes = [.. Quote().Matches(Repository.Read("docs/troubleshooting.md")).Select(match => match.Groups[1].Value)];
+        string[] quotes = [.. Quote().Matches(Repository.Read("docs/operations/troubleshooting.md")).Select(match => match.Groups[1].Value)];
 
         Assert.That(quotes, Is.Not.Empty);
         Assert.That(quotes.Where(quote => !IsInSource(quote)), Is.Empty);

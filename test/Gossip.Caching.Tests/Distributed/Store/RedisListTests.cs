@@ -9,7 +9,7 @@ using StackExchange.Redis;
 
 namespace Gossip.Caching.Tests.Distributed.Store;
 
-/// <summary>The code of docs/redis.md on a real server.</summary>
+/// <summary>The code of docs/operations/redis.md on a real server.</summary>
 [Category("Long")]
 internal sealed class RedisListTests
 {

@@ -2,7 +2,7 @@ using Gossip.Security;
 
 namespace Gossip.Tests.Documentation.Samples;
 
-/// <summary>The sample of docs/looking-into-a-cluster.md.</summary>
+/// <summary>The sample of docs/operations/looking-into-a-cluster.md.</summary>
 internal static class LookingSamples
 {
     public static async Task<IReadOnlyList<string>> ListAsync(string address, Keyring? keyring, CancellationToken cancellationToken)
