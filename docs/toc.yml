@@ -1,11 +1,21 @@
-- name: Learn
+- name: Start
   items:
   - href: is-it-for-me.md
   - href: tutorial.md
   - href: how-it-works.md
-  - href: reference/guarantees.md
-  - href: reference/glossary.md
-- name: Build a web application
+- name: The cluster in your own code
+  items:
+  - href: cluster/getting-started.md
+  - href: cluster/joining.md
+  - href: cluster/failure-detection.md
+  - href: cluster/broadcasts.md
+  - href: cluster/transports.md
+  - href: cluster/hosting.md
+  - href: cluster/messaging.md
+  - href: cluster/replicated-maps.md
+  - href: cluster/simulation.md
+  - href: cluster/coming-from-memberlist.md
+- name: Web applications
   items:
   - href: web/web-applications.md
   - href: web/local-development.md
@@ -16,30 +26,25 @@
   - href: web/jobs.md
   - href: web/rate-limits.md
   - href: web/service-discovery.md
-- name: Use the cluster in your own code
-  items:
-  - href: cluster/getting-started.md
-  - href: cluster/broadcasts.md
-  - href: cluster/hosting.md
-  - href: cluster/messaging.md
-  - href: cluster/replicated-maps.md
-  - href: cluster/simulation.md
-  - href: cluster/coming-from-memberlist.md
-- name: Run it in production
+- name: Operations
   items:
   - href: operations/deploy.md
-  - href: cluster/joining.md
-  - href: operations/security.md
   - href: operations/operating.md
-  - href: operations/troubleshooting.md
+  - href: operations/snapshots.md
+  - href: operations/security.md
   - href: operations/looking-into-a-cluster.md
+  - href: operations/troubleshooting.md
   - href: operations/redis.md
   - href: operations/upgrading.md
   - href: operations/earlier-versions.md
 - name: Reference
   items:
+  - href: reference/guarantees.md
   - href: reference/options.md
   - href: reference/telemetry.md
+  - href: reference/log-messages.md
+  - href: reference/timings.md
+  - href: reference/glossary.md
 - name: Samples
   items:
   - href: samples/Shop/README.md
@@ -48,18 +53,23 @@
   - href: samples/ShardingWorker/README.md
   - href: samples/WebService/README.md
   - href: samples/Aspire/README.md
-- name: For contributors
-  items:
-  - href: contributing/contributing.md
-  - href: contributing/security-policy.md
-  - href: design/architecture.md
-  - href: design/protocol.md
-  - href: contributing/tests.md
-  - href: contributing/exploration.md
-  - href: contributing/fuzzing.md
-  - href: design/known-problems.md
 - name: Measurements
   items:
   - href: measurements/benchmarks.md
   - href: measurements/reliability.md
   - href: measurements/evaluation.md
+- name: Design
+  items:
+  - href: design/architecture.md
+  - href: design/quorum.md
+  - href: design/replication.md
+  - href: design/snapshots.md
+  - href: design/protocol.md
+  - href: design/known-problems.md
+- name: Contributing
+  items:
+  - href: contributing/contributing.md
+  - href: contributing/tests.md
+  - href: contributing/exploration.md
+  - href: contributing/fuzzing.md
+  - href: contributing/security-policy.md

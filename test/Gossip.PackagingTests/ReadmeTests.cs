@@ -20,7 +20,7 @@ public sealed class ReadmeTests
     [Test]
     public async Task Two_web_instances_share_a_session_and_show_their_cluster()
     {
-        string program = await PasteAsync("web", "Gossip.AspNetCore", Readme.CSharpBlocks.First());
+        string program = await PasteAsync("web", "Gossip.AspNetCore", Readme.CSharpBlocks.Last());
 
         await using WebInstance first = Start();
         await WaitForAsync(first.Process, "Application started");
@@ -39,7 +39,7 @@ public sealed class ReadmeTests
     [Platform("Linux", Reason = "Ctrl+C is sent to a process group that setsid has made.")]
     public async Task The_nodes_find_each_other_and_Ctrl_C_says_goodbye()
     {
-        string program = await PasteAsync("console", "Gossip.Membership", Readme.CSharpBlocks.Last());
+        string program = await PasteAsync("console", "Gossip.Membership", Readme.CSharpBlocks.First());
         string commands = Readme.Blocks.Single(block => block.Text.Contains(" -- alice ", StringComparison.Ordinal)).Text
             .Replace("127.0.0.1:7946", $"{FreePort.Next()}", StringComparison.Ordinal)
             .Replace("127.0.0.1:7947", $"{FreePort.Next()}", StringComparison.Ordinal);

@@ -6,15 +6,12 @@ namespace Gossip.Tests.Documentation;
 public sealed partial class OneHomeTests
 {
     private static readonly string[] AboutVersions =
-        ["docs/operations/upgrading.md", "docs/operations/earlier-versions.md", "docs/design/protocol.md"];
-
-    private static readonly string[] ForContributors = ["docs/contributing/contributing.md", "docs/design/architecture.md"];
-
-    private static readonly string[] AboutTests =
-        ["docs/contributing/tests.md", "docs/contributing/exploration.md", "docs/contributing/fuzzing.md", "docs/design/known-problems.md"];
+        ["docs/operations/upgrading.md", "docs/operations/earlier-versions.md", "docs/design/protocol.md", "docs/contributing/tests.md"];
 
     private static IEnumerable<string> Manual =>
-        Repository.Files("docs", "*.md").Where(page => page.Split('/')[1] is not ("measurements" or "samples")).Except(AboutTests);
+        Repository.Files("docs", "*.md").Where(page => page.Split('/')[1] is not ("measurements" or "samples"));
+
+    private static IEnumerable<string> ForUsers => Manual.Where(page => page.Split('/')[1] is not ("contributing" or "design"));
 
     [Test]
     public void No_page_has_its_own_section_of_promises() => Assert.That(Find(HeadingOfPromises(), Manual), Is.Empty);
@@ -24,7 +21,7 @@ public sealed partial class OneHomeTests
         Assert.That(Find(Version(), Manual.Except(AboutVersions)), Is.Empty);
 
     [Test]
-    public void Pages_for_users_name_no_tests() => Assert.That(Find(NameOfTests(), Manual.Except(ForContributors)), Is.Empty);
+    public void Pages_for_users_name_no_tests() => Assert.That(Find(NameOfTests(), ForUsers), Is.Empty);
 
     [TestCase("Instances of 0.3 cannot", true)]
     [TestCase("versions before 0.5.", true)]

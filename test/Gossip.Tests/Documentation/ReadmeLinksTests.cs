@@ -16,6 +16,17 @@ public sealed partial class ReadmeLinksTests
         Assert.That(LinksOf("README.md").Select(link => link.Path), Does.Contain("docs/README.md"));
     }
 
+    [Test]
+    public void The_contents_of_the_site_have_every_page()
+    {
+        IEnumerable<string> listed =
+            from line in Repository.Read("docs/toc.yml").Split('\n', StringSplitOptions.TrimEntries)
+            where line.StartsWith("- href: ", StringComparison.Ordinal)
+            select $"docs/{line["- href: ".Length..]}";
+
+        Assert.That(listed, Is.EquivalentTo(Repository.Files("docs", "*.md").Except(["docs/README.md"])));
+    }
+
     [TestCaseSource(nameof(Pages))]
     public void Every_link_of_a_page_leads_to_a_file_and_a_heading_that_exist(string page) =>
         Assert.That(LinksOf(page).Where(link => !Leads(link)), Is.Empty);

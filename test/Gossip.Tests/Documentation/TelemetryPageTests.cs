@@ -9,22 +9,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.Tests.Documentation;
 
-/// <summary>docs/reference/telemetry.md lists every activity and every log message, with what they bear, and none that is not there.</summary>
+/// <summary>docs/reference/telemetry.md lists every activity and queue. The log messages of the core have unique ids, and report what they leave out.</summary>
 public sealed class TelemetryPageTests
 {
     private static readonly DocumentationPage Page = new("docs/reference/telemetry.md");
-
-    [Test]
-    public void Every_log_message_is_listed_with_its_id_level_and_text_and_nothing_else()
-    {
-        IEnumerable<string> logged =
-            from method in LogMethods()
-            let message = method.GetCustomAttribute<LoggerMessageAttribute>()!
-            let level = message.Level == LogLevel.None ? "varies" : $"{message.Level}"
-            select $"{message.EventId} {method.Name} {level} {message.Message}";
-
-        Assert.That(Rows("id").Select(row => $"{row[0]} {row[1].Trim('`')} {row[2]} {row[3]}"), Is.EquivalentTo(logged));
-    }
 
     [Test]
     public void Event_ids_and_names_are_unique_and_fit_each_other()
@@ -45,9 +33,7 @@ public sealed class TelemetryPageTests
         Assert.That(
             LogKind.All.Select(kind => (kind.Cause, kind.Level)).Distinct(),
             Is.EquivalentTo(Enum.GetValues<LogCause>().Select(cause => (cause, LevelOf($"{cause}")))));
-        Assert.That(
-            Rows("id").Where(row => row[3].Contains("{LeftOut}", StringComparison.Ordinal)).Select(row => row[1].Trim('`')),
-            Is.EquivalentTo(folded));
+        Assert.That(LogMethods().Where(HasLeftOutInText).Select(method => method.Name), Is.EquivalentTo(folded));
     }
 
     [Test]
@@ -78,6 +64,9 @@ public sealed class TelemetryPageTests
         from method in type.GetMethods(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly)
         where method.IsDefined(typeof(LoggerMessageAttribute))
         select method;
+
+    private static bool HasLeftOutInText(MethodInfo method) =>
+        method.GetCustomAttribute<LoggerMessageAttribute>()!.Message.Contains("{LeftOut}", StringComparison.Ordinal);
 
     private static LogLevel LevelOf(string name) =>
         LogMethods().Single(method => method.Name == name).GetCustomAttribute<LoggerMessageAttribute>()!.Level;

@@ -12,7 +12,7 @@ internal sealed class Victim : JsonProcess
     /// <summary>The victim's name.</summary>
     public const string NodeName = "victim";
 
-    /// <summary>The most memory that the process may take, as docs/operations/security.md says, in bytes.</summary>
+    /// <summary>The most memory that the process may take, as docs/reference/guarantees.md says, in bytes.</summary>
     public const long MaximumMemory = 512L << 20;
 
     private readonly ConcurrentDictionary<string, string> _metadata = new();

@@ -29,22 +29,4 @@ internal static class LifecycleSamples
         #endregion
         return leaders.Select(leader => leader.Name);
     }
-
-    public static async Task WatchAsync(Cluster cluster, Action<string> print, CancellationToken cancellationToken)
-    {
-        #region watch
-        await foreach (NodeEvent change in cluster.WatchAsync(cancellationToken))
-        {
-            print(change switch
-            {
-                MemberJoined => $"{change.Member.Name} joined",
-                MemberUpdated => $"{change.Member.Name} changed its metadata",
-                MemberLeft => $"{change.Member.Name} said goodbye",
-                MemberFailed => $"{change.Member.Name} failed",
-                NameConflict conflict => $"{conflict.Claimant} claims the name of {change.Member}",
-                _ => $"{change}",
-            });
-        }
-        #endregion
-    }
 }

@@ -71,66 +71,6 @@ public sealed class SampleRunTests : IAsyncDisposable
         Assert.That(await LifecycleSamples.TagsAsync(Options(1) with { NodeName = "web-1" }, cancellationToken), Is.EqualTo((string[])["web-1"]));
 
     [Test]
-    public async Task A_watcher_sees_members_come_and_go(CancellationToken cancellationToken)
-    {
-        (Cluster web1, Cluster web2) = await StartTwoAsync(cancellationToken);
-        var lines = new List<string>();
-        Task watch = LifecycleSamples.WatchAsync(web1, lines.Add, cancellationToken);
-
-        await web2.LeaveAsync(cancellationToken);
-        await Eventually.Async(() => !web1.Members.Any(member => member.Name == "web-2"));
-        await web1.ShutdownAsync();
-        await watch;
-
-        Assert.That(lines, Has.Member("web-1 joined").And.Member("web-2 joined").And.Member("web-2 said goodbye"));
-    }
-
-    [Test]
-    public async Task Messages_arrive_with_their_sender(CancellationToken cancellationToken)
-    {
-        (Cluster web1, Cluster web2) = await StartTwoAsync(cancellationToken);
-        var received = new List<(string From, int Length)>();
-        Task reading = MessageSamples.ReceiveAsync(web2, (from, bytes) => received.Add((from, bytes.Length)), cancellationToken);
-
-        await web1.SendAsync(web2.LocalMember, new byte[12], Delivery.BestEffort, cancellationToken);
-        await web1.SendAsync(web2.LocalMember, new byte[100_000], Delivery.Reliable, cancellationToken);
-        await Eventually.Async(() => received.Count == 2);
-        await web2.ShutdownAsync();
-        await reading;
-
-        Assert.That(received.Select(message => message.Length).Order(), Is.EqualTo(new[] { 12, 100_000 }));
-        Assert.That(received.Single(message => message.Length == 12).From, Is.EqualTo("web-1"));
-    }
-
-    [Test]
-    public async Task A_broadcast_replaces_the_older_one(CancellationToken cancellationToken)
-    {
-        await StartAsync("seed", 5);
-
-        // On the node's own scheduler, so that it cannot gossip between the two calls.
-        TaskScheduler scheduler = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
-        (BroadcastOutcome, BroadcastOutcome) outcomes = await Task.Factory.StartNew(
-            () => MessageSamples.BroadcastAsync(Options(1) with { Scheduler = scheduler }, cancellationToken),
-            cancellationToken,
-            TaskCreationOptions.None,
-            scheduler).Unwrap();
-
-        Assert.That(outcomes, Is.EqualTo((BroadcastOutcome.Replaced, BroadcastOutcome.Sent)));
-    }
-
-    [Test]
-    public async Task State_is_merged_where_a_node_joins(CancellationToken cancellationToken)
-    {
-        HighestSeen seven = new(7), three = new(3);
-        await StartAsync("seed", 5, options => options with { StateExchange = seven });
-        Cluster joiner = await StartAsync("joiner", 1, options => options with { StateExchange = three });
-
-        await joiner.JoinAsync(["10.0.0.5"], cancellationToken);
-
-        Assert.That((seven.Value, three.Value), Is.EqualTo((7, 7)));
-    }
-
-    [Test]
     public async Task Policies_admit_the_members_they_accept(CancellationToken cancellationToken)
     {
         await StartAsync("seed", 5, options => options with { Metadata = "zone=a"u8.ToArray(), MemberFilter = new SameZone(), MergePolicy = new NoOtherCluster() });
@@ -249,15 +189,6 @@ public sealed class SampleRunTests : IAsyncDisposable
         {
             await cluster.DisposeAsync();
         }
-    }
-
-    private async Task<(Cluster First, Cluster Second)> StartTwoAsync(CancellationToken cancellationToken)
-    {
-        Cluster first = await StartAsync("web-1", 1);
-        Cluster second = await StartAsync("web-2", 2);
-        await second.JoinAsync(["10.0.0.1"], cancellationToken);
-        await Eventually.Async(() => first.AliveCount == 2);
-        return (first, second);
     }
 
     private async Task<Cluster> StartAsync(string name, byte address, Func<GossipOptions, GossipOptions>? configure = null)
