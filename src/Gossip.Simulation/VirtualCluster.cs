@@ -3,6 +3,7 @@ using Gossip.Simulation.Exploration.Invariants;
 using Gossip.Simulation.Network;
 using Gossip.Simulation.Timing;
 using Gossip.Simulation.Tracing;
+using Gossip.Wire;
 
 namespace Gossip.Simulation;
 
@@ -113,7 +114,9 @@ public sealed class VirtualCluster : IDisposable
     internal IEnumerable<VirtualNode> AddAcquainted(IReadOnlyList<string> names)
     {
         IPEndPoint[] endPoints = Network.NextFreeEndPoints(names.Count);
-        Member[] members = [.. names.Zip(endPoints, (name, endPoint) => Member.AtStart(_options, name, endPoint, Simulator.Time.GetUtcNow()))];
+        DateTimeOffset now = Simulator.Time.GetUtcNow();
+        NodeRun NewRun(string name) => NodeRun.Start((ulong)Simulator.CreateRandom($"{name}/{_started}/run").NextInt64(), now);
+        Member[] members = [.. names.Zip(endPoints, (name, endPoint) => Member.AtStart(_options, name, endPoint, now, NewRun(name)))];
         for (int i = 0; i < names.Count; i++)
         {
             yield return AddNode(names[i], configure: null, endPoints[i], members);
@@ -228,6 +231,7 @@ public sealed class VirtualCluster : IDisposable
             Scheduler = Simulator.Scheduler,
             RandomSeed = Simulator.CreateRandom($"{name}/{_started++}").Next(),
             KnownMembers = known,
+            Run = known.FirstOrDefault(member => member.Name == name)?.Run,
             Limits = _options.Limits with { },
         };
         options = configure?.Invoke(options) ?? options;

@@ -22,7 +22,7 @@ namespace Gossip.Transports.Tls;
 /// The <see cref="Packet.Source"/> of a packet is the address that its connection came from, with the port on which the sender says it listens.
 /// </para>
 /// </remarks>
-public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport
+public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICompletingTransport
 {
     private readonly TlsTransportOptions _options;
     private readonly ILogger _logger;

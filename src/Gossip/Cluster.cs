@@ -156,6 +156,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// </param>
     /// <param name="cancellationToken">Cancels the join. Members that this node has learnt of by then stay.</param>
     /// <returns>The number of addresses that answered, and why the others did not.</returns>
+    /// <exception cref="ArgumentException">A seed is <see langword="null"/>.</exception>
     /// <exception cref="JoinFailedException">No seed answered.</exception>
     /// <exception cref="InvalidOperationException">This node has left the cluster.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -169,6 +170,12 @@ public sealed partial class Cluster : IAsyncDisposable
         }
 
         string[] copy = [.. seeds];
+        if (Array.IndexOf(copy, null) is >= 0 and int index)
+        {
+            throw new ArgumentException(
+                $"The seed at index {index} is null. Give an address such as 'host:7946', or leave it out.", nameof(seeds));
+        }
+
         return RunAsync(stopping => _node.Joining.Joiner.JoinAsync(copy, stopping), cancellationToken);
     }
 
@@ -220,7 +227,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// Leaves the cluster, so that the other members see this node as left and not as failed. The node keeps running until it is shut down.
     /// It first sends its queued broadcasts. A second call waits for the first.
     /// </summary>
-    /// <param name="cancellationToken">Stops waiting; the node still leaves.</param>
+    /// <param name="cancellationToken">Stops waiting; the node still leaves, and <see cref="DisposeAsync"/> waits for that.</param>
     /// <returns>
     /// Whether another member received the goodbye, or there was none to tell; <see langword="false"/> if
     /// <see cref="GossipLimits.LeaveTimeout"/> ran out.
@@ -248,11 +255,20 @@ public sealed partial class Cluster : IAsyncDisposable
     internal void Abandon() => _node.Abandon();
 
     /// <summary>
-    /// Stops the node without a goodbye, like <see cref="ShutdownAsync"/>. If the token given to <see cref="StartAsync"/> was cancelled, the node
-    /// says goodbye first.
+    /// Stops the node without a goodbye, like <see cref="ShutdownAsync"/>. But a leave that has begun is finished first, within
+    /// <see cref="GossipLimits.LeaveTimeout"/>: one of <see cref="LeaveAsync"/>, or of the token given to <see cref="StartAsync"/>.
     /// </summary>
     /// <returns>A task that completes when the node has shut down.</returns>
-    public ValueTask DisposeAsync() => new(_leave.IsCancellationRequested ? _lifetime : ShutdownAsync());
+    public ValueTask DisposeAsync()
+    {
+        if (!_leaving.IsValueCreated && !_leave.IsCancellationRequested)
+        {
+            return new ValueTask(ShutdownAsync());
+        }
+
+        _endRequested.TrySetResult();
+        return new ValueTask(_lifetime);
+    }
 
     private static async Task<Cluster> StartOnSchedulerAsync(GossipOptions options, CancellationToken cancellationToken)
     {
@@ -268,6 +284,7 @@ public sealed partial class Cluster : IAsyncDisposable
         try
         {
             await transport.StartAsync(cancellationToken);
+            AdvertiseAddress.ThrowIfUnknown(options.AdvertiseEndPoint, transport);
             if (options.AdvertiseEndPoint is DnsEndPoint host)
             {
                 options.ResolveAdvertised = cancelled => AdvertisedHost.ResolveAsync(host, options.ResolveSeed, transport.LocalEndPoints, cancelled);

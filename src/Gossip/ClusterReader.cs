@@ -149,6 +149,7 @@ public sealed class ClusterReader
                     Encoding.UTF8.GetString(node.Name), endPoint, node.Metadata.ToArray(), node.Versions ?? default, node.Incarnation, node.State)
                 {
                     StateChangedAt = now,
+                    Run = node.Run,
                 });
             }
         }

@@ -324,6 +324,9 @@ public sealed partial record GossipOptions
     /// <summary>The seed of all random choices. Random by default.</summary>
     internal int? RandomSeed { get; set; }
 
+    /// <summary>The run of the node, if others know it before it starts. Only the simulation sets it.</summary>
+    internal Wire.NodeRun? Run { get; set; }
+
     /// <summary>Finds the addresses of a seed. By default as the options above say.</summary>
     internal ResolveSeed ResolveSeed
     {

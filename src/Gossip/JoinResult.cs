@@ -6,7 +6,13 @@ namespace Gossip;
 /// <summary>The result of a join.</summary>
 /// <param name="Contacted">The number of addresses that answered with their state.</param>
 /// <param name="Failures">Every address that did not answer, and why. Empty if all answered.</param>
-public sealed record JoinResult(int Contacted, IReadOnlyList<JoinFailure> Failures);
+public sealed record JoinResult(int Contacted, IReadOnlyList<JoinFailure> Failures)
+{
+    /// <summary>Returns the number of addresses that answered, and each failure.</summary>
+    /// <returns>The text.</returns>
+    public override string ToString() =>
+        $"{nameof(JoinResult)} {{ {nameof(Contacted)} = {Contacted}, {nameof(Failures)} = [{string.Join("; ", Failures ?? [])}] }}";
+}
 
 /// <summary>One address that could not be joined.</summary>
 /// <param name="Address">The address as it was given, with the resolved endpoint if a name stands for several.</param>

@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip;
@@ -69,6 +70,12 @@ public sealed class Member
     /// </summary>
     public uint Incarnation { get; }
 
+    /// <summary>
+    /// A random number that is fixed for one run of the member's node, so a restart changes it. <see langword="null"/> if it is not known:
+    /// other implementations and versions before 0.8 have none, and drop it from the updates that they relay.
+    /// </summary>
+    public uint? RunId => Run.IsKnown ? Run.Id : null;
+
     /// <summary>The state of the member, as this node sees it.</summary>
     public MemberState State { get; }
 
@@ -95,15 +102,25 @@ public sealed class Member
     }
 
     /// <summary>Creates the member for a node with these options, as other nodes know it when it has just started.</summary>
-    internal static Member AtStart(GossipOptions options, string name, IPEndPoint endPoint, DateTimeOffset now) =>
+    internal static Member AtStart(GossipOptions options, string name, IPEndPoint endPoint, DateTimeOffset now, NodeRun run = default) =>
         new(name, endPoint, options.MetadataWithTags, MemberVersions.Of(options), incarnation: 1, MemberState.Alive)
         {
             StateChangedAt = now,
             AnswersOffers = options.Rules.PushBroadcasts,
+            Run = run,
         };
 
     /// <summary>Whether the member has announced that it answers offers of broadcasts. Other implementations do not relay that.</summary>
     internal bool AnswersOffers { get; init; }
+
+    /// <summary>The run that the member has announced.</summary>
+    internal NodeRun Run { get; init; }
+
+    /// <summary>Whether the member announces its IPv4 address in 16 bytes, as a Go program does that binds 0.0.0.0.</summary>
+    internal bool IsAddressMapped { get; init; }
+
+    /// <summary>The versions that the member has announced; <see langword="null"/> if it has announced none.</summary>
+    internal MemberVersions? AnnouncedVersions => Versions == default ? null : Versions;
 
     /// <summary>The same time as a timestamp, which does not change when the system clock is set.</summary>
     internal long StateChangedTimestamp { get; init; }
@@ -124,7 +141,28 @@ public sealed class Member
         StateChangedTimestamp = state == State ? StateChangedTimestamp : timeProvider.GetTimestamp(),
         Arrival = Arrival,
         AnswersOffers = AnswersOffers,
+        Run = Run,
+        IsAddressMapped = IsAddressMapped,
     };
+
+    /// <summary>Returns the member with the parts of its announcement that a relay may have dropped or changed.</summary>
+    internal Member With(NodeRun run, bool isAddressMapped) => new(Name, EndPoint, _metadata, Versions, Incarnation, State)
+    {
+        StateChangedAt = StateChangedAt,
+        StateChangedTimestamp = StateChangedTimestamp,
+        Arrival = Arrival,
+        AnswersOffers = AnswersOffers,
+        Run = run,
+        IsAddressMapped = isAddressMapped,
+    };
+
+    /// <summary>
+    /// Writes the address as the member has announced it. memberlist compares the bytes, and takes another form for another node.
+    /// </summary>
+    /// <returns>The number of bytes, 4 or 16.</returns>
+    internal int WriteAddress(Span<byte> destination) => IsAddressMapped
+        ? NetworkAddresses.WriteMapped(EndPoint.Address, destination)
+        : NetworkAddresses.Write(EndPoint.Address, destination);
 }
 
 /// <summary>The state of a member, as this node sees it (SWIM §4.2; <see cref="Left"/> is not in the paper).</summary>

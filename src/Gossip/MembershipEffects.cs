@@ -119,6 +119,9 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
             case MemberJoined when !node.Local.Is(change.Member.Name):
                 node.Diagnostics.Log.MemberJoined(change.Member.Name, change.Member.EndPoint);
                 break;
+            case MemberUpdated { IsRestart: true }:
+                node.Diagnostics.Log.MemberRestarted(change.Member.Name, change.Member.EndPoint);
+                break;
             case MemberUpdated:
                 node.Diagnostics.Log.MemberUpdated(change.Member.Name, change.Member.EndPoint);
                 break;

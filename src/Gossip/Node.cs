@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
+using Gossip.Messaging;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
 using Gossip.Transports;
@@ -244,7 +245,10 @@ internal sealed class Node
     private static NodeContext ContextOf(GossipOptions options, ITransport transport)
     {
         IPEndPoint endPoint = AdvertiseAddress.Choose((IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints, options.AddressFamilyPreference);
-        var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider);
+        var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider)
+        {
+            Run = options.Run ?? NodeRun.Start(Instances.Numbers(options.RandomSeed + 2)(), options.TimeProvider.GetUtcNow()),
+        };
         var table = new MemberTable(
             options.Limits.MaximumMembers,
             options.MembershipObserver is { } observer ? (before, after) => observer.Changed(local.Name, before, after) : null,

@@ -27,11 +27,18 @@ public sealed record MemberJoined(Member Member, DateTimeOffset Time) : NodeEven
 public sealed record MembersListed(Member Member, DateTimeOffset Time) : NodeEvent(Member, Time);
 
 /// <summary>
-/// A member changed its metadata or its address. The address changes if the node moves while it runs, or restarts elsewhere before it is
-/// missed.
+/// A member changed its metadata or its address, or restarted before it was missed. The address changes if the node moves while it runs, or
+/// restarts elsewhere.
 /// </summary>
 /// <inheritdoc cref="NodeEvent" path="/param"/>
-public sealed record MemberUpdated(Member Member, DateTimeOffset Time) : NodeEvent(Member, Time);
+public sealed record MemberUpdated(Member Member, DateTimeOffset Time) : NodeEvent(Member, Time)
+{
+    /// <summary>
+    /// Whether the member has restarted: its <see cref="Member.RunId"/> differs from the one that this watcher knew. Its metadata and its
+    /// address may have changed too.
+    /// </summary>
+    public bool IsRestart { get; init; }
+}
 
 /// <summary>A member left with a goodbye.</summary>
 /// <inheritdoc cref="NodeEvent" path="/param"/>

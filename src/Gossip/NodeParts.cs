@@ -151,6 +151,7 @@ internal sealed class JoiningParts
         PushPull = new PushPullExchange(node, network.Transport, network.Codec, network.AddressWatch, introductions, members)
         {
             SeedWait = new SeedWait(node, network.Queues.News, network.Pinger, mailbox, errands),
+            Acceptance = new AcceptanceCheck(node, network.Transport, network.Codec, errands),
         };
         membership.Events.Changed += PushPull.FirstMerge.MembersChanged;
         var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailbox);
@@ -225,6 +226,7 @@ internal sealed class ReceptionParts
         PacketReceiver = new PacketReceiver(node, network.Transport.Packets, pings, membership.Admission, messages.Receiver, network.Instances)
         {
             Offers = node.Options.Rules.PushBroadcasts ? messages.Offers : null,
+            IsEndedByTransport = network.Transport is ICompletingTransport,
         };
         network.Links.ReceivePacket = PacketReceiver.ReceiveFromLink;
         StreamListener = new StreamListener(node, network.Transport.Connections, conversation, Streams);

@@ -41,6 +41,7 @@ internal sealed record PageEvent(DateTimeOffset Time, string Name, MemberState S
                 JoinState.Joining => "is looking for other members",
                 _ => "is alone",
             },
+            MemberUpdated { IsRestart: true } => "restarted",
             MemberUpdated => "changed its metadata or address",
             MemberLeft => "left",
             MemberFailed failed => Describe(failed),

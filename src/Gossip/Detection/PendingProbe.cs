@@ -41,6 +41,9 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
     /// <summary>The sequence number that the answer must have.</summary>
     public uint SequenceNumber { get; private set; }
 
+    /// <summary>The timestamp at which the ping got its sequence number.</summary>
+    public long StartedTimestamp { get; private set; }
+
     /// <summary>The timestamp at which the ack arrived. Valid only once acknowledged.</summary>
     public long AcknowledgedTimestamp { get; private set; }
 
@@ -105,6 +108,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
         lock (_gate)
         {
             SequenceNumber = sequenceNumber;
+            StartedTimestamp = _timeProvider.GetTimestamp();
             Target = target;
             _asked.Clear();
             _acknowledged = false;

@@ -67,6 +67,9 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
     public bool IsFromAnother(uint sequenceNumber, IPEndPoint source) =>
         Find(sequenceNumber) is { } probe && !probe.MayAnswer(source) && members?.Invoke(source) is { } member && member != probe.Target.Name;
 
+    /// <summary>Returns the timestamp at which a ping began; <see langword="null"/> if none with this number waits.</summary>
+    public long? FindStart(uint sequenceNumber) => Find(sequenceNumber)?.StartedTimestamp;
+
     /// <returns>Whether a ping was waiting for it.</returns>
     public bool TryAcknowledge(
         uint sequenceNumber, long timestamp, IPEndPoint? source = null, ReadOnlySpan<byte> payload = default, ulong instance = 0,

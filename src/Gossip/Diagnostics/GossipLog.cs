@@ -50,6 +50,9 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(13, LogLevel.Debug, "{Member} at {EndPoint} changed its metadata or address")]
     public partial void MemberUpdated(string member, IPEndPoint endPoint);
 
+    [LoggerMessage(19, LogLevel.Information, "{Member} restarted at {EndPoint}")]
+    public partial void MemberRestarted(string member, IPEndPoint endPoint);
+
     [LoggerMessage(14, LogLevel.Warning, "Two nodes are named {Member}: the one at {EndPoint} keeps the name, the one at {Claimant} is refused. Give each node its own name (NodeName){LeftOut}")]
     public partial void NameConflict(string member, IPEndPoint endPoint, IPEndPoint claimant, LeftOut leftOut);
 
@@ -122,6 +125,27 @@ internal sealed partial class GossipLog(ILogger logger)
 
     [LoggerMessage(40, LogLevel.Warning, "No node joined yet; retrying in {Wait}. Failures: {Count}, the first: {Reason}{LeftOut}")]
     public partial void JoinFailed(RoundedTime wait, int count, string reason, LeftOut leftOut);
+
+    [LoggerMessage(
+        45,
+        LogLevel.Warning,
+        "The seed {Seed} has answered, but has not accepted this node as a member. Most likely its MemberFilter refuses this node; "
+            + "otherwise its AllowedNetworks or MaximumMembers. The log of that node says which{LeftOut}")]
+    public partial void JoinNotAccepted(string seed, LeftOut leftOut);
+
+    [LoggerMessage(
+        46,
+        LogLevel.Warning,
+        "The seed {Seed} has answered, but does not list this node as a member. Most likely its program refuses this node, as Nomad "
+            + "refuses all but servers, or it has a member filter. The log of that node says why{LeftOut}")]
+    public partial void JoinNotListed(string seed, LeftOut leftOut);
+
+    [LoggerMessage(
+        8,
+        LogLevel.Warning,
+        "The transport has given a packet a ReceivedTimestamp that is not of this node's clock, so round trips end when a packet is "
+            + "read. Take the timestamps from the TimeProvider of the node's options{LeftOut}")]
+    public partial void TimestampsAreWrong(LeftOut leftOut);
 
     [LoggerMessage(70, LogLevel.Information, "No other node answers so far; retrying in {Wait}. The first failure: {Reason}{LeftOut}")]
     public partial void NoAnswerYet(RoundedTime wait, string reason, LeftOut leftOut);

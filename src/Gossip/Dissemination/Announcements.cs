@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using Gossip.Members;
-using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Dissemination;
@@ -104,10 +103,10 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
     {
         _message.ResetWrittenCount();
         Span<byte> address = stackalloc byte[16];
-        int length = NetworkAddresses.Write(member.EndPoint.Address, address);
+        int length = member.WriteAddress(address);
         AliveMessage.Write(
-            _message, member.Incarnation, member.Name, address[..length], (ushort)member.EndPoint.Port, member.MetadataArray, member.Versions,
-            member.AnswersOffers);
+            _message, member.Incarnation, member.Name, address[..length], (ushort)member.EndPoint.Port, member.MetadataArray,
+            member.AnnouncedVersions, member.AnswersOffers, member.Run);
         return _message.WrittenSpan;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class EventSubscription
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(1);
 
     /// <summary>The last change that the watcher has read about each member, except the members that are gone.</summary>
-    private readonly Dictionary<string, NodeEvent> _told = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Told> _told = new(StringComparer.Ordinal);
     private int _unreadConflicts;
 
     /// <summary>Whether the watcher has asked for suspicions and refutations.</summary>
@@ -55,6 +55,14 @@ internal sealed class EventSubscription
             }
 
             NodeEvent change = oldest.Value;
+            if (EndsSuspicion(change))
+            {
+                // The restart stays unread, and comes next.
+                var refuted = new MemberRefuted(change.Member, change.Time);
+                _told[change.Member.Name] = _told[change.Member.Name] with { Change = refuted };
+                return refuted;
+            }
+
             Drop(oldest);
             Remember(change);
             return change;
@@ -69,6 +77,10 @@ internal sealed class EventSubscription
         _ => Kind.Membership,
     };
 
+    /// <summary>Whether a member is back from a restart, and the watcher has last read that it is suspected.</summary>
+    private bool EndsSuspicion(NodeEvent change) =>
+        change is MemberUpdated { IsRestart: true, Member.State: MemberState.Alive } && _told[change.Member.Name].Change is MemberSuspected;
+
     private void Remember(NodeEvent change)
     {
         if (change is MemberLeft or MemberFailed)
@@ -77,7 +89,7 @@ internal sealed class EventSubscription
         }
         else if (KindOf(change) == Kind.Membership)
         {
-            _told[change.Member.Name] = change;
+            _told[change.Member.Name] = new Told(change, change.Member.RunId ?? _told.GetValueOrDefault(change.Member.Name).RunId);
         }
     }
 
@@ -136,15 +148,31 @@ internal sealed class EventSubscription
     private NodeEvent? SinceTold(NodeEvent change)
     {
         bool isThere = change is not (MemberLeft or MemberFailed);
-        bool wasThere = _told.TryGetValue(change.Member.Name, out NodeEvent? told);
-        return (wasThere, isThere) switch
+        if (!_told.TryGetValue(change.Member.Name, out Told told))
         {
-            (false, false) => null,
-            (false, true) => change as MemberJoined ?? new MemberJoined(change.Member, change.Time),
-            (true, true) when SaysTheSame(told!.Member, change.Member) => SuspicionSinceTold(told!, change),
-            (true, true) => change as MemberUpdated ?? new MemberUpdated(change.Member, change.Time),
-            (true, false) => change,
-        };
+            return isThere ? change as MemberJoined ?? new MemberJoined(change.Member, change.Time) : null;
+        }
+
+        if (!isThere)
+        {
+            return change;
+        }
+
+        if (told.RunId is null)
+        {
+            // The first run that becomes known is no restart, but the next one is.
+            told = _told[change.Member.Name] = told with { RunId = change.Member.RunId };
+        }
+
+        bool isRestart = change.Member.RunId is { } run && run != told.RunId;
+        if (!isRestart && SaysTheSame(told.Change.Member, change.Member))
+        {
+            return SuspicionSinceTold(told.Change, change);
+        }
+
+        return change is MemberUpdated updated && updated.IsRestart == isRestart
+            ? updated
+            : new MemberUpdated(change.Member, change.Time) { IsRestart = isRestart };
     }
 
     /// <summary>Drops a suspicion that began and ended unread. Reports one that still exists, or that the watcher has read about.</summary>
@@ -157,6 +185,9 @@ internal sealed class EventSubscription
         not MemberSuspected when told is MemberSuspected && change.Member.State == MemberState.Alive => new MemberRefuted(change.Member, change.Time),
         _ => null,
     };
+
+    /// <summary>The last change of a member that the watcher has read, and the last of its runs that was known by then.</summary>
+    private readonly record struct Told(NodeEvent Change, uint? RunId);
 
     /// <summary>The subject of an event. Unread events about the same subject of a member are merged.</summary>
     private enum Kind

@@ -1,7 +1,7 @@
 namespace Gossip.Members;
 
 /// <summary>Applies alive messages (SWIM §4.2: alive overrides suspicion of a lower incarnation; protocol section 6).</summary>
-internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule claims, AbsentMembers absent)
+internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule claims, StaleNewsRule stale, AbsentMembers absent)
 {
     private uint _arrivals;
 
@@ -13,6 +13,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
         var news = new AliveNews(own.Name, own.EndPoint, own.Metadata, own.Versions, own.NextIncarnation())
         {
             AnswersOffers = node.Options.Rules.PushBroadcasts,
+            Run = own.Run,
         };
         MemberRecord record = node.Table.TryFind(news.Name, out MemberRecord? known) ? known : Add(news);
         TakeOver(record, news, sent);
@@ -85,25 +86,21 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             return;
         }
 
-        // A name passes to another address only with newer news. Otherwise old news of an earlier address could bring back a member that left. A
-        // new node with a known name hears of its predecessor when it joins, and announces itself with a higher incarnation.
-        uint known = record.Current.Incarnation;
-        if (isLocal ? news.Incarnation < known : news.Incarnation <= known)
+        if (isLocal)
         {
-            AnswerStale(record, news);
+            if (Contradicts(news, record.Current))
+            {
+                refute.Outbid(record, news);
+            }
+
             return;
         }
 
-        if (isLocal)
+        // A name passes to another address only with newer news. Otherwise old news of an earlier address could bring back a member
+        // that left. A new node with a known name hears of its predecessor when it joins, and announces itself with a higher incarnation.
+        if (!Overrides(news, record.Current))
         {
-            Member own = record.Current;
-            if (news.Incarnation != own.Incarnation
-                || !news.Metadata.AsSpan().SequenceEqual(own.MetadataArray)
-                || (news.Versions ?? own.Versions) != own.Versions)
-            {
-                refute.Apply(record, news.Incarnation); // it does not only repeat this node's last message
-            }
-
+            stale.Apply(record, news, origin);
             return;
         }
 
@@ -122,30 +119,30 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
     {
         if (node.Table.TryFind(settled.Name, out MemberRecord? record) && record.Claim is { Pending: not null }
             && claims.Settle(record, settled.Asked, settled.Outcome, out AliveNews claim)
-            && claim.Incarnation > record.Current.Incarnation)
+            && Overrides(claim, record.Current))
         {
             TakeOver(record, claim, sent: null);
         }
     }
 
     /// <summary>
-    /// Tells a node what is believed of it if it announces itself with an outdated incarnation. A node that came back, and does not know that it
-    /// is held dead at this or a higher incarnation, would otherwise never be believed; now it refutes. News that is only late is answered too,
-    /// so there is at most one answer in each probe timeout. An answer goes to an address other than the member's known one only if the name may
-    /// pass there, and it is smaller than the claim that caused it.
+    /// Whether news is newer than what is known. An earlier run does not replace the live one, even with a higher incarnation.
     /// </summary>
-    private void AnswerStale(MemberRecord record, in AliveNews news)
+    private static bool Overrides(in AliveNews news, Member known) =>
+        news.Incarnation > known.Incarnation && !(known.IsLive && news.Run.MayPrecede(known.Run));
+
+    /// <summary>Whether news about this node keeps others from believing its own last message.</summary>
+    private static bool Contradicts(in AliveNews news, Member own)
     {
-        Member accused = record.Current;
-        if (!node.Rules.AnswerStaleNews || accused.State == MemberState.Alive || node.Local.Is(accused.Name)
-            || (record.ToldTimestamp != 0 && node.Time.GetElapsedTime(record.ToldTimestamp) < node.Options.ProbeTimeout))
+        if (news.Incarnation > own.Incarnation || own.Run.MayPrecede(news.Run))
         {
-            return;
+            return true;
         }
 
-        record.ToldTimestamp = node.Time.GetTimestamp();
-        string accuser = accused.State == MemberState.Left ? accused.Name : node.Local.Name;
-        node.Effects.TellAccused(new Accusation(accused.Name, accuser, accused.Incarnation), dead: accused.State != MemberState.Suspect, news.EndPoint);
+        bool saysTheSame = !news.Run.DiffersFrom(own.Run)
+            && news.Metadata.AsSpan().SequenceEqual(own.MetadataArray)
+            && (news.Versions ?? own.Versions) == own.Versions;
+        return news.Incarnation == own.Incarnation && !saysTheSame;
     }
 
     /// <summary>
@@ -181,6 +178,8 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             StateChangedTimestamp = before.State == MemberState.Alive ? before.StateChangedTimestamp : node.Time.GetTimestamp(),
             Arrival = node.Local.Is(news.Name) ? uint.MaxValue : news.IsArrival(before) ? ++_arrivals : before.Arrival,
             AnswersOffers = news.AnswersOffers,
+            Run = news.Run,
+            IsAddressMapped = news.IsAddressMapped,
         };
         node.Table.Update(record, after);
         if (!before.EndPoint.Equals(after.EndPoint))
@@ -189,6 +188,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
         }
 
         bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
+        bool hasNewRun = after.Run.IsKnown && after.Run.Id != before.Run.Id;
         if (node.Local.Is(after.Name) || !news.IsArrival(before) || !node.Effects.Withholds(after.Name, together))
         {
             node.Effects.BroadcastAlive(after, sent);
@@ -215,9 +215,9 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             node.Effects.BecameLive(after);
             node.Effects.Raise(new MemberJoined(after, now));
         }
-        else if (isUpdated)
+        else if (isUpdated || hasNewRun)
         {
-            node.Effects.Raise(new MemberUpdated(after, now));
+            node.Effects.Raise(new MemberUpdated(after, now) { IsRestart = after.Run.DiffersFrom(before.Run) });
         }
     }
 }

@@ -116,7 +116,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
         if (node.Local.Is(claim.Name) && !node.Local.IsLeaving && claim.Incarnation >= record.Current.Incarnation)
         {
             node.Local.Returns++;
-            refute.Apply(record, claim.Incarnation);
+            refute.Outbid(record, claim);
         }
     }
 

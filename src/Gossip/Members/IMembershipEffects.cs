@@ -25,7 +25,10 @@ internal interface IMembershipEffects
     /// <summary>Tells a node that seems not to know it directly that it is believed to be suspect, or dead.</summary>
     void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint);
 
-    /// <summary>Tells a member directly that this node is alive, because the member says otherwise or does not know this node.</summary>
+    /// <summary>
+    /// Tells a member directly that this node is alive, because the member says otherwise or does not know this node. Or tells it which of
+    /// its own runs is believed to be alive.
+    /// </summary>
     void TellAlive(Member own, Member receiver);
 
     /// <summary>
@@ -81,7 +84,7 @@ internal interface IMembershipEffects
     /// <summary>Called when all changes since the last call have been published.</summary>
     void Published();
 
-    /// <summary>Called when a member was forgotten, so that news about it is no longer gossiped.</summary>
+    /// <summary>Called when a member was forgotten or corrected, so that news about it is no longer gossiped.</summary>
     void Forgotten(string name);
 
     /// <summary>Called when news was not believed. It is counted, and logged at most once per interval.</summary>

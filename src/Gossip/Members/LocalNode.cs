@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Gossip.Wire;
 
 namespace Gossip.Members;
 
@@ -34,6 +35,9 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
     public MemberVersions Versions { get; } = versions;
 
     public byte[] Metadata { get; set; } = metadata;
+
+    /// <summary>This run of the node. Its id never changes.</summary>
+    public NodeRun Run { get; set; }
 
     /// <summary>The payload that the application adds to each answer to a member's ping. The array does not change once it is set.</summary>
     public byte[]? AckPayload { get; set; }

@@ -14,7 +14,7 @@ internal sealed class MembershipRules
         Suspect = new SuspectRule(_node, refute);
         Absent = new AbsentMembers(options);
         Dead = new DeadRule(_node, refute, Suspect, Absent);
-        Alive = new AliveRule(_node, refute, new ClaimRule(_node, refute, Suspect), Absent);
+        Alive = new AliveRule(_node, refute, new ClaimRule(_node, refute, Suspect), new StaleNewsRule(_node), Absent);
         Merge = new PushPullMerge(_node, Alive, Suspect, Dead, Absent);
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Wire;
 
 namespace Gossip.Members;
 
@@ -13,12 +14,18 @@ internal readonly record struct AliveNews(string Name, IPEndPoint EndPoint, byte
     /// <inheritdoc cref="Member.AnswersOffers"/>
     public bool AnswersOffers { get; init; }
 
-    /// <summary>Whether the member joins, returns or moves. Only such news can be part of a flood.</summary>
-    public bool IsArrival(Member known) => !known.IsLive || !known.EndPoint.Equals(EndPoint);
+    /// <inheritdoc cref="Member.Run"/>
+    public NodeRun Run { get; init; }
+
+    /// <inheritdoc cref="Member.IsAddressMapped"/>
+    public bool IsAddressMapped { get; init; }
+
+    /// <summary>Whether the member joins, returns, restarts or moves. Only such news can be part of a flood.</summary>
+    public bool IsArrival(Member known) => !known.IsLive || !known.EndPoint.Equals(EndPoint) || Run.DiffersFrom(known.Run);
 
     /// <summary>Creates the member as it would be if the news were believed.</summary>
     public Member ToMember(MemberState state, TimeProvider timeProvider) =>
-        new(Name, EndPoint, Metadata, Versions ?? default, Incarnation, state) { StateChangedAt = timeProvider.GetUtcNow() };
+        new(Name, EndPoint, Metadata, Versions ?? default, Incarnation, state) { StateChangedAt = timeProvider.GetUtcNow(), Run = Run };
 }
 
 /// <summary>The state in which an alive message came.</summary>

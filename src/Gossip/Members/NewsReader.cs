@@ -19,8 +19,12 @@ internal sealed class NewsReader(MemberTable table, LocalNode? local = null)
         table.TryFind(message.Node, out MemberRecord? record)
         && record.Current is { State: MemberState.Alive } known
         && message.Incarnation <= known.Incarnation
+        && (message.Incarnation < known.Incarnation || !AddsDetail(message, known))
         && NetworkAddresses.Matches(known.EndPoint, message.Address, message.Port)
         && local?.Is(known.Name) != true;
+
+    private static bool AddsDetail(in AliveMessage message, Member known) =>
+        (message.Run.IsKnown && message.Run.Id != known.Run.Id) || (!known.IsAddressMapped && NetworkAddresses.IsMapped(message.Address));
 
     /// <returns>Whether it has a name and an address that can be reached.</returns>
     public bool TryRead(in AliveMessage message, out AliveNews news)
@@ -44,6 +48,8 @@ internal sealed class NewsReader(MemberTable table, LocalNode? local = null)
         news = new AliveNews(known?.Name ?? Encoding.UTF8.GetString(message.Node), endPoint, metadata, message.Versions, message.Incarnation)
         {
             AnswersOffers = message.AnswersOffers,
+            Run = message.Run,
+            IsAddressMapped = NetworkAddresses.IsMapped(message.Address),
         };
         return true;
     }
@@ -59,6 +65,7 @@ internal sealed class NewsReader(MemberTable table, LocalNode? local = null)
             Metadata = node.Metadata,
             Versions = node.Versions,
             AnswersOffers = node.AnswersOffers,
+            Run = node.Run,
             Incarnation = node.Incarnation,
         };
         bool isRead = TryRead(message, out AliveNews news);

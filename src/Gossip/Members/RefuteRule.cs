@@ -42,27 +42,36 @@ internal sealed class RefuteRule(RuleContext node)
     }
 
     /// <summary>
+    /// Refutes an alive message with this node's name that is not its last one. This run then comes after the run in the message.
+    /// </summary>
+    public void Outbid(MemberRecord record, in AliveNews news)
+    {
+        node.Local.Run = node.Local.Run.After(news.Run);
+        Apply(record, news.Incarnation, isOfEarlierRun: news.Run.DiffersFrom(node.Local.Run));
+    }
+
+    /// <summary>
     /// Refutes news of this node. The accuser, if there is one, waits for an answer. A goodbye of this node is from an earlier life, since this node
     /// has not left.
     /// </summary>
-    public void Apply(MemberRecord record, uint accusedIncarnation, string? accuser = null, bool isGoodbye = false)
+    public void Apply(MemberRecord record, uint accusedIncarnation, string? accuser = null, bool isOfEarlierRun = false)
     {
         bool isHigher = accusedIncarnation > record.Current.Incarnation;
         if (isHigher)
         {
             node.Local.Returns++;
         }
-        else if (accuser is not null && !isGoodbye)
+        else if (accuser is not null && !isOfEarlierRun)
         {
             node.Local.Accusations++;
         }
 
         node.Local.HasNamesake = false; // that node has gone, or this one will hear of it again
         uint incarnation = node.Local.NextIncarnation(accusedIncarnation);
-        Member refuted = record.Current.With(MemberState.Alive, incarnation, node.Time);
+        Member refuted = record.Current.With(MemberState.Alive, incarnation, node.Time).With(node.Local.Run, isAddressMapped: false);
         node.Table.Update(record, refuted);
         record.ToldTimestamp = node.Time.GetTimestamp();
-        node.Effects.Refuted(isOfFormerLife: isHigher || isGoodbye);
+        node.Effects.Refuted(isOfFormerLife: isHigher || isOfEarlierRun);
         node.Effects.BroadcastAlive(refuted);
         AnswerDirectly(refuted, accuser);
     }

@@ -42,11 +42,14 @@ internal sealed class PacketReceiver(
     /// <summary>Handles offers of broadcasts. Without it they are ignored, as memberlist does.</summary>
     public OfferReceiver? Offers { get; init; }
 
+    /// <summary>Whether the transport is known to complete the channel. It is closed first at shutdown.</summary>
+    public bool IsEndedByTransport { get; init; } = true;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // A wait that can be cancelled allocates each time. This one does not have to be cancelled: the transport ends it, and is closed
-        // first at shutdown.
-        while (await packets.WaitToReadAsync(CancellationToken.None))
+        // A wait that can be cancelled allocates each time.
+        CancellationToken endsWait = IsEndedByTransport ? CancellationToken.None : cancellationToken;
+        while (await packets.WaitToReadAsync(endsWait))
         {
             cancellationToken.ThrowIfCancellationRequested();
             for (int i = 0; i < PacketsOfOneTurn && packets.TryRead(out Packet packet); i++)

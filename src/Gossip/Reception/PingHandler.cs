@@ -101,12 +101,30 @@ internal sealed class PingHandler(
         }
 
         if (!pendingProbes.TryAcknowledge(
-            ack.SequenceNumber, receivedTimestamp, source, ack.Payload, ack.Instance, ack.Digest, ack.ReadMasked()))
+            ack.SequenceNumber, ArrivalOf(ack.SequenceNumber, receivedTimestamp), source, ack.Payload, ack.Instance, ack.Digest,
+            ack.ReadMasked()))
         {
             instances.Correct(ack.Instance);
         }
 
         return null;
+    }
+
+    /// <summary>Returns when an ack has arrived. A transport's timestamp counts only if it lies between the ping and now.</summary>
+    private long ArrivalOf(uint sequenceNumber, long receivedTimestamp)
+    {
+        long now = node.Time.GetTimestamp();
+        if (pendingProbes.FindStart(sequenceNumber) is not { } start || (start <= receivedTimestamp && receivedTimestamp <= now))
+        {
+            return receivedTimestamp;
+        }
+
+        if (node.Diagnostics.Throttle.Allows(LogCause.TimestampsAreWrong, out LeftOut leftOut))
+        {
+            node.Diagnostics.Log.TimestampsAreWrong(leftOut);
+        }
+
+        return now;
     }
 
     public DropReason? OnNack(ReadOnlyMemory<byte> body)

@@ -178,6 +178,30 @@ internal sealed class ExchangedMembers(
         return await done.AwaitAsync(cancellationToken);
     }
 
+    /// <summary>Whether the sender of a merged state may be a member. One that is not recognised does not read the result.</summary>
+    /// <param name="admitted">The members that the merge has left in the list.</param>
+    /// <param name="sender">The node that sent them, if it is known.</param>
+    public bool HasAdmitted(List<RemoteMember> admitted, NodeAddress? sender)
+    {
+        if (sender is not { Name: var name })
+        {
+            return true;
+        }
+
+        bool hasRoom = node.Table.TryFind(name, out _) || !node.Table.IsFull;
+        return hasRoom && admitted.Exists(member => member.News.Name == name);
+    }
+
+    /// <summary>
+    /// Whether a merge has corrected the form of the sender's address. A Go program must not get the other form back: it would take that
+    /// for another node with its name.
+    /// </summary>
+    public bool HasCorrected(MemberSnapshot before, NodeAddress? sender) =>
+        sender is { } address
+        && node.Table.Find(address) is { } member
+        && before.TryFind(address.EndPoint, out Member? earlier)
+        && earlier.IsAddressMapped != member.IsAddressMapped;
+
     public void ThrowIfRefused(string? fault)
     {
         if (fault is not null)

@@ -13,7 +13,7 @@ internal sealed class JoinAnswers(bool compresses)
 {
     private ConditionalWeakTable<MemberSnapshot, Task<ReadOnlyMemory<byte>>>? _answers;
 
-    /// <summary>Returns the push/pull message with these members and nothing else, not yet encrypted.</summary>
+    /// <summary>Returns the answer to an accepted join, with these members and nothing else, not yet encrypted.</summary>
     public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members) => (_answers ??= []).GetValue(members, EncodeAsync);
 
     private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members)
@@ -23,7 +23,7 @@ internal sealed class JoinAnswers(bool compresses)
         ReadOnlyMemory<byte> Encode()
         {
             ArrayBufferWriter<byte> message = new(), compressed = new();
-            LocalState.Write(message, members, goodbyes: [], userState: default, join: false);
+            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, isAccepted: true);
             return (compresses && CompressedMessage.TryCompress(message.WrittenSpan, compressed) ? compressed : message).WrittenMemory;
         }
     }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Synchronization;
@@ -10,17 +9,17 @@ internal static class LocalState
     /// <summary>Also writes the goodbyes of other members that the receiver believes to be alive.</summary>
     public static void Write(
         IBufferWriter<byte> output, MemberSnapshot snapshot, IReadOnlyList<Member> goodbyes, ReadOnlySpan<byte> userState, bool join,
-        string? sender = null)
+        string? sender = null, bool? isAccepted = null)
     {
         Span<byte> address = stackalloc byte[16];
         // Makes room once. Otherwise a large state would be copied several times while the buffer grows.
         output.GetSpan((int)snapshot.EncodedLength + userState.Length);
         bool isSenderFirst = snapshot.Count > 0 && snapshot.Known(0).Name == sender;
-        PushPullHeader.Write(output, snapshot.KnownCount + goodbyes.Count, userState.Length, join, isSenderFirst);
+        PushPullHeader.Write(output, snapshot.KnownCount + goodbyes.Count, userState.Length, join, isSenderFirst, isAccepted);
         for (int i = 0; i < snapshot.KnownCount + goodbyes.Count; i++)
         {
             Member member = i < snapshot.KnownCount ? snapshot.Known(i) : goodbyes[i - snapshot.KnownCount];
-            int length = NetworkAddresses.Write(member.EndPoint.Address, address);
+            int length = member.WriteAddress(address);
             PushPullNode.Write(
                 output,
                 member.Name,
@@ -29,8 +28,9 @@ internal static class LocalState
                 member.MetadataArray,
                 member.Incarnation,
                 member.State,
-                member.Versions,
-                member.AnswersOffers);
+                member.AnnouncedVersions,
+                member.AnswersOffers,
+                member.Run);
         }
 
         output.Write(userState);

@@ -18,6 +18,8 @@ internal sealed class PushPullExchange(
 
     public required SeedWait SeedWait { get; init; }
 
+    public required AcceptanceCheck Acceptance { get; init; }
+
     public FirstMerge FirstMerge { get; } = new(node);
 
     /// <summary>The node that last answered an exchange started by this node.</summary>
@@ -144,6 +146,11 @@ internal sealed class PushPullExchange(
             await members.MergeAnswerAsync(state, received, destination, asked, cancellationToken);
             NoteJoin(join && own.Members.Count > 1, asked);
             members.NoteIfDraining(received, destination);
+            if (join)
+            {
+                Acceptance.Answered(destination, state);
+            }
+
             introductions.Remove(destination);
             LastPartner = destination;
             await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);
@@ -169,9 +176,11 @@ internal sealed class PushPullExchange(
         NodeAddress? sender = ExchangedMembers.FindDialler(state.Header, received, connection.Source.Address);
         string? fault = await members.TryMergeAsync(received, sender, isFetched: false, cancellationToken);
         // A wave is not gossiped. Nodes that are merged together must hear of each other, or they would stay alone if this node ended now.
-        OutgoingState own = join && node.Flood.IsOn ? before with { Members = members.ToTell() } : before;
+        bool isWave = join && node.Flood.IsOn;
+        OutgoingState own = isWave || members.HasCorrected(before.Members, sender) ? before with { Members = members.ToTell() } : before;
+        own = own with { IsAccepted = join ? members.HasAdmitted(received, sender) : null };
         // Sent even if the merge was refused: the other side finds the same fault in this state.
-        if (join && own is { Goodbyes.Count: 0, UserState.IsEmpty: true })
+        if (own is { IsAccepted: true, Goodbyes.Count: 0, UserState.IsEmpty: true })
         {
             ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members);
             await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
@@ -225,7 +234,8 @@ internal sealed class PushPullExchange(
     private async ValueTask SendStateAsync(StreamRole role, OutgoingState state, Func<MessageStreamWriter, ValueTask> send)
     {
         MessageStreamWriter writer = codec.Writer(role);
-        LocalState.Write(writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, node.Local.Name);
+        LocalState.Write(
+            writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, node.Local.Name, state.IsAccepted);
         try
         {
             await send(writer);
@@ -233,10 +243,14 @@ internal sealed class PushPullExchange(
         catch (WireException exception) when (exception.Fault == WireFault.TooLong && !state.UserState.IsEmpty)
         {
             _application.Withheld(state.UserState.Length, exception.Message);
-            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, node.Local.Name);
+            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, node.Local.Name, state.IsAccepted);
             await send(writer);
         }
     }
 
-    private readonly record struct OutgoingState(MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join);
+    private readonly record struct OutgoingState(
+        MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join)
+    {
+        public bool? IsAccepted { get; init; }
+    }
 }

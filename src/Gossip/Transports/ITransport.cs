@@ -103,6 +103,9 @@ public interface IMeasuredTransport : ITransport
     TransportStatistics Statistics { get; }
 }
 
+/// <summary>A transport of this library, which is known to complete its readers when it is disposed.</summary>
+internal interface ICompletingTransport;
+
 /// <summary>A stream whose other side has proved its name.</summary>
 internal interface ICertifiedStream
 {

@@ -53,6 +53,21 @@ internal static class NetworkAddresses
         return written;
     }
 
+    /// <summary>Returns whether the bytes of a message are an IPv4 address that is embedded in IPv6.</summary>
+    public static bool IsMapped(ReadOnlySpan<byte> address) => address.Length == Ipv6Length && address.StartsWith(MappedPrefix);
+
+    /// <summary>Writes an IPv4 address embedded in IPv6, and any other as it is. The destination has at least 16 bytes.</summary>
+    public static int WriteMapped(IPAddress address, Span<byte> destination)
+    {
+        if (address.AddressFamily != AddressFamily.InterNetwork)
+        {
+            return Write(address, destination);
+        }
+
+        MappedPrefix.CopyTo(destination);
+        return MappedPrefix.Length + Write(address, destination[MappedPrefix.Length..]);
+    }
+
     /// <summary>Returns whether an address of a host name may be used.</summary>
     public static bool Allows(this AddressFamilyPreference preference, IPAddress address) => preference switch
     {
@@ -69,6 +84,5 @@ internal static class NetworkAddresses
         _ => 0,
     };
 
-    private static ReadOnlySpan<byte> Unmap(ReadOnlySpan<byte> address) =>
-        address.Length == Ipv6Length && address.StartsWith(MappedPrefix) ? address[MappedPrefix.Length..] : address;
+    private static ReadOnlySpan<byte> Unmap(ReadOnlySpan<byte> address) => IsMapped(address) ? address[MappedPrefix.Length..] : address;
 }

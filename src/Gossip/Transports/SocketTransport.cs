@@ -9,7 +9,7 @@ namespace Gossip.Transports;
 /// <remarks>
 /// Each bound address costs one thread, which waits for packets and fires timers in between. Neither side authenticates the other.
 /// </remarks>
-public sealed class SocketTransport : IMeasuredTransport
+public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
 {
     private readonly SocketTransportOptions _options;
     private readonly ILogger _logger;

@@ -112,6 +112,21 @@ internal ref struct FieldReader(ReadOnlySpan<byte> data)
         return read;
     }
 
+    /// <summary>Reads a flag whose absence means something else than <see langword="false"/>.</summary>
+    public bool TryReadOptional(out bool? value)
+    {
+        bool read = TryReadBoolean(out bool flag);
+        value = flag;
+        return read;
+    }
+
+    public bool TryReadRun(out NodeRun run)
+    {
+        bool read = TryReadInteger(ulong.MaxValue, out ulong number);
+        run = NodeRun.FromWire(number);
+        return read;
+    }
+
     /// <summary>Reads a count or length from 0 to a maximum.</summary>
     public bool TryReadCount(int maximum, out int value)
     {

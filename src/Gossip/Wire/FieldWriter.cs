@@ -26,7 +26,7 @@ internal static class FieldWriter
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, uint value)
+    public static void Write(this ref MessagePackWriter writer, ReadOnlySpan<byte> key, ulong value)
     {
         writer.WriteString(key);
         writer.Write(value);

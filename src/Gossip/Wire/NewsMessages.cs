@@ -19,6 +19,9 @@ internal ref struct AliveMessage : IFields
     /// <summary>Whether the member answers a <see cref="BroadcastOffer"/>. An extension of this library; others ignore it.</summary>
     public bool AnswersOffers;
 
+    /// <summary>The run of the member. An extension of this library; others ignore it, and do not relay it.</summary>
+    public NodeRun Run;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out AliveMessage message) => FieldReader.TryRead(body.Span, out message, out _);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -30,6 +33,7 @@ internal ref struct AliveMessage : IFields
         : key.SequenceEqual("Port"u8) ? reader.TryReadInteger(out Port)
         : key.SequenceEqual("Vsn"u8) ? reader.TryReadVersions(out Versions)
         : key.SequenceEqual("B"u8) ? reader.TryReadBoolean(out AnswersOffers)
+        : key.SequenceEqual("R"u8) ? reader.TryReadRun(out Run)
         : reader.TrySkip();
 
     /// <summary>Encodes a message. A <see langword="default"/> span and missing versions are written as nil.</summary>
@@ -41,9 +45,10 @@ internal ref struct AliveMessage : IFields
         ushort port,
         ReadOnlySpan<byte> metadata,
         in MemberVersions? versions,
-        bool answersOffers = false)
+        bool answersOffers = false,
+        NodeRun run = default)
     {
-        var writer = FieldWriter.Start(output, MessageType.Alive, answersOffers ? 7 : 6);
+        var writer = FieldWriter.Start(output, MessageType.Alive, 6 + (answersOffers ? 1 : 0) + (run.IsKnown ? 1 : 0));
         writer.Write("Addr"u8, address);
         writer.Write("Incarnation"u8, incarnation);
         writer.Write("Meta"u8, metadata);
@@ -53,6 +58,11 @@ internal ref struct AliveMessage : IFields
         if (answersOffers)
         {
             writer.Write("B"u8, true);
+        }
+
+        if (run.IsKnown)
+        {
+            writer.Write("R"u8, run.ToWire());
         }
 
         writer.Flush();

@@ -27,26 +27,36 @@ internal record struct PushPullHeader(int NodeCount, int UserStateLength, bool J
     /// <summary>Whether the first node record is the sender's own. An extension of this library; others ignore it.</summary>
     public bool IsSenderFirst;
 
+    /// <summary>In the answer to a join, whether the node may be a member. An extension of this library; others ignore it.</summary>
+    public bool? IsAccepted;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out PushPullHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Join"u8) ? reader.TryReadBoolean(out Join)
         : key.SequenceEqual("Nodes"u8) ? reader.TryReadCount(WireLimits.MaximumPushPullNodes, out NodeCount)
         : key.SequenceEqual("Self"u8) ? reader.TryReadBoolean(out IsSenderFirst)
+        : key.SequenceEqual("Taken"u8) ? reader.TryReadOptional(out IsAccepted)
         : key.SequenceEqual("UserStateLen"u8) ? reader.TryReadCount(WireLimits.MaximumUserState, out UserStateLength)
         : reader.TrySkip();
 
     /// <summary>Encodes a header. The node records and the application state must follow.</summary>
-    public static void Write(IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join, bool isSenderFirst = false)
+    public static void Write(
+        IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join, bool isSenderFirst = false, bool? isAccepted = null)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodeCount, WireLimits.MaximumPushPullNodes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(userStateLength, WireLimits.MaximumUserState);
-        var writer = FieldWriter.Start(output, MessageType.PushPull, isSenderFirst ? 4 : 3);
+        var writer = FieldWriter.Start(output, MessageType.PushPull, 3 + (isSenderFirst ? 1 : 0) + (isAccepted is null ? 0 : 1));
         writer.Write("Join"u8, join);
         writer.WriteCount("Nodes"u8, nodeCount);
         if (isSenderFirst)
         {
             writer.Write("Self"u8, true);
+        }
+
+        if (isAccepted is { } accepted)
+        {
+            writer.Write("Taken"u8, accepted);
         }
 
         writer.WriteCount("UserStateLen"u8, userStateLength);
@@ -72,6 +82,9 @@ internal ref struct PushPullNode : IFields
     /// <summary>Whether the member answers a <see cref="BroadcastOffer"/>. An extension of this library; others ignore it.</summary>
     public bool AnswersOffers;
 
+    /// <summary>The run of the member. An extension of this library; others ignore it, and do not relay it.</summary>
+    public NodeRun Run;
+
     /// <inheritdoc cref="FieldReader.TryRead"/>
     public static bool TryRead(ReadOnlySpan<byte> body, out PushPullNode node, out int length) => FieldReader.TryRead(body, out node, out length);
 
@@ -85,10 +98,11 @@ internal ref struct PushPullNode : IFields
         : key.SequenceEqual("State"u8) ? reader.TryReadInteger(out byte state) && (State = (MemberState)state) <= MemberState.Left
         : key.SequenceEqual("Vsn"u8) ? reader.TryReadVersions(out Versions)
         : key.SequenceEqual("B"u8) ? reader.TryReadBoolean(out AnswersOffers)
+        : key.SequenceEqual("R"u8) ? reader.TryReadRun(out Run)
         : reader.TrySkip();
 
-    /// <summary>Returns the maximum length of a record in bytes: name, metadata, and 85 for the other fields and all field names.</summary>
-    public static int MaximumLength(int nameLength, int metadataLength) => 85 + nameLength + metadataLength;
+    /// <summary>Returns the maximum length of a record in bytes: name, metadata, and 96 for the other fields and all field names.</summary>
+    public static int MaximumLength(int nameLength, int metadataLength) => 96 + nameLength + metadataLength;
 
     /// <summary>Encodes a record. A <see langword="default"/> span and missing versions are written as nil.</summary>
     public static void Write(
@@ -100,9 +114,10 @@ internal ref struct PushPullNode : IFields
         uint incarnation,
         MemberState state,
         in MemberVersions? versions,
-        bool answersOffers = false)
+        bool answersOffers = false,
+        NodeRun run = default)
     {
-        var writer = FieldWriter.Start(output, type: null, answersOffers ? 8 : 7);
+        var writer = FieldWriter.Start(output, type: null, 7 + (answersOffers ? 1 : 0) + (run.IsKnown ? 1 : 0));
         writer.Write("Addr"u8, address);
         writer.Write("Incarnation"u8, incarnation);
         writer.Write("Meta"u8, metadata);
@@ -113,6 +128,11 @@ internal ref struct PushPullNode : IFields
         if (answersOffers)
         {
             writer.Write("B"u8, true);
+        }
+
+        if (run.IsKnown)
+        {
+            writer.Write("R"u8, run.ToWire());
         }
 
         writer.Flush();

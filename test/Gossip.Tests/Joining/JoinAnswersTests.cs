@@ -31,7 +31,7 @@ public sealed class JoinAnswersTests
         for (int join = 0; join < 2; join++)
         {
             var message = new ArrayBufferWriter<byte>();
-            LocalState.Write(message, members, goodbyes: [], userState: default, join: false);
+            LocalState.Write(message, members, goodbyes: [], userState: default, join: false, isAccepted: true);
             using var sent = new MemoryStream();
             var writer = new MessageStreamWriter(TimeSpan.FromMinutes(1), TimeProvider.System, StreamRole.Listener, new LayerSettings());
             await writer.SendAsync(sent, message.WrittenMemory, compresses, CancellationToken.None);

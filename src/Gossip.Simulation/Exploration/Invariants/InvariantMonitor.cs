@@ -45,6 +45,7 @@ internal sealed class InvariantMonitor : INetworkObserver
         new IncarnationsNeverFall(),
         new OnlyTheMemberRaisesItsIncarnation(),
         new EventsAlternate(),
+        new RestartsHaveHappened(),
         new LeftStaysLeft(),
         new OnlyLeaversLeave(),
         new PacketsFit(),
@@ -147,6 +148,9 @@ internal sealed class InvariantMonitor : INetworkObserver
 
     /// <summary>Returns the members that a node's watch has reported as present.</summary>
     public IReadOnlySet<string> PresentAt(WatchedNode node) => _invariants.OfType<EventsAlternate>().Single().PresentAt(node);
+
+    /// <inheritdoc cref="RestartsHaveHappened.RunAt"/>
+    public uint? RunAt(WatchedNode node, string member) => _invariants.OfType<RestartsHaveHappened>().Single().RunAt(node, member);
 
     /// <summary>Reports a broken invariant.</summary>
     public void Report(string invariant, string node, string message) => Breach ??= new InvariantBreach(invariant, Elapsed, node, message);

@@ -18,6 +18,9 @@ internal sealed class NodeLife(WatchedNode node)
     /// <summary>The highest incarnation that the node has given itself.</summary>
     public uint Incarnation { get; private set; }
 
+    /// <summary>The id of this run.</summary>
+    public uint? RunId { get; private set; }
+
     /// <summary>Whether the node has left.</summary>
     public bool HasLeft { get; private set; }
 
@@ -34,6 +37,7 @@ internal sealed class NodeLife(WatchedNode node)
     public void OwnRecordChanged(Member? before, Member after)
     {
         Incarnation = Math.Max(Incarnation, after.Incarnation);
+        RunId ??= after.RunId;
         if (after.State == MemberState.Left && before is not { State: MemberState.Left })
         {
             HasLeft = true;

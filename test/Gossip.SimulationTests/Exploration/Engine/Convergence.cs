@@ -4,7 +4,7 @@ namespace Gossip.SimulationTests.Exploration.Engine;
 
 /// <summary>
 /// Checks that views converge when faults stop: in the end, the live members of each running node are exactly the running nodes, with
-/// their current addresses and metadata.
+/// their current addresses, metadata and runs.
 /// </summary>
 internal static class Convergence
 {
@@ -49,6 +49,11 @@ internal static class Convergence
                 if (!seen.MetadataArray.AsSpan().SequenceEqual(own.MetadataArray))
                 {
                     return $"{observer.Name} lists {seen} with different metadata than {own} has.";
+                }
+
+                if (seen.RunId != own.RunId)
+                {
+                    return $"{observer.Name} lists {seen} with run {seen.RunId}, but it has run {own.RunId}.";
                 }
             }
 

@@ -211,6 +211,15 @@ internal sealed class ExplorationRun : IDisposable
             {
                 _monitor.Report(Convergence.Name, node.Name, $"Its watch told of {string.Join(", ", told)}; it knows {string.Join(", ", node.Life.Cluster.Members)}.");
             }
+
+            foreach (Member member in node.Life.Cluster.Members)
+            {
+                uint? run = _monitor.RunAt(node.Watched!, member.Name);
+                if (run != member.RunId)
+                {
+                    _monitor.Report(Convergence.Name, node.Name, $"Its watch ended with run {run} of {member}, not {member.RunId}.");
+                }
+            }
         }
     }
 

@@ -1,0 +1,95 @@
+using Gossip.Simulation;
+using Gossip.Simulation.Scenarios;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.SimulationTests.Joining;
+
+/// <summary>A seed answers a join, and does not accept the node. The interop tests have the same with a Go program.</summary>
+public sealed class UnacceptedJoinTests
+{
+    private const string Warning = "has answered, but";
+
+    [Test]
+    public void A_node_that_the_filter_of_its_seed_refuses_logs_the_seed_and_the_cause()
+    {
+        var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode seed = cluster.AddNode("seed", options => options with { MemberFilter = new Filter(_ => false) });
+        VirtualNode node = cluster.AddNode("node", options => options with { LoggerFactory = log });
+
+        JoinResult result = cluster.Run(() => node.JoinAsync(seed));
+
+        Assert.That(log.Lines, Has.One.Contains(Warning).And.One.Contains($"seed {seed.EndPoint}").And.One.Contains("MemberFilter"));
+        Assert.That((result.Contacted, node.Cluster.JoinState, node.Cluster.IsRefused), Is.EqualTo((1, JoinState.Joined, false)));
+    }
+
+    [Test]
+    public void A_node_for_which_its_seed_has_no_room_logs_that()
+    {
+        var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode seed = cluster.AddNode("seed", options => options with { Limits = options.Limits with { MaximumMembers = 2 } });
+        cluster.AddNode("first");
+        cluster.JoinAll();
+        VirtualNode node = cluster.AddNode("node", options => options with { LoggerFactory = log });
+
+        cluster.Run(() => node.JoinAsync(seed));
+
+        Assert.That(log.Lines, Has.One.Contains(Warning));
+    }
+
+    [Test]
+    public void A_node_that_returns_after_its_goodbye_logs_no_refusal()
+    {
+        var log = new RecordedLog();
+        using var cluster = VirtualCluster.Start(3, seed: 1, GossipOptions.Lan() with { LoggerFactory = log });
+        cluster.Nodes[2].Leave();
+        cluster.Advance(60.Seconds());
+
+        VirtualNode back = cluster.Restart(cluster.Nodes[2]);
+        cluster.Run(() => back.JoinAsync(cluster.Nodes[0]));
+        cluster.Advance(30.Seconds());
+
+        Assert.That(cluster.AllAgree());
+        Assert.That(log.Lines, Has.None.Contains(Warning));
+    }
+
+    [TestCase(50, Category = "Medium")]
+    [TestCase(1000, Category = "Long,Release")]
+    public void Nodes_that_join_together_log_no_refusal(int count)
+    {
+        var log = new WarningCounter();
+        GossipOptions options = GossipOptions.Lan() with { LoggerFactory = log };
+        using var cluster = new VirtualCluster(seed: 1, options) { KeepsEvents = false };
+        VirtualNode seed = cluster.AddNode("seed", options => options with { MemberFilter = new Filter(_ => true) });
+        VirtualNode[] nodes = [.. Enumerable.Range(1, count - 1).Select(_ => cluster.AddNode())];
+
+        cluster.Run(() => Task.WhenAll(nodes.Select(node => node.JoinAsync(seed))));
+        cluster.Advance(35.Seconds());
+
+        Assert.That(cluster.AllAgree());
+        Assert.That(log.Count, Is.Zero);
+    }
+
+    private sealed class WarningCounter : ILoggerFactory, ILogger
+    {
+        public int Count { get; private set; }
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Count += formatter(state, exception).Contains(Warning, StringComparison.Ordinal) ? 1 : 0;
+
+        public void Dispose()
+        {
+        }
+    }
+}
