@@ -85,6 +85,22 @@ public sealed class TextOutputTests
     }
 
     [Test]
+    public void A_Serf_agent_without_tags_has_no_metadata()
+    {
+        _output.Members([(Some.Member("a", [0xFF, 0x80]), null)]);
+
+        Assert.That(_writer.ToString(), Does.Not.Contain("base64"));
+    }
+
+    [Test]
+    public void The_key_in_a_query_of_Serf_is_not_shown([Values("install", "use", "remove")] string command)
+    {
+        _output.Received(Some.Message([4, 0x89, .. Encoding.UTF8.GetBytes($"Name _serf_{command}-key Payload secret")]), "b", Some.Time);
+
+        Assert.That(Lines, Is.EqualTo(new[] { "message  b 10.0.0.1:7946 (a key command of Serf, not shown)" }));
+    }
+
+    [Test]
     public void A_message_is_one_plain_line_with_its_sender()
     {
         _output.Received(Some.Message("[red]hi[/]\n"u8), "b", Some.Time);

@@ -30,6 +30,7 @@ internal sealed record MemberChange(string Kind, Member Member)
     public static bool IsUpdate(Member before, Member now) =>
         !before.EndPoint.Equals(now.EndPoint)
         || before.Versions != now.Versions
+        || (before.RunId is { } earlier && now.RunId is { } run && run != earlier)
         || !before.Metadata.Span.SequenceEqual(now.Metadata.Span)
         || before.Tags.Count != now.Tags.Count
         || now.Tags.Any(tag => !before.Tags.TryGetValue(tag.Key, out string? value) || value != tag.Value);

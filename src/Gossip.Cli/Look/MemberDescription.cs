@@ -16,7 +16,7 @@ internal sealed record MemberDescription(IReadOnlyList<KeyValuePair<string, stri
     public static MemberDescription Of(Member member) => new(
         [.. member.Tags.OrderBy(tag => (uint)Array.IndexOf(FirstTags, tag.Key)).ThenBy(tag => tag.Key, StringComparer.Ordinal)],
         [.. ServiceRecord.Read(member.Metadata.Span).Select(endpoint => endpoint.ToString())],
-        member.Metadata[..ServiceRecord.ApplicationPart(member.Metadata.Span).Length]);
+        SerfFormats.MetadataOf(member)[..ServiceRecord.ApplicationPart(SerfFormats.MetadataOf(member).Span).Length]);
 
     /// <summary>Returns the description on one line, which can contain control characters.</summary>
     public override string ToString()

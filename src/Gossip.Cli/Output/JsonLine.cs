@@ -26,7 +26,7 @@ internal static class JsonLine
     /// <summary>A member joined, was updated, left or failed. A failure includes its reason and the node that declared it.</summary>
     internal sealed record MemberEvent(
         string Event, string Name, string Address, string? Meta, string? MetaBase64, IReadOnlyDictionary<string, string>? Tags, string? By, string? Reason,
-        IReadOnlyList<string>? Accusers, string Time);
+        IReadOnlyList<string>? Accusers, bool? Restart, string Time);
 
     /// <summary>Another node claims a member's name.</summary>
     internal sealed record Conflict(string Event, string Name, string Address, string Claimant, string Time);

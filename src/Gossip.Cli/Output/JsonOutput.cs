@@ -51,7 +51,7 @@ internal sealed class JsonOutput(TextWriter writer) : IAgentOutput
     /// <inheritdoc />
     public void Received(UserMessage message, string? from, DateTimeOffset time)
     {
-        (string? text, string? base64) = JsonLine.TextOrBase64(message.Payload.Span);
+        (string? text, string? base64) = JsonLine.TextOrBase64(SerfFormats.WithoutKey(message.Payload.Span));
         string delivery = message.Delivery == Delivery.Reliable ? "reliable" : "best-effort";
         Write(new JsonLine.Message("message", from, $"{message.Source}", text, base64, delivery, JsonLine.Time(time)), Lines.Message);
     }
@@ -104,7 +104,7 @@ internal sealed class JsonOutput(TextWriter writer) : IAgentOutput
 
     private static JsonLine.ListedMember Listed(Member member, RoundTripEstimate? roundTrip)
     {
-        (string? text, string? base64) = JsonLine.TextOrBase64(member.Metadata.Span);
+        (string? text, string? base64) = JsonLine.TextOrBase64(SerfFormats.MetadataOf(member).Span);
         return new JsonLine.ListedMember(
             member.Name, $"{member.EndPoint}", member.State.InLowerCase(), text, base64, TagsOf(member), member.Incarnation,
             roundTrip is { Smoothed: var smoothed } ? Microseconds(smoothed) : null,
@@ -116,9 +116,12 @@ internal sealed class JsonOutput(TextWriter writer) : IAgentOutput
     private void WriteMember(string name, NodeEvent nodeEvent, string? by = null, string? reason = null, IReadOnlyList<string>? accusers = null)
     {
         Member member = nodeEvent.Member;
-        (string? text, string? base64) = JsonLine.TextOrBase64(member.Metadata.Span);
+        (string? text, string? base64) = JsonLine.TextOrBase64(SerfFormats.MetadataOf(member).Span);
+        bool? isRestart = nodeEvent is MemberUpdated { IsRestart: true } ? true : null;
+        string time = JsonLine.Time(nodeEvent.Time);
         Write(
-            new JsonLine.MemberEvent(name, member.Name, $"{member.EndPoint}", text, base64, TagsOf(member), by, reason, accusers, JsonLine.Time(nodeEvent.Time)),
+            new JsonLine.MemberEvent(
+                name, member.Name, $"{member.EndPoint}", text, base64, TagsOf(member), by, reason, accusers, isRestart, time),
             Lines.MemberEvent);
     }
 

@@ -55,6 +55,7 @@ internal sealed class TextOutput : IAgentOutput
         string what = nodeEvent switch
         {
             MemberJoined => "[green]joined[/]  ",
+            MemberUpdated { IsRestart: true } => "[blue]restart[/] ",
             MemberUpdated => "[blue]updated[/] ",
             MemberLeft => "[yellow]left[/]    ",
             MemberFailed => "[red]failed[/]  ",
@@ -71,7 +72,8 @@ internal sealed class TextOutput : IAgentOutput
     {
         string sender = from is null ? "" : $"[bold]{Safe(from)}[/] ";
         string delivery = message.Delivery == Delivery.Reliable ? " [grey](reliable)[/]" : "";
-        WriteLine(time, $"[aqua]message[/]  {sender}{message.Source.ToString().EscapeMarkup()}{delivery} {Content(message.Payload.Span)}");
+        string content = Content(SerfFormats.WithoutKey(message.Payload.Span));
+        WriteLine(time, $"[aqua]message[/]  {sender}{message.Source.ToString().EscapeMarkup()}{delivery} {content}");
     }
 
     /// <inheritdoc />
@@ -153,7 +155,7 @@ internal sealed class TextOutput : IAgentOutput
         : "";
 
     private static string MetadataText(Member member) =>
-        string.Concat(member.Tags.Select(tag => $"{Safe($"{tag.Key}={tag.Value}")} ")) + Content(member.Metadata.Span);
+        string.Concat(member.Tags.Select(tag => $"{Safe($"{tag.Key}={tag.Value}")} ")) + Content(SerfFormats.MetadataOf(member).Span);
 
     private static string Content(ReadOnlySpan<byte> bytes)
     {
