@@ -13,6 +13,9 @@ internal abstract class ClusterTest
 
     private readonly ConcurrentStack<IParticipant> _participants = new();
 
+    /// <summary>An error in the log of a Go program fails the test, unless the test expects it here.</summary>
+    private protected PeerLogs PeerLogs { get; } = new();
+
     /// <summary>A node's name that no other test uses, so that its metrics are told apart from those of others.</summary>
     private protected static string UniqueName => $"node-{TestContext.CurrentContext.Test.ID}";
 
@@ -26,7 +29,8 @@ internal abstract class ClusterTest
     [TearDown]
     public async Task EndParticipantsAsync()
     {
-        bool hasFailed = TestContext.CurrentContext.Result.Outcome.Status == TestStatus.Failed;
+        string[] errors = PeerLogs.FindUnexpected(_participants);
+        bool hasFailed = TestContext.CurrentContext.Result.Outcome.Status == TestStatus.Failed || errors.Length > 0;
         var faults = new List<Exception>();
         while (_participants.TryPop(out IParticipant? participant))
         {
@@ -46,7 +50,11 @@ internal abstract class ClusterTest
         }
 
         Assert.That(faults, Is.Empty);
+        Assert.That(errors, Is.Empty, "errors in the logs of peers");
     }
+
+    /// <summary>Adds a participant, which is stopped after the test.</summary>
+    private protected void Add(IParticipant participant) => _participants.Push(participant);
 
     /// <summary>Starts a Serf agent.</summary>
     /// <param name="name">Its name.</param>

@@ -68,6 +68,7 @@ internal sealed class LookTests : ClusterTest
     [RequiresPeer("serf")]
     public async Task Missing_wrong_and_unneeded_keys_have_different_errors()
     {
+        PeerLogs.ExpectUnreadableMessages();
         SerfAgent encrypted = await SerfAgentAsync("encrypted", isEncrypted: true), plain = await SerfAgentAsync("plain", isEncrypted: false);
         string other = Convert.ToBase64String(Keyring.GenerateKey());
 

@@ -61,6 +61,7 @@ internal sealed class EncryptionTests : MemberlistTest
     [TestCaseSource(nameof(Strangers))]
     public async Task A_node_with_another_key_cannot_join(string? nodeKey, string? peerKey)
     {
+        PeerLogs.ExpectUnreadableMessages();
         GossipNode node = await StartNodeAsync(UniqueName, options => options with { Keyring = nodeKey is null ? null : Keyring.FromBase64(nodeKey) });
         MemberlistPeer peer = await StartPeerAsync("peer", peerKey is null ? [] : ["--key", peerKey]);
 

@@ -48,6 +48,7 @@ internal sealed class KeyRotationTests : MemberlistTest
 
     private async Task OnlyTheNewKeyIsTakenAsync(GossipNode node, MemberlistPeer peer)
     {
+        PeerLogs.Expect("No installed keys could decrypt");
         GossipNode newcomer = await StartNodeAsync("newcomer", options => options with { Keyring = new Keyring(_newKey) });
         GossipNode outsider = await StartNodeAsync("outsider", options => options with { Keyring = new Keyring(_oldKey) });
 

@@ -9,6 +9,7 @@ internal sealed class LabelTests : MemberlistTest
     [Test]
     public async Task A_node_with_a_label_and_a_peer_without_one_stay_apart([Values] bool encrypted)
     {
+        PeerLogs.ExpectUnreadableMessages();
         byte[] key = Keyring.GenerateKey();
         GossipNode node = await StartNodeAsync(UniqueName, options => options with { Label = "blue", Keyring = encrypted ? new Keyring(key) : null });
         MemberlistPeer peer = await StartPeerAsync("peer", encrypted ? ["--key", Convert.ToBase64String(key)] : []);

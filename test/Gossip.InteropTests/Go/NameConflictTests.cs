@@ -5,6 +5,9 @@ namespace Gossip.InteropTests.Go;
 /// <summary>Two nodes that claim one name.</summary>
 internal sealed class NameConflictTests : MemberlistTest
 {
+    [SetUp]
+    public void ExpectConflicts() => PeerLogs.Expect("Conflicting address");
+
     [Test]
     public async Task A_peer_with_the_name_of_the_node_itself_is_a_conflict_on_both_sides()
     {

@@ -38,6 +38,7 @@ internal sealed class PolicyTests : MemberlistTest
     [Test]
     public async Task A_memberlist_peer_that_refuses_a_merge_does_not_tell_the_joiner()
     {
+        PeerLogs.Expect(Reason);
         GossipNode node = await StartNodeAsync(UniqueName);
         MemberlistPeer peer = await StartPeerAsync("peer", "--refuse-merge", Reason), other = await StartPeerAsync("other");
 
@@ -47,6 +48,23 @@ internal sealed class PolicyTests : MemberlistTest
         Assert.That(joined.Contacted, Is.EqualTo(1));
         await peer.Process.Errors.WaitForAsync(
             line => line.Contains($"Failed push/pull merge: {Reason}", StringComparison.Ordinal), Soon, "the peer logs that it refused");
+    }
+
+    [Test]
+    public async Task A_node_warns_only_of_the_seed_that_does_not_list_it()
+    {
+        GossipNode node = await StartNodeAsync(UniqueName, options => options with { StreamTimeout = TimeSpan.FromSeconds(10) });
+        MemberlistPeer open = await StartPeerAsync("open");
+        MemberlistPeer strict = await StartPeerAsync("strict", "--refuse-member", node.Name);
+
+        await node.JoinAsync(open);
+        await SeeEachOtherAsync(node, open);
+        JoinResult joined = await node.JoinAsync(strict);
+
+        string warning = $"The seed {strict.Address} has answered, but does not list this node";
+        await Eventually.Async(() => node.Transcript.Contains(warning, StringComparison.Ordinal), Soon, "the node warns");
+        Assert.That(node.Transcript, Does.Not.Contain($"The seed {open.Address}"));
+        Assert.That((joined.Contacted, node.Cluster.IsRefused), Is.EqualTo((1, false)));
     }
 
     [Test]

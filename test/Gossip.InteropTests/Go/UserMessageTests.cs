@@ -53,6 +53,7 @@ internal sealed class UserMessageTests : MemberlistTest
     [TestCase(false, true)]
     public async Task A_peer_with_another_key_refuses_a_message_and_the_sender_knows(bool nodeHasKey, bool peerHasKey)
     {
+        PeerLogs.ExpectUnreadableMessages();
         GossipNode node = await StartNodeAsync(UniqueName, options => options with { Keyring = nodeHasKey ? new Keyring(Keyring.GenerateKey()) : null });
         MemberlistPeer peer = await StartPeerAsync("peer", peerHasKey ? ["--key", Convert.ToBase64String(Keyring.GenerateKey())] : []);
         NodeAddress address = new(peer.Name, System.Net.IPEndPoint.Parse(peer.Address));

@@ -30,6 +30,7 @@ internal sealed class VersionTests : MemberlistTest
     [Test]
     public async Task A_peer_whose_application_speaks_another_version_is_refused_by_both_sides()
     {
+        PeerLogs.Expect("is incompatible");
         GossipNode node = await StartNodeAsync(UniqueName);
         MemberlistPeer peer = await StartPeerAsync("peer", "--delegate-versions", "0,1,1");
 

@@ -5,11 +5,12 @@ internal sealed class GossipAgent : JsonProcess
 {
     private const string VersionsOption = "--delegate-versions";
 
-    private GossipAgent(string name, IReadOnlyCollection<string> options)
+    private GossipAgent(string name, IReadOnlyCollection<string> options, string[] enter, string bind)
         : base(name, ChildProcess.Start(
             [
+                .. enter,
                 .. GossipProgram.AgentCommandLine,
-                "agent", "--json", "--name", name, "--bind", "127.0.0.1:0", "--log-level", "information",
+                "agent", "--json", "--name", name, "--bind", bind, "--log-level", "information",
                 .. options.Contains(VersionsOption) ? [] : new[] { VersionsOption, "2,5,4" },
                 .. options,
             ]))
@@ -20,10 +21,14 @@ internal sealed class GossipAgent : JsonProcess
     /// <param name="name">Its name.</param>
     /// <param name="options">Further options.</param>
     /// <param name="participants">Receives the process, even if it does not start.</param>
+    /// <param name="enter">What its command line begins with, if it runs on another machine.</param>
+    /// <param name="bind">Where it listens.</param>
     /// <returns>The agent once it listens.</returns>
-    public static async Task<GossipAgent> StartAsync(string name, IReadOnlyCollection<string> options, Action<IParticipant> participants)
+    public static async Task<GossipAgent> StartAsync(
+        string name, IReadOnlyCollection<string> options, Action<IParticipant> participants, string[]? enter = null,
+        string bind = "127.0.0.1:0")
     {
-        var agent = new GossipAgent(name, options);
+        var agent = new GossipAgent(name, options, enter ?? [], bind);
         participants(agent);
         await agent.UntilStartedAsync();
         return agent;

@@ -40,6 +40,7 @@ internal sealed class EncryptionTests : ClusterTest
     [Test]
     public async Task A_node_without_the_key_of_a_Serf_agent_cannot_join([Values] bool hasAnotherKey)
     {
+        PeerLogs.ExpectUnreadableMessages();
         SerfAgent serf = await StartEncryptedSerfAsync("serf", _key);
         GossipNode node = await StartNodeAsync("node", options => options with { Keyring = hasAnotherKey ? new Keyring(Keyring.GenerateKey()) : null });
 

@@ -31,6 +31,7 @@ type options struct {
 	noStreamPings    bool
 	observePings     bool
 	refuseMerge      string
+	refuseMember     string
 	patient          bool
 }
 
@@ -54,6 +55,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.BoolVar(&o.noStreamPings, "no-stream-pings", false, "try no stream when a ping by packet fails")
 	flags.BoolVar(&o.observePings, "observe-pings", false, "tell of each answered probe, and put a payload into answers")
 	flags.StringVar(&o.refuseMerge, "refuse-merge", "", "refuse every other cluster in a join, for this `REASON`")
+	flags.StringVar(&o.refuseMember, "refuse-member", "", "never list the node with this `NAME`")
 	flags.BoolVar(&o.patient, "patient", false, "gossip quickly, and time out only after many seconds")
 	if err := flags.Parse(arguments); err != nil {
 		return nil, err
@@ -88,6 +90,9 @@ func (o *options) config(app *application) (*memberlist.Config, error) {
 		c.ProbeInterval, c.ProbeTimeout, c.TCPTimeout = 20*time.Second, 10*time.Second, time.Minute
 		c.GossipInterval = 20 * time.Millisecond
 	}
+	if o.refuseMember != "" {
+		c.Alive = refusal(o.refuseMember)
+	}
 	if o.observePings {
 		c.Ping = app
 	}
@@ -103,6 +108,16 @@ func (o *options) config(app *application) (*memberlist.Config, error) {
 		}
 	}
 	return c, nil
+}
+
+// refusal is the name of a node that may not be a member.
+type refusal string
+
+func (r refusal) NotifyAlive(node *memberlist.Node) error {
+	if node.Name == string(r) {
+		return fmt.Errorf("%s is not a server", node.Name)
+	}
+	return nil
 }
 
 // texts is an option that may be given several times.
