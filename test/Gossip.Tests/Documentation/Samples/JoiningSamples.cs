@@ -18,18 +18,6 @@ internal static class JoiningSamples
         return cluster.AliveCount;
     }
 
-    public static GossipOptions Kubernetes(string service)
-    {
-        #region headless service
-        GossipOptions options = GossipOptions.Lan() with
-        {
-            Seeds = [$"{service}.default.svc.cluster.local"],
-            Label = "orders",
-        };
-        #endregion
-        return options;
-    }
-
     public static GossipOptions Providers(string seedFile)
     {
         #region seed providers
@@ -42,25 +30,4 @@ internal static class JoiningSamples
         #endregion
         return options;
     }
-
-    public static async Task WatchAsync(Cluster cluster, Action<string> write, CancellationToken cancellationToken)
-    {
-        #region join state
-        await foreach (NodeEvent change in cluster.WatchAsync(cancellationToken))
-        {
-            if (change is JoinStateChanged { State: JoinState.Joining })
-            {
-                write($"looking for others; the last try: {string.Join("; ", cluster.JoinFailures)}");
-            }
-        }
-        #endregion
-    }
-
-    #region own seed provider
-    internal sealed class SeedsFromRegistry(HttpClient http, Uri address) : ISeedProvider
-    {
-        public async ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
-            (await http.GetStringAsync(address, cancellationToken)).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-    }
-    #endregion
 }

@@ -1,10 +1,9 @@
-using System.Net;
 using Gossip.Simulation.Network;
 using Gossip.Transports;
 
 namespace Gossip.Tests.Documentation.Samples;
 
-/// <summary>Where nodes listen, how they are found, and networks without sockets.</summary>
+/// <summary>A network without sockets.</summary>
 internal static class NetworkSamples
 {
     public static async Task<bool> InMemoryAsync(GossipOptions options, CancellationToken cancellationToken)
@@ -24,29 +23,5 @@ internal static class NetworkSamples
         }
         #endregion
         return a.AliveCount == 2 && b.AliveCount == 2;
-    }
-
-    public static GossipOptions Addresses()
-    {
-        #region addresses
-        GossipOptions options = GossipOptions.Wan() with
-        {
-            BindEndPoints = [new(IPAddress.Any, 7946), new(IPAddress.IPv6Any, 7946)],
-            AdvertiseEndPoint = new DnsEndPoint("web-1.example.com", 7946),
-            AddressFamilyPreference = AddressFamilyPreference.PreferIPv6,
-            NameServers = [IPEndPoint.Parse("10.0.0.2:53")],
-            RequireNodeNames = true,
-        };
-        #endregion
-        return options;
-    }
-
-    public static GossipOptions Limited()
-    {
-        #region limits
-        GossipOptions options = GossipOptions.Lan();
-        options.Limits.MaximumMembers = 1_000;
-        #endregion
-        return options;
     }
 }

@@ -105,7 +105,7 @@ public sealed class SampleRunTests : IAsyncDisposable
             () =>
             {
                 Array.ForEach(
-                    [encrypted, NetworkSamples.Addresses(), .. SecuritySamples.TurnOn(GossipOptions.Lan(), encrypted.Keyring!)],
+                    [encrypted, .. SecuritySamples.TurnOn(GossipOptions.Lan(), encrypted.Keyring!)],
                     GossipOptionsValidation.Validate);
             },
             Throws.Nothing);
@@ -157,27 +157,8 @@ public sealed class SampleRunTests : IAsyncDisposable
     }
 
     [Test]
-    public async Task The_progress_of_a_background_join_can_be_watched(CancellationToken cancellationToken)
-    {
-        Cluster alone = await StartAsync("alone", 1, options => options with { Seeds = ["10.0.0.99"] });
-        var lines = new List<string>();
-
-        Task watch = JoiningSamples.WatchAsync(alone, lines.Add, cancellationToken);
-        await Eventually.Async(() => lines.Count > 0);
-        await alone.ShutdownAsync();
-        await watch;
-
-        Assert.That(lines, Has.All.StartsWith("looking for others"));
-    }
-
-    [Test]
-    public void The_documented_options_for_seeds_are_valid() => Assert.That(
-        () =>
-        {
-            GossipOptionsValidation.Validate(JoiningSamples.Kubernetes("orders-gossip"));
-            GossipOptionsValidation.Validate(JoiningSamples.Providers("seeds"));
-        },
-        Throws.Nothing);
+    public void The_documented_options_for_seeds_are_valid() =>
+        Assert.That(() => GossipOptionsValidation.Validate(JoiningSamples.Providers("seeds")), Throws.Nothing);
 
     [Test]
     public void A_scenario_runs_as_it_is_shown() => ReadmeSamples.CrashOneOfTwenty();
