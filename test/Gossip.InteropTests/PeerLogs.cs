@@ -8,7 +8,8 @@ internal sealed class PeerLogs
     private static readonly string[] s_errorMarks = ["[ERR]", "[ERROR]", "level=error", "panic:", "Conflicting address", "name conflict"];
 
     /// <summary>A peer logs these when a member ends or stalls during a connection, which any test may cause.</summary>
-    private readonly List<string> _expected = ["connection refused", "i/o timeout"];
+    private readonly List<string> _expected =
+        ["connection refused", "connection reset", "broken pipe", "closed network connection", "i/o timeout", ": EOF"];
 
     /// <summary>Allows errors that contain one of these texts.</summary>
     public void Expect(params string[] texts) => _expected.AddRange(texts);

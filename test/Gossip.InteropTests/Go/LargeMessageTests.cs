@@ -33,6 +33,7 @@ internal sealed class LargeMessageTests : MemberlistTest
     [Test]
     public async Task A_message_too_long_for_a_peer_after_encryption_is_not_delivered()
     {
+        PeerLogs.Expect("larger than limit");
         (GossipNode node, MemberlistPeer peer) = await StartEncryptedAsync();
 
         Assert.ThrowsAsync<DeliveryFailedException>(() => node.SendAsync(peer, RandomBytes.Create(20 * Megabyte), Delivery.Reliable));

@@ -11,6 +11,10 @@ internal sealed class NameTakeoverTests : MemberlistTest
     /// <summary>A peer refuses the name until it has given up its holder and forgotten it.</summary>
     private static readonly TimeSpan WhenForgotten = TimeSpan.FromSeconds(90);
 
+    /// <summary>memberlist takes every second address of a live member for a conflict.</summary>
+    [SetUp]
+    public void ExpectConflicts() => PeerLogs.Expect("Conflicting address");
+
     [Test]
     public async Task A_peer_that_restarts_at_a_new_address_is_recognized_within_seconds()
     {
