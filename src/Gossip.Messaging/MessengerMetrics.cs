@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Topics;
@@ -9,6 +10,8 @@ namespace Gossip.Messaging;
 internal static class MessengerMetrics
 {
     public const string MeterName = "Gossip.Messaging";
+
+    public static readonly EnumTags<MapRefusal> Refusals = new("gossip.reason");
 
     public static Meter Create(GossipOptions node) =>
         new(new MeterOptions(MeterName) { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
@@ -22,13 +25,29 @@ internal static class MessengerMetrics
         meter.CreateObservableCounter("gossip.messaging.gaps", () => topics.GapCount, "{gap}", "Times that an unknown number of messages may have been lost.");
     }
 
+    /// <summary>A meter returns the same counter for each call.</summary>
+    public static GuardedCounter RefusedEntriesOf(Meter meter) =>
+        new(meter.CreateCounter<long>("gossip.map.refused", "{entry}", "Entries of replicated maps that were received and dropped."));
+
     public static void AddTo(Meter meter, MapExchange maps)
     {
+        GuardedCounter refused = RefusedEntriesOf(meter);
         meter.CreateObservableUpDownCounter("gossip.map.entries", () => Measure(map => map.Entries), "{entry}", "Entries of a replicated map.");
         meter.CreateObservableUpDownCounter("gossip.map.memory", () => Measure(map => map.Bytes), "By", "Memory that a replicated map takes.");
         meter.CreateObservableGauge("gossip.map.behind", () => Measure(map => map.IsBehind ? 1 : 0), "{map}", "1 while this copy of a map may lack confirmed writes.");
-        meter.CreateObservableCounter("gossip.map.evicted", () => Measure(map => map.Evicted), "{entry}", "Entries that a map has lost to its memory limit.");
+        meter.CreateObservableCounter("gossip.map.evicted", MeasureLosses, "{entry}", "Entries that a map has lost to its memory limit.");
         meter.CreateObservableCounter("gossip.map.expired", () => Measure(map => map.Expired), "{entry}", "Entries of a map that have expired.");
+
+        // An alert on growth misses the event that creates a series. A listener may start late, so each collection creates them.
+        IEnumerable<Measurement<long>> MeasureLosses()
+        {
+            foreach (MapRefusal reason in Enum.GetValues<MapRefusal>())
+            {
+                refused.Add(0, Refusals[(int)reason]);
+            }
+
+            return Measure(map => map.Evicted);
+        }
 
         IEnumerable<Measurement<long>> Measure(Func<MapStatistics, long> value) =>
             maps.Replicas.Select(map => new Measurement<long>(value(map.Statistics), new KeyValuePair<string, object?>("gossip.map", map.Name)));

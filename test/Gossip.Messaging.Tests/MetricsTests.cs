@@ -41,6 +41,7 @@ public sealed class MetricsTests
         Assert.That(measured[("gossip.map.expired", "node-0")], Is.EqualTo(1));
         Assert.That(measured[("gossip.map.memory", "node-0")], Is.EqualTo(messengers[0].GetStatistics().MapDetails[0].Bytes).And.Positive);
         Assert.That(measured[("gossip.map.behind", "node-0")] + measured[("gossip.map.evicted", "node-0")], Is.Zero);
+        Assert.That(measured[("gossip.map.refused", "node-0")], Is.Zero, "an alert needs the series before the first event");
 
         void Add(Instrument instrument, long value) =>
             measured[(instrument.Name, instrument.Meter.Tags?.FirstOrDefault(tag => tag.Key == "gossip.node").Value)] = value;

@@ -54,6 +54,22 @@ internal sealed class PrometheusTests : TelemetryTest
     }
 
     [Test]
+    public async Task The_counters_for_alerts_have_series_before_their_first_event()
+    {
+        int port = FreePort.Next().Port;
+        Cluster node = await StartAsync();
+
+        // After the node, as in a host.
+        using MeterProvider metrics =
+            Sdk.CreateMeterProviderBuilder().AddMeter("Gossip").AddPrometheusHttpListener(options => options.Port = port).Build();
+        Scrape scrape = await ScrapeAsync(port);
+
+        Assert.That(scrape["gossip_false_alarms_total", Of(node), ("gossip_alarm", "suspicion")], Is.Zero);
+        Assert.That(scrape["gossip_messages_dropped_total", Of(node), ("gossip_reason", "overload"), ("gossip_kind", "alive")], Is.Zero);
+        Assert.That(Dropped(scrape, node), Is.Zero);
+    }
+
+    [Test]
     public async Task A_node_that_has_shut_down_is_no_longer_measured()
     {
         int port = FreePort.Next().Port;

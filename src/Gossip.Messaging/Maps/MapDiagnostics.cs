@@ -11,11 +11,8 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
 
     /// <summary>For a state that can last all day.</summary>
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
-    private static readonly EnumTags<MapRefusal> Refusals = new("gossip.reason");
 
-    private readonly GuardedCounter _refused =
-        new(meter.CreateCounter<long>("gossip.map.refused", "{entry}", "Entries of replicated maps that were received and dropped."));
-
+    private readonly GuardedCounter _refused = MessengerMetrics.RefusedEntriesOf(meter);
     private readonly MapLog _log = new(logger);
     private readonly LineThrottle[] _refusals = [.. Enum.GetValues<MapRefusal>().Select(_ => new LineThrottle(LogInterval, timeProvider))];
     private readonly LineThrottle _unreadable = new(LogInterval, timeProvider);
@@ -31,7 +28,7 @@ internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider t
     /// <summary>An entry from another member was dropped.</summary>
     public void EntryRefused(string map, string member, MapRefusal reason)
     {
-        _refused.Add(1, Refusals[(int)reason]);
+        _refused.Add(1, MessengerMetrics.Refusals[(int)reason]);
         if (_refusals[(int)reason].Allows(out long leftOut))
         {
             _log.EntryRefused(map, member, reason, new LeftOut(leftOut));

@@ -29,6 +29,20 @@ internal sealed class GossipMetrics : IDisposable
     private static readonly EnumTags<ExchangeRole> ExchangeRoles = new("gossip.role");
     private static readonly EnumTags<FalseAlarm> FalseAlarms = new("gossip.alarm");
 
+    /// <summary>The kinds that are dropped for each reason. For any other reason, a packet is dropped before it is read.</summary>
+    private static readonly Dictionary<DropReason, TrafficKind[]> DroppedKinds = new()
+    {
+        [DropReason.Empty] = [TrafficKind.Unread, TrafficKind.User],
+        [DropReason.Malformed] = [.. Enum.GetValues<TrafficKind>().Where(kind => kind != TrafficKind.Stream)],
+        [DropReason.Overload] =
+            [TrafficKind.Ping, TrafficKind.IndirectPing, TrafficKind.Suspect, TrafficKind.Alive, TrafficKind.Dead, TrafficKind.User],
+        [DropReason.WrongNode] = [TrafficKind.Ping, TrafficKind.Ack, TrafficKind.User],
+        [DropReason.Repeated] = [TrafficKind.User],
+        [DropReason.InboxFull] = [TrafficKind.User],
+        [DropReason.TooLongToRelay] = [TrafficKind.User],
+        [DropReason.ForbiddenNetwork] = [TrafficKind.Unread, TrafficKind.Stream],
+    };
+
     private readonly Meter _meter;
     private readonly GuardedCounter _packets;
     private readonly GuardedCounter _packetBytes;
@@ -91,7 +105,7 @@ internal sealed class GossipMetrics : IDisposable
 
     public string NodeName { get; }
 
-    public void Observe(NodeGauges gauges) => gauges.AddTo(_meter);
+    public void Observe(NodeGauges gauges) => gauges.AddTo(_meter, CountNothing);
 
     public void PacketReceived(TrafficKind kind, int bytes) => CountPacket(MetricTags.Received, kind, bytes);
 
@@ -161,6 +175,23 @@ internal sealed class GossipMetrics : IDisposable
     }
 
     public void Dispose() => _meter.Dispose();
+
+    /// <summary>
+    /// Gives the counters for alerts their series, because an alert on growth misses the event that creates one. A listener may start
+    /// after the node, so this is repeated with each collection.
+    /// </summary>
+    private void CountNothing()
+    {
+        _falseAlarms.Add(0, FalseAlarms[(int)FalseAlarm.Suspicion]);
+        _falseAlarms.Add(0, FalseAlarms[(int)FalseAlarm.Failure]);
+        foreach (DropReason reason in Enum.GetValues<DropReason>())
+        {
+            foreach (TrafficKind kind in DroppedKinds.GetValueOrDefault(reason, [TrafficKind.Unread]))
+            {
+                Dropped(reason, kind, count: 0);
+            }
+        }
+    }
 
     private void CountPacket(KeyValuePair<string, object?> direction, TrafficKind kind, int bytes)
     {

@@ -31,9 +31,19 @@ internal sealed class NodeGauges
     public required Func<int> PushPulls { get; init; }
     public Func<TransportStatistics>? Transport { get; init; }
 
-    public void AddTo(Meter meter)
+    /// <param name="meter">The meter.</param>
+    /// <param name="collected">Called whenever a listener collects the measurements.</param>
+    public void AddTo(Meter meter, Action collected)
     {
-        meter.CreateObservableUpDownCounter("gossip.members", MembersByState, "{member}", "Known members, this node included.");
+        meter.CreateObservableUpDownCounter(
+            "gossip.members",
+            () =>
+            {
+                collected();
+                return MembersByState();
+            },
+            "{member}",
+            "Known members, this node included.");
         meter.CreateObservableUpDownCounter("gossip.members.lost", LostMembers, "{member}", "Failed members that this node still tries to reconnect to.");
         meter.CreateObservableUpDownCounter("gossip.members.stream_only", StreamOnlyMembers, "{member}", "Live members that answered the last probe only over a stream.");
         meter.CreateObservableGauge("gossip.reachability", () => OneOf(Reachabilities, Reachability()), "1", "Whether packets reach other members: 1 for the current state, 0 for the others.");

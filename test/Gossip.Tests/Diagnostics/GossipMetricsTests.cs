@@ -180,7 +180,8 @@ public sealed class GossipMetricsTests : IDisposable
 
         _listener.RecordObservableInstruments();
 
-        Assert.That(_measured, Is.EquivalentTo(
+        string[] alerts = ["gossip.false_alarms 0 ", "gossip.messages.dropped 0 "];
+        Assert.That(_measured.Where(line => !alerts.Any(zero => line.StartsWith(zero, StringComparison.Ordinal))), Is.EquivalentTo(
         [
             "gossip.members 2 gossip.state=alive", "gossip.members 1 gossip.state=suspect", "gossip.members 1 gossip.state=failed",
             "gossip.members 0 gossip.state=left", "gossip.members.lost 1", "gossip.members.stream_only 2",
