@@ -14,7 +14,7 @@ using Microsoft.Extensions.Options;
 namespace Gossip.Caching.Distributed;
 
 /// <summary>The cache of a host: in memory alone, or with the store that the application had registered before it.</summary>
-internal sealed class CacheParts
+internal sealed class CacheParts : IDisposable
 {
     private const string Setting = $"{CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.Store)}";
 
@@ -27,6 +27,7 @@ internal sealed class CacheParts
     /// <summary>The file in the registry's folder, if the options name another place.</summary>
     private readonly CacheFile? _unusedFile;
     private readonly bool _isDevelopment;
+    private readonly WriteMetrics _writes;
     private volatile bool _hasMetStore;
 
     /// <exception cref="InvalidOperationException">The options name a store, and there is none.</exception>
@@ -66,6 +67,9 @@ internal sealed class CacheParts
                     $"{Setting} is {settings.Store}, but the application has no store. Add one, such as AddStackExchangeRedisCache, before any call of "
                     + "AddGossipDistributedCache, or remove the setting.");
         }
+
+        _writes = new WriteMetrics(Context);
+        Cache = new ObservedCache(Store?.Cache ?? Memory, FindWait, _writes);
     }
 
     public CacheContext Context { get; }
@@ -80,7 +84,7 @@ internal sealed class CacheParts
 
     public StoreParts? Store { get; }
 
-    public IBufferDistributedCache Cache => Store?.Cache ?? Memory;
+    public IBufferDistributedCache Cache { get; }
 
     /// <summary>Keeps the application's own cache, which is about to be replaced, under a key. It is created only if it becomes the store.</summary>
     public static void KeepStore(IServiceCollection services)
@@ -110,6 +114,24 @@ internal sealed class CacheParts
         Context.Messenger.RequireBeforeReady(
             "the distributed cache",
             async stopping => _hasMetStore = await Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping).ConfigureAwait(false));
+    }
+
+    public void Dispose() => _writes.Dispose();
+
+    /// <summary>Returns what a call would wait for now. The parts in front of a store have their own spans.</summary>
+    private CacheWait? FindWait(bool isWrite)
+    {
+        if (Store is { HasEntries: true })
+        {
+            return null;
+        }
+
+        if (Memory.Map.IsBehind)
+        {
+            return new CacheWait(CacheWait.Quorum, Memory.Map.Statistics.BehindReason);
+        }
+
+        return isWrite ? new CacheWait(CacheWait.Confirmation) : null;
     }
 
     private void ReportLost()

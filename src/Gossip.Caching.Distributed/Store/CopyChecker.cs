@@ -43,7 +43,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var meter = new Meter(new MeterOptions("Gossip.Caching.Distributed") { Tags = context.MetricTags });
+        using var meter = new Meter(new MeterOptions(CacheSpans.SourceName) { Tags = context.MetricTags });
         meter.CreateObservableCounter("gossip.cache.renewals.dropped", () => Interlocked.Read(ref _dropped), "{renewal}", "Renewals that a working store kept refusing.");
         using var timer = new PeriodicTimer(Interval, context.Time);
         for (long logged = 0; await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false); logged = _dropped)

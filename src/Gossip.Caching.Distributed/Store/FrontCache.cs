@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -10,33 +11,58 @@ namespace Gossip.Caching.Distributed.Store;
 /// </remarks>
 internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeBoard board, CopyChecker checker) : IDistributedCache
 {
-    public byte[]? Get(string key) => Use(key) is { } value ? value.ToArray() : store.Get(key);
+    private static readonly CacheWait ForStore = new(CacheWait.Store);
+    private static readonly CacheWait ForCopies = new(CacheWait.Confirmation);
+
+    public byte[]? Get(string key) => Use(key) is { } value ? value.ToArray() : GetFromStore(key);
 
     public Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
-        Use(key) is { } value ? Task.FromResult<byte[]?>(value.ToArray()) : store.GetAsync(key, token);
+        Use(key) is { } value ? Task.FromResult<byte[]?>(value.ToArray()) : GetFromStoreAsync(key, token);
 
     public void Refresh(string key)
     {
         if (Use(key) is null)
         {
+            using Activity? span = CacheSpans.Start(CacheSpans.Refresh, ForStore);
             store.Refresh(key);
         }
     }
 
-    public Task RefreshAsync(string key, CancellationToken token = default) => Use(key) is null ? store.RefreshAsync(key, token) : Task.CompletedTask;
+    public Task RefreshAsync(string key, CancellationToken token = default) =>
+        Use(key) is null ? CacheSpans.RunAsync(CacheSpans.Refresh, ForStore, () => store.RefreshAsync(key, token)) : Task.CompletedTask;
 
     public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => Blocking.Run(() => SetAsync(key, value, options));
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
         var write = Guid.NewGuid();
-        return WriteAsync(key, write, () => copies.TryReplaceAsync(key, write, value, options), () => store.SetAsync(key, value, options, token), token);
+        return CacheSpans.RunAsync(CacheSpans.Set, ForCopies, () => WriteAsync(
+            key,
+            write,
+            () => copies.TryReplaceAsync(key, write, value, options),
+            () => CacheSpans.RunAsync(CacheSpans.Set, ForStore, () => store.SetAsync(key, value, options, token)),
+            token));
     }
 
     public void Remove(string key) => Blocking.Run(() => RemoveAsync(key));
 
     public Task RemoveAsync(string key, CancellationToken token = default) =>
-        WriteAsync(key, Guid.NewGuid(), () => copies.TryRemoveAsync(key), () => store.RemoveAsync(key, token), token);
+        CacheSpans.RunAsync(CacheSpans.Remove, ForCopies, () => WriteAsync(
+            key,
+            Guid.NewGuid(),
+            () => copies.TryRemoveAsync(key),
+            () => CacheSpans.RunAsync(CacheSpans.Remove, ForStore, () => store.RemoveAsync(key, token)),
+            token));
+
+    private byte[]? GetFromStore(string key)
+    {
+        using Activity? span = CacheSpans.Start(CacheSpans.Get, ForStore);
+        return store.Get(key);
+    }
+
+    private Task<byte[]?> GetFromStoreAsync(string key, CancellationToken token) => CacheSpans.AreOn
+        ? CacheSpans.FollowAsync(CacheSpans.Get, ForStore, () => new ValueTask<byte[]?>(store.GetAsync(key, token))).AsTask()
+        : store.GetAsync(key, token);
 
     /// <returns>The value, if its copy answers.</returns>
     private ReadOnlyMemory<byte>? Use(string key)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Gossip.Messaging;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -73,6 +74,7 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     /// <summary>A write goes to the new place only when no instance reads from the old one any more.</summary>
     private async ValueTask<Stage> SettleSlowlyAsync(CancellationToken cancellationToken)
     {
+        using Activity? span = CacheSpans.Start(CacheSpans.Write, new CacheWait(CacheWait.Move));
         Stage stage = Stage;
         if (IsCopying(stage))
         {
