@@ -72,10 +72,7 @@ public static class GossipDataProtectionExtensions
             }
         });
 
-        AddArchive(services, nameof(RegistryArchive), provider =>
-            isInUse(provider) && RegistryStorage.Create(provider, $"data protection keys\n{ApplicationName.ScopeOf(provider)}") is { } storage
-                ? new RegistryArchive(storage, provider.GetRequiredService<KeyLog>())
-                : null);
+        AddArchive(services, nameof(RegistryArchive), provider => isInUse(provider) ? OpenRegistry(provider) : null);
 
         // A provider of the application's own stays as it is.
         ServiceDescriptor? ring = services.LastOrDefault(service => service.ServiceType == typeof(IKeyRingProvider) && !service.IsKeyedService);
@@ -89,6 +86,16 @@ public static class GossipDataProtectionExtensions
                 IKeyRingProvider Create(IKeyManager manager) => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, manager);
             });
         }
+    }
+
+    private static RegistryArchive? OpenRegistry(IServiceProvider provider)
+    {
+        string purpose = $"data protection keys\n{ApplicationName.ScopeOf(provider)}";
+        return RegistryStorage.Create(provider, purpose) is { } storage
+            ? new RegistryArchive(storage, StorageFor, provider.GetRequiredService<KeyLog>())
+            : null;
+
+        RegistryStorage StorageFor(byte[] key) => RegistryStorage.Create(new ServicesWithKey(provider, key), purpose)!;
     }
 
     /// <summary>Adds a <see cref="KeyArchiver"/> with a name as its key. It stays idle if the function returns no archive.</summary>

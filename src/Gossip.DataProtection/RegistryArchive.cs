@@ -10,24 +10,36 @@ namespace Gossip.DataProtection;
 /// Keeps all keys in one document of the registry. An instance adds a document with everything that it has read, and only then removes those that it has
 /// read. So instances need no lock, and a document that does not open stays as it is.
 /// </summary>
-internal sealed class RegistryArchive(RegistryStorage storage, KeyLog log) : IKeyArchive
+/// <remarks>
+/// A rotation adds the cluster's next key a second before it uses it, and does not wait for the registry. So a key that is added gets its
+/// own copy of the document immediately. Whenever all instances are killed, one opens with the key that the operator then has.
+/// </remarks>
+/// <param name="storage">The registry, with the cluster's keys.</param>
+/// <param name="storageFor">Returns the registry with only one key.</param>
+/// <param name="log">The log.</param>
+internal sealed class RegistryArchive(RegistryStorage storage, Func<byte[], RegistryStorage> storageFor, KeyLog log) : IKeyArchive
 {
+    /// <summary>
+    /// The fingerprints of the cluster's keys that were there at the start, or have been the primary. Those may have leaked.
+    /// </summary>
+    private readonly HashSet<string> _notNext = [.. storage.Keyring.GetKeys().Select(Fingerprint)];
+
     /// <summary>The documents that were opened or written last. After a rotation they may no longer open.</summary>
     private HashSet<string>? _known;
-    private byte[] _primary = [];
+
+    /// <summary>The fingerprints of the cluster's keys at the last comparison, the primary first.</summary>
+    private string[] _compared = [];
 
     /// <inheritdoc />
     public string Description => storage.Description;
 
-    /// <summary>The key of the cluster has changed.</summary>
-    public bool IsDue => !Primary.SequenceEqual(_primary);
-
-    private byte[] Primary => SHA256.HashData(storage.Keyring.GetPrimaryKey());
+    /// <summary>The keys of the cluster have changed.</summary>
+    public bool IsDue => !storage.Keyring.GetKeys().Select(Fingerprint).SequenceEqual(_compared);
 
     /// <inheritdoc />
     public async Task CompareAsync(Func<KeySet, KeySet> merge, CancellationToken cancellationToken)
     {
-        byte[] primary = Primary;
+        string[] compared = [.. storage.Keyring.GetKeys().Select(Fingerprint)];
         IReadOnlyList<RegistryDocument> documents = await storage.ReadAsync(cancellationToken).ConfigureAwait(false);
         List<(RegistryDocument Document, KeySet Keys)> read = [];
         foreach (RegistryDocument document in documents)
@@ -41,13 +53,32 @@ internal sealed class RegistryArchive(RegistryStorage storage, KeyLog log) : IKe
         KeySet all = merge(new KeySet(
             [.. read.SelectMany(each => each.Keys.Elements).DistinctBy(element => element.Name)], [.. read.SelectMany(each => each.Keys.Deleted).Distinct()]));
         _known = [.. read.Select(each => each.Document.Id)];
-        if (all.Count > 0 && !(read is [var only] && only.Document.HasPrimaryKey && all.Except(only.Keys).Count == 0))
+        byte[][] next = FindNextKeys();
+        bool hasEachCopy = read.Count == 1 + next.Length && read.Count(each => each.Document.HasPrimaryKey) == 1;
+        bool isCurrent = hasEachCopy && read.TrueForAll(each => all.Except(each.Keys).Count == 0);
+        if (all.Count > 0 && !isCurrent)
         {
-            _known.Add(await storage.AddAsync(Encoding.UTF8.GetBytes(new KeyMessage(Application: null, all).ToText()), cancellationToken).ConfigureAwait(false));
+            byte[] content = Encoding.UTF8.GetBytes(new KeyMessage(Application: null, all).ToText());
+            foreach (RegistryStorage target in next.Select(storageFor).Append(storage))
+            {
+                _known.Add(await target.AddAsync(content, cancellationToken).ConfigureAwait(false));
+            }
+
             await RemoveAsync(read.Select(each => each.Document), cancellationToken).ConfigureAwait(false);
         }
 
-        _primary = primary;
+        _compared = compared;
+    }
+
+    private static string Fingerprint(byte[] key) => Convert.ToHexString(SHA256.HashData(key));
+
+    /// <summary>Called after the documents were read, so that no copy is removed that another instance has made for such a key.</summary>
+    private byte[][] FindNextKeys()
+    {
+        IReadOnlyList<byte[]> keys = storage.Keyring.GetKeys();
+        _notNext.IntersectWith(keys.Select(Fingerprint));
+        _notNext.Add(Fingerprint(keys[0]));
+        return [.. keys.Where(key => !_notNext.Contains(Fingerprint(key)))];
     }
 
     /// <summary>A document that cannot be removed fails the comparison only after the others are gone. Otherwise each try would leave one more.</summary>

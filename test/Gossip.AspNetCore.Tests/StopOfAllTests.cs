@@ -111,6 +111,37 @@ public sealed class StopOfAllTests
     }
 
     [Test]
+    public async Task Logins_open_with_the_clusters_next_key_before_it_is_used([Values] bool startsWithNext)
+    {
+        byte[] key = Keyring.GenerateKey();
+        string login = await VisitAndStopAsync();
+        WebApplication rotating = await StartAsync();
+
+        // The first step of a rotation. A kill after the last one may leave the registry as it is then.
+        rotating.Get<IOptionsMonitor<GossipOptions>>().CurrentValue.Keyring!.Add(key);
+        await rotating.StopAsync();
+
+        WebApplication next = await StartAsync($"GOSSIP_KEY={(startsWithNext ? Convert.ToBase64String(key) : Apps.Key)}");
+        Assert.That(Find(next, login).Name, Is.EqualTo("ann"));
+    }
+
+    [Test]
+    public async Task Logins_do_not_open_with_a_former_key_that_the_cluster_still_accepts([Values] bool changesWhileRunning)
+    {
+        byte[] key = Keyring.GenerateKey();
+        string login = await VisitAndStopAsync();
+        string[] both = [$"Next={Convert.ToBase64String(key)}", "Gossip:Keys:0=config:Next", "Gossip:Keys:1=config:GOSSIP_KEY"];
+
+        WebApplication rotating = await StartAsync(changesWhileRunning ? [] : both);
+        Keyring keyring = rotating.Get<IOptionsMonitor<GossipOptions>>().CurrentValue.Keyring!;
+        keyring.Add(key);
+        keyring.Use(key);
+        await rotating.StopAsync();
+
+        Assert.That(Find(await StartAsync(), login).Name, Is.Null);
+    }
+
+    [Test]
     public async Task Damaged_or_foreign_data_is_named_and_kept([Values] bool isDamaged)
     {
         string login = await VisitAndStopAsync();
