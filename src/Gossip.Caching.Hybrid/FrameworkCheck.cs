@@ -30,7 +30,11 @@ internal sealed class FrameworkCheck(IServiceProvider services, Func<IServicePro
         ("invalidates a tag locally when the token is cancelled", (cache, _) => InvalidatesLocallyAsync(cache, Tag, [Tag])),
         ($"invalidates all entries for the tag '{AllTags}'", (cache, _) => InvalidatesLocallyAsync(cache, AllTags, [])),
         ($"reads the times of tags from keys that begin with '{TagPrefix}'", ReadsTagsWithPrefixAsync),
+        ("begins its entries in the second level with the byte 3", MarksEntriesAsync),
     ];
+
+    /// <summary>Returns whether an entry of the second level is a cached value. The shortest has 19 bytes.</summary>
+    public static bool IsEntry(byte[]? entry) => entry is { Length: >= 19 } and [3, ..];
 
     /// <summary>Adds the check once, however many caches there are.</summary>
     public static void Add(IServiceCollection services, ServiceDescriptor cache) =>
@@ -95,6 +99,12 @@ internal sealed class FrameworkCheck(IServiceProvider services, Func<IServicePro
         await cache.SetAsync(Key, "old", Local, [Tag]).ConfigureAwait(false);
         await IsLoadedAgainAsync(cache).ConfigureAwait(false);
         return trial.WasRead(TagPrefix + Tag);
+    }
+
+    private static async Task<bool> MarksEntriesAsync(HybridCache cache, TrialServices trial)
+    {
+        await cache.SetAsync(Key, "old", new HybridCacheEntryOptions { Flags = HybridCacheEntryFlags.None }).ConfigureAwait(false);
+        return IsEntry(trial.LastWritten);
     }
 
     private static async Task<bool> IsLoadedAgainAsync(HybridCache cache) =>

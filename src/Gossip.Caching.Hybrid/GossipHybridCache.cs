@@ -15,33 +15,53 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     private readonly IMemoryCache _local;
     private readonly Messenger _messenger;
     private readonly bool _includeSet;
-    private readonly string _keysTopic;
-    private readonly string _tagsTopic;
+    private readonly CacheTopics _topics;
     private readonly Invalidations _invalidations = new(AllTags);
     private readonly LoadGuard _loads;
     private readonly SplitLoads _splitLoads;
+    private readonly FillWatch _fills;
+    private readonly WatchedLevel? _level;
+    private readonly LevelRepairs? _repairs;
     private readonly Announcer _announcer;
     private readonly NoticeListener _listener;
 
-    /// <param name="cache">The framework's cache.</param>
-    /// <param name="local">Where it keeps its local entries, under their keys.</param>
+    /// <param name="levels">The framework's cache.</param>
     /// <param name="messenger">The messenger.</param>
     /// <param name="serviceKey">The key of a keyed cache. Caches whose keys have the same text are connected.</param>
     /// <param name="includeSet">Whether setting a value is announced.</param>
     /// <param name="logger">The log.</param>
-    public GossipHybridCache(HybridCache cache, IMemoryCache local, Messenger messenger, object? serviceKey, bool includeSet, ILogger<GossipHybridCache> logger)
+    public GossipHybridCache(
+        CacheLevels levels, Messenger messenger, object? serviceKey, bool includeSet, ILogger<GossipHybridCache> logger)
     {
-        _cache = cache;
-        _local = local;
+        _cache = levels.Cache;
+        _local = levels.Local;
+        _level = levels.Second;
         _messenger = messenger;
         _includeSet = includeSet;
-        string suffix = serviceKey is null ? "" : FormattableString.Invariant($"/{serviceKey}");
-        _keysTopic = Notice.TopicFor($"Microsoft.Extensions.Caching.Hybrid/keys{suffix}");
-        _tagsTopic = Notice.TopicFor($"Microsoft.Extensions.Caching.Hybrid/tags{suffix}");
-        _loads = new LoadGuard(cache, local, _invalidations);
-        _splitLoads = new SplitLoads(cache, local, _invalidations);
-        _announcer = new Announcer(messenger, new Notice(_tagsTopic, NameFormat.Write(AllTags)), logger);
-        _listener = new NoticeListener(messenger, [_keysTopic, _tagsTopic], this, logger);
+        _topics = new CacheTopics(serviceKey);
+        _fills = new FillWatch(levels.Time, logger);
+        _loads = new LoadGuard(_cache, _local, _invalidations, _fills);
+        _splitLoads = new SplitLoads(_cache, _local, _invalidations);
+        _announcer = new Announcer(messenger, new Notice(_topics.Tags, NameFormat.Write(AllTags)), logger);
+        string[] followed = [_topics.Keys, _topics.Tags, _topics.Fills];
+        if (_level is not null)
+        {
+            _repairs = new LevelRepairs(_level.Shared, messenger, levels.Time, logger);
+            _level.IsStale = _repairs.IsStale;
+            _level.Found = _fills.Found;
+            followed = [_topics.LocalKeys, _topics.LocalTags, .. followed];
+        }
+
+        _listener = new NoticeListener(messenger, followed, this, logger);
+    }
+
+    private enum ChangeKind
+    {
+        Key,
+
+        /// <summary>A set of a key that follows a miss.</summary>
+        Fill,
+        Tag,
     }
 
     /// <inheritdoc />
@@ -62,7 +82,8 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             _splitLoads.Remember(new SplitLoads.Load(key, tags, began));
         }
 
-        return reading;
+        bool onlyReads = (options?.Flags & HybridCacheEntryFlags.DisableUnderlyingData) == HybridCacheEntryFlags.DisableUnderlyingData;
+        return onlyReads ? NoteMissAsync(key, reading) : reading;
     }
 
     /// <inheritdoc />
@@ -74,14 +95,21 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             return _splitLoads.StoreAsync(load, value, options, cancellationToken);
         }
 
+        if (!_includeSet || key is null)
+        {
+            return _cache.SetAsync(key!, value, options, tags, cancellationToken);
+        }
+
         // Invalid tags are refused before anything changes.
-        ValueTask setting = _cache.SetAsync(key, value, options, tags, cancellationToken);
-        return _includeSet && key is not null ? ChangeAsync(() => setting, _keysTopic, key) : setting;
+        var change = new WatchedLevel.Change();
+        ValueTask setting = Start(change, () => _cache.SetAsync(key, value, options, tags, cancellationToken));
+        return AnnounceAfterAsync(() => setting, change, key, _fills.Set(key, typeof(T)) ? ChangeKind.Fill : ChangeKind.Key);
     }
 
     /// <inheritdoc />
-    public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) =>
-        key is null ? _cache.RemoveAsync(key!, cancellationToken) : ChangeAsync(() => _cache.RemoveAsync(key, cancellationToken), _keysTopic, key);
+    public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) => key is null
+        ? _cache.RemoveAsync(key!, cancellationToken)
+        : RemoveAsync(() => _cache.RemoveAsync(key, cancellationToken), key, ChangeKind.Key);
 
     /// <inheritdoc />
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
@@ -93,14 +121,18 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
 
         // The framework dates a split load by its second half, and would take its value for newer than this.
         _invalidations.AddTag(tag);
-        return ChangeAsync(() => _cache.RemoveByTagAsync(tag, cancellationToken), _tagsTopic, tag);
+        return RemoveAsync(() => _cache.RemoveByTagAsync(tag, cancellationToken), tag, ChangeKind.Tag);
     }
 
     /// <inheritdoc />
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _announcer.Close();
-        return _listener.DisposeAsync();
+        await _listener.DisposeAsync().ConfigureAwait(false);
+        if (_repairs is not null)
+        {
+            await _repairs.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc />
@@ -113,9 +145,24 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         }
 
         string name = NameFormat.Read(notice.Message);
-        if (notice.Topic == _tagsTopic)
+        if (notice.Topic == _topics.Tags)
         {
             return InvalidateHereAsync(name);
+        }
+
+        if (notice.Topic == _topics.LocalKeys || notice.Topic == _topics.LocalTags)
+        {
+            return RepairAsync(name, isTag: notice.Topic == _topics.LocalTags);
+        }
+
+        if (notice.Topic == _topics.Fills)
+        {
+            if (_local.TryGetValue(name, out _))
+            {
+                _fills.Dropped(name);
+            }
+
+            return default;
         }
 
         // Not HybridCache.RemoveAsync, which would also delete a new value from a shared second level.
@@ -127,19 +174,65 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     /// <inheritdoc />
     ValueTask INoticeTarget.ClearAsync() => InvalidateHereAsync(AllTags);
 
+    /// <summary>The factory of such a read is never called, so only its result tells a miss.</summary>
+    private async ValueTask<T> NoteMissAsync<T>(string key, ValueTask<T> reading)
+    {
+        T value = await reading.ConfigureAwait(false);
+        _fills.Read(key, value);
+        return value;
+    }
+
+    private ValueTask Start(WatchedLevel.Change change, Func<ValueTask> call) => _level is null ? call() : _level.Watch(change, call);
+
+    /// <summary>A removal is announced even if its call throws before it returns a task.</summary>
+    private ValueTask RemoveAsync(Func<ValueTask> call, string name, ChangeKind kind)
+    {
+        var change = new WatchedLevel.Change();
+        return AnnounceAfterAsync(() => Start(change, call), change, name, kind);
+    }
+
     /// <summary>
     /// The framework changes the local level first, whatever happens to the second one. The notice follows the second level, or the others would
-    /// read the old value from there.
+    /// read the old value from there. If the change has not reached that, each instance with a second level repairs it.
     /// </summary>
-    private async ValueTask ChangeAsync(Func<ValueTask> change, string topic, string name)
+    private async ValueTask AnnounceAfterAsync(Func<ValueTask> call, WatchedLevel.Change change, string name, ChangeKind kind)
     {
         try
         {
-            await change().ConfigureAwait(false);
+            await call().ConfigureAwait(false);
         }
         finally
         {
-            await _announcer.AnnounceAsync(new Notice(topic, NameFormat.Write(name))).ConfigureAwait(false);
+            bool isTag = kind == ChangeKind.Tag;
+            byte[] content = NameFormat.Write(name);
+            if (!change.HasReachedLevel)
+            {
+                await RepairAsync(name, isTag).ConfigureAwait(false);
+                string topic = isTag ? _topics.LocalTags : _topics.LocalKeys;
+                await _announcer.AnnounceAsync(new Notice(topic, content) { IsDetail = true }).ConfigureAwait(false);
+            }
+
+            if (kind == ChangeKind.Fill)
+            {
+                await _announcer.AnnounceAsync(new Notice(_topics.Fills, content) { IsDetail = true }).ConfigureAwait(false);
+            }
+
+            await _announcer.AnnounceAsync(new Notice(isTag ? _topics.Tags : _topics.Keys, content)).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask RepairAsync(string name, bool isTag)
+    {
+        if (_repairs is null)
+        {
+            return;
+        }
+
+        bool hasRoom = isTag ? _repairs.TryAddTag(name) : _repairs.TryAddKey(name);
+        if (!hasRoom)
+        {
+            await InvalidateHereAsync(AllTags).ConfigureAwait(false);
+            _repairs.ReplaceWithAll();
         }
     }
 

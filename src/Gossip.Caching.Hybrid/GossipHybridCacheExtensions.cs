@@ -66,12 +66,10 @@ public static class GossipHybridCacheExtensions
 
     internal static void Connect(IServiceCollection services, ServiceDescriptor cache, bool includeSet, string cluster)
     {
-        // The framework's cache and its wrapper are registered under a key that only this method has.
+        // The wrapper is registered under a key that only this method has.
         object own = new();
-        services.AddKeyedSingleton<object>(own, (provider, _) => SecondLevelServices.CreateCache(cache, provider, cache.ServiceKey));
         services.AddKeyedSingleton(own, (provider, _) => new GossipHybridCache(
-            (HybridCache)provider.GetRequiredClusterService<object>(own),
-            provider.GetRequiredService<IMemoryCache>(),
+            CacheLevels.Create(cache, provider),
             provider.GetRequiredClusterService<Messenger>(cluster),
             cache.ServiceKey,
             includeSet,

@@ -12,7 +12,8 @@ namespace Gossip.Caching.Hybrid;
 /// <param name="cache">The framework's cache.</param>
 /// <param name="local">Where it keeps its local entries, under their keys.</param>
 /// <param name="invalidations">The changes of other instances.</param>
-internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidations invalidations)
+/// <param name="fills">Learns the results of the loads.</param>
+internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidations invalidations, FillWatch fills)
 {
     private static readonly HybridCacheEntryOptions NotStored = new()
     {
@@ -34,6 +35,7 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
     private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
     {
         T value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
+        fills.Read(read.Key, value);
         return invalidations.AnySince(began, read.Key, read.Tags) ? throw new OutdatedException<T>(value, began) : value;
     }
 

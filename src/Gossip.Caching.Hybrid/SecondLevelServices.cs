@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,27 +10,21 @@ namespace Gossip.Caching.Hybrid;
 internal interface ISecondLevelFilter
 {
     IDistributedCache Wrap(IDistributedCache cache);
+
+    /// <summary>Called only for a cache whose second level this filter has wrapped.</summary>
+    IHybridCacheSerializer<T> Wrap<T>(IHybridCacheSerializer<T> serializer);
 }
 
-/// <summary>The application's services as the framework's cache sees them. A second level that was chosen by a key stays.</summary>
-internal sealed class SecondLevelServices(IServiceProvider application, ISecondLevelFilter filter) : IKeyedServiceProvider
+/// <summary>The application's services as one cache of the framework sees them. A second level with a key gets no filter.</summary>
+internal sealed class SecondLevelServices(IServiceProvider application) : IKeyedServiceProvider, IHybridCacheSerializerFactory
 {
-    /// <summary>Creates the framework's cache from its registration, with the <see cref="ISecondLevelFilter"/> if there is one.</summary>
-    public static HybridCache CreateCache(ServiceDescriptor cache, IServiceProvider provider, object? key)
-    {
-        if (provider.GetService<ISecondLevelFilter>() is { } filter)
-        {
-            provider = new SecondLevelServices(provider, filter);
-        }
+    private readonly ISecondLevelFilter? _filter = application.GetService<ISecondLevelFilter>();
+    private bool _isFiltered;
 
-        if (cache.IsKeyedService)
-        {
-            return (HybridCache)cache.KeyedImplementationFactory!(provider, key);
-        }
-
-        IOptions<HybridCacheOptions> options = provider.GetRequiredService<IOptions<HybridCacheOptions>>();
-        return (HybridCache)ActivatorUtilities.CreateInstance(provider, cache.ImplementationType!, options, provider);
-    }
+    /// <summary>
+    /// The second level that the cache has taken; <see langword="null"/> if it has none that other instances could share.
+    /// </summary>
+    public WatchedLevel? Level { get; private set; }
 
     /// <summary>Gives the filter to the framework's caches that are not connected. The connected ones have it already.</summary>
     public static void AddToUnconnected(IServiceCollection services)
@@ -40,21 +35,91 @@ internal sealed class SecondLevelServices(IServiceProvider application, ISecondL
             if (cache.ServiceType == typeof(HybridCache) && GossipHybridCacheExtensions.IsOfFramework(cache))
             {
                 services[index] = cache.IsKeyedService
-                    ? ServiceDescriptor.KeyedSingleton(cache.ServiceKey, (provider, key) => CreateCache(cache, provider, key))
-                    : ServiceDescriptor.Singleton(provider => CreateCache(cache, provider, key: null));
+                    ? ServiceDescriptor.KeyedSingleton(cache.ServiceKey, (provider, key) => Create(provider, cache, key))
+                    : ServiceDescriptor.Singleton(provider => Create(provider, cache, key: null));
             }
         }
+
+        static HybridCache Create(IServiceProvider provider, ServiceDescriptor cache, object? key) =>
+            new SecondLevelServices(provider).CreateCache(cache, key);
+    }
+
+    /// <summary>Creates the framework's cache from its registration.</summary>
+    public HybridCache CreateCache(ServiceDescriptor cache, object? key)
+    {
+        if (cache.IsKeyedService)
+        {
+            return (HybridCache)cache.KeyedImplementationFactory!(this, key);
+        }
+
+        IOptions<HybridCacheOptions> options = application.GetRequiredService<IOptions<HybridCacheOptions>>();
+        return (HybridCache)ActivatorUtilities.CreateInstance(this, cache.ImplementationType!, options, this);
     }
 
     public object? GetService(Type serviceType)
     {
-        object? service = application.GetService(serviceType);
-        return serviceType == typeof(IDistributedCache) && service is IDistributedCache cache ? filter.Wrap(cache) : service;
+        if (serviceType == typeof(IDistributedCache))
+        {
+            return Watch(application.GetService(serviceType), _filter);
+        }
+
+        if (_filter is not null && serviceType == typeof(IEnumerable<IHybridCacheSerializerFactory>))
+        {
+            return new IHybridCacheSerializerFactory[] { this };
+        }
+
+        // The cache then asks its factory, which knows the type of the value without reflection.
+        return _filter is not null && IsSerializer(serviceType) ? null : application.GetService(serviceType);
     }
 
     public object? GetKeyedService(Type serviceType, object? serviceKey) =>
-        serviceKey is null ? GetService(serviceType) : application.GetKeyedService(serviceType, serviceKey);
+        serviceKey is null ? GetService(serviceType) : WatchKeyed(serviceType, application.GetKeyedService(serviceType, serviceKey));
 
-    public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
-        serviceKey is null ? this.GetRequiredService(serviceType) : application.GetRequiredKeyedService(serviceType, serviceKey);
+    public object GetRequiredKeyedService(Type serviceType, object? serviceKey) => serviceKey is null
+        ? this.GetRequiredService(serviceType)
+        : WatchKeyed(serviceType, application.GetRequiredKeyedService(serviceType, serviceKey))!;
+
+    public bool TryCreateSerializer<T>([NotNullWhen(true)] out IHybridCacheSerializer<T>? serializer)
+    {
+        serializer = application.GetService<IHybridCacheSerializer<T>>() ?? AskFactories<T>();
+        if (serializer is not null && _isFiltered)
+        {
+            serializer = _filter!.Wrap(serializer);
+        }
+
+        return serializer is not null;
+    }
+
+    private static bool IsSerializer(Type type) =>
+        type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IHybridCacheSerializer<>);
+
+    /// <summary>The last factory wins, as in the framework.</summary>
+    private IHybridCacheSerializer<T>? AskFactories<T>()
+    {
+        foreach (IHybridCacheSerializerFactory factory in application.GetServices<IHybridCacheSerializerFactory>().Reverse())
+        {
+            if (factory.TryCreateSerializer(out IHybridCacheSerializer<T>? serializer))
+            {
+                return serializer;
+            }
+        }
+
+        return null;
+    }
+
+    private object? WatchKeyed(Type serviceType, object? service) =>
+        serviceType == typeof(IDistributedCache) ? Watch(service, filter: null) : service;
+
+    /// <summary>The in-memory cache stays as it is, because the framework recognises it by its type.</summary>
+    private object? Watch(object? service, ISecondLevelFilter? filter)
+    {
+        if (service is not IDistributedCache cache || service.GetType() == typeof(MemoryDistributedCache))
+        {
+            return service;
+        }
+
+        _isFiltered = filter is not null;
+        Level = WatchedLevel.Create(cache, filter?.Wrap(cache) ?? cache);
+        return Level;
+    }
 }

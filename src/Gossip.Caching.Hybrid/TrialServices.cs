@@ -19,6 +19,9 @@ internal sealed class TrialServices(IServiceProvider application) : IServiceProv
     /// <summary>The local level.</summary>
     public MemoryCache Memory { get; } = new(new MemoryCacheOptions());
 
+    /// <summary>The last entry that the cache has given its second level.</summary>
+    public byte[]? LastWritten => _secondLevel.LastWritten;
+
     /// <summary>Returns whether the cache has asked its second level for a key.</summary>
     public bool WasRead(string key) => _secondLevel.Reads.Contains(key);
 
@@ -51,6 +54,8 @@ internal sealed class TrialServices(IServiceProvider application) : IServiceProv
     {
         public ConcurrentQueue<string> Reads { get; } = [];
 
+        public byte[]? LastWritten { get; private set; }
+
         public byte[]? Get(string key)
         {
             Reads.Enqueue(key);
@@ -59,7 +64,11 @@ internal sealed class TrialServices(IServiceProvider application) : IServiceProv
 
         public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => Task.FromResult(Get(key));
 
-        public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) => Write(token);
+        public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+        {
+            LastWritten = [.. value];
+            return Write(token);
+        }
 
         public Task RemoveAsync(string key, CancellationToken token = default) => Write(token);
 

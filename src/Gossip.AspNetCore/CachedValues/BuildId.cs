@@ -1,13 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
 using System.Reflection;
-using System.Reflection.Metadata;
-using System.Reflection.PortableExecutable;
+using System.Text;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.AspNetCore.CachedValues;
 
-/// <summary>Identifies the code of an application, with all that it references. Its folder and its settings do not count.</summary>
+/// <summary>Identifies an application by its <see cref="BuildFiles"/>. The path of its folder and its settings do not count.</summary>
 internal sealed partial class BuildId(Guid value)
 {
     /// <summary>One for the process, which goes on running its code when a deployment replaces the files.</summary>
@@ -33,43 +32,31 @@ internal sealed partial class BuildId(Guid value)
     /// <param name="singleFile">The program, if it is native or contains its assemblies.</param>
     public static BuildId Read(string folder, string? singleFile)
     {
-        Guid[] modules = [.. Directory.EnumerateFiles(folder, "*.dll").Select(ReadModuleId).OfType<Guid>().Order()];
-        if (modules.Length == 0 && singleFile is null)
+        var hash = new XxHash128();
+        bool hasCode = singleFile is not null;
+        foreach (string path in BuildFiles.List(folder))
         {
-            throw new FileNotFoundException($"There is no assembly in '{folder}'.");
+            if (BuildFiles.Identify(Path.Combine(folder, path)) is { } identity)
+            {
+                hash.Append(Encoding.UTF8.GetBytes($"{path}\n"));
+                hash.Append(identity);
+                hasCode = true;
+            }
         }
 
-        var hash = new XxHash128();
-        Array.ForEach(modules, module => hash.Append(module.ToByteArray()));
         if (singleFile is not null)
         {
-            using FileStream program = Open(singleFile);
+            using FileStream program = BuildFiles.Open(singleFile);
             hash.Append(program);
         }
 
-        return new BuildId(new Guid(hash.GetCurrentHash()));
+        return hasCode
+            ? new BuildId(new Guid(hash.GetCurrentHash()))
+            : throw new FileNotFoundException($"There is no assembly in '{folder}'.");
     }
 
     [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "The empty location is what shows a single file.")]
     private static string? FindSingleFile() => Assembly.GetEntryAssembly()?.Location is "" ? Environment.ProcessPath : null;
-
-    /// <returns>The id that the compiler gives each version of an assembly; <see langword="null"/> for any other file.</returns>
-    private static Guid? ReadModuleId(string path)
-    {
-        try
-        {
-            using FileStream file = Open(path);
-            using var image = new PEReader(file);
-            MetadataReader? metadata = image.HasMetadata ? image.GetMetadataReader() : null;
-            return metadata?.GetGuid(metadata.GetModuleDefinition().Mvid);
-        }
-        catch (BadImageFormatException)
-        {
-            return null;
-        }
-    }
-
-    private static FileStream Open(string path) => new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
     [LoggerMessage(
         160, LogLevel.Warning,

@@ -1,11 +1,6 @@
 using Gossip.Caching.Hybrid;
-using Gossip.Hosting.Order;
-using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Gossip.AspNetCore.CachedValues;
 
@@ -22,38 +17,33 @@ internal sealed class StampedCache(IDistributedCache shared, BuildId build, Writ
     /// <summary>The tag that Blazor gives a persisted circuit, after its length.</summary>
     private static ReadOnlySpan<byte> CircuitTag => "\u003CMicrosoft.AspNetCore.Components.Server.PersistedCircuitState"u8;
 
-    public static void Add(IServiceCollection services)
-    {
-        if (!services.Any(service => service.ServiceType == typeof(HybridCache) && HasFrameworkCache(service)))
-        {
-            return;
-        }
-
-        services.Insert(0, ServiceDescriptor.Singleton(provider =>
-            BuildId.OfThisProcess(provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"))));
-        services.AddSingleton(provider => new Writers(provider.GetRequiredService<Messenger>()));
-        services.AddSingleton<ISecondLevelFilter>(provider =>
-            new Filter(provider.GetRequiredService<BuildId>(), provider.GetRequiredService<Writers>()));
-        services.OpenWithMessenger((provider, _) => provider.GetRequiredService<ISecondLevelFilter>());
-        SecondLevelServices.AddToUnconnected(services);
-
-        // So that the others know this writer before its first value arrives.
-        HostedPart.Add(services, Options.DefaultName, (provider, part) =>
-            part.On(HostStep.OpenParts, starting => provider.GetRequiredService<Writers>().AddOwnAsync(starting)));
-
-        static bool HasFrameworkCache(ServiceDescriptor cache) =>
-            GossipHybridCacheExtensions.IsOfFramework(cache) || cache.Origin().IsOfGossip();
-    }
+    /// <summary>Returns whether an entry must stay on this instance. Its write then removes what the key had.</summary>
+    public Func<byte[], bool> StaysLocal { get; init; } = _ => false;
 
     public byte[]? Get(string key) => Unstamp(key, shared.Get(key));
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
         Unstamp(key, await shared.GetAsync(key, token).ConfigureAwait(false));
 
-    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => shared.Set(key, Stamp(key, value), options);
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options)
+    {
+        if (StaysLocal(value))
+        {
+            shared.Remove(key);
+            return;
+        }
+
+        shared.Set(key, Stamp(key, value), options);
+    }
 
     public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
+        if (StaysLocal(value))
+        {
+            await shared.RemoveAsync(key, token).ConfigureAwait(false);
+            return;
+        }
+
         await writers.AddOwnAsync(token).ConfigureAwait(false);
         await shared.SetAsync(key, Stamp(key, value), options, token).ConfigureAwait(false);
     }
@@ -83,10 +73,5 @@ internal sealed class StampedCache(IDistributedCache shared, BuildId build, Writ
 
         bool isCurrent = ValueStamp.Read(entry) is { } stamp && stamp.Build == build.Value && writers.Contains(stamp.Writer);
         return isCurrent ? entry[ValueStamp.Length..] : null;
-    }
-
-    private sealed class Filter(BuildId build, Writers writers) : ISecondLevelFilter
-    {
-        public IDistributedCache Wrap(IDistributedCache cache) => new StampedCache(cache, build, writers);
     }
 }

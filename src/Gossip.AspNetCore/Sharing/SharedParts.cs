@@ -52,7 +52,8 @@ internal static class SharedParts
         bool hasReplacedLocalCache = services.Find(typeof(EarlyCache)) is not null;
         if (hasReplacedLocalCache)
         {
-            StampedCache.Add(services);
+            CachedValuesSetup.Add(services);
+            SizeLimitCheck.Add(services);
         }
 
         // Which limiters the application has chosen shows only in its requests.

@@ -104,7 +104,10 @@ internal sealed class Announcer
         }
         catch (ObjectDisposedException)
         {
-            _logger.NotAnnounced();
+            if (!notice.IsDetail)
+            {
+                _logger.NotAnnounced();
+            }
         }
     }
 

@@ -23,4 +23,17 @@ internal static partial class CachingLog
 
     [LoggerMessage(128, LogLevel.Warning, NotAnnouncedText)]
     public static partial void NotAnnounced(this ILogger logger);
+
+    [LoggerMessage(
+        129, LogLevel.Warning,
+        "The instances keep dropping each other's cached value of type {Type}: each calls SetAsync after a miss, and every SetAsync "
+        + "invalidates the key on the others. They have no common second level, run different builds, or the value does not travel. "
+        + "Load the value in the factory of GetOrCreateAsync, and call SetAsync only for a change")]
+    public static partial void FillsDropEachOther(this ILogger logger, Type type);
+
+    [LoggerMessage(
+        130, LogLevel.Warning,
+        "A change of HybridCache has not reached its distributed cache yet. This instance ignores the old entry there, and keeps trying. "
+        + "An instance that starts meanwhile can read the old value. {Reason}")]
+    public static partial void NotRepaired(this ILogger logger, string reason);
 }

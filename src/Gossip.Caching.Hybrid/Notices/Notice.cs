@@ -9,6 +9,9 @@ namespace Gossip.Caching.Notices;
 /// <param name="Content">What has changed, in the format of that topic.</param>
 internal readonly record struct Notice(string Topic, byte[] Content)
 {
+    /// <summary>Whether it only says more about the change of the next notice. Its loss is then not logged too.</summary>
+    public bool IsDetail { get; init; }
+
     /// <summary>Returns a valid topic for a name that contains the name of a cache, and so can have any length.</summary>
     public static string TopicFor(string name)
     {

@@ -1,0 +1,21 @@
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Gossip.Caching.Hybrid;
+
+/// <summary>A cache of the framework, and what it was created with.</summary>
+/// <param name="Cache">The cache.</param>
+/// <param name="Local">Where it keeps its local entries, under their keys.</param>
+/// <param name="Second">Its second level, if it has one.</param>
+/// <param name="Time">Its clock.</param>
+internal sealed record CacheLevels(HybridCache Cache, IMemoryCache Local, WatchedLevel? Second, TimeProvider Time)
+{
+    public static CacheLevels Create(ServiceDescriptor registration, IServiceProvider provider)
+    {
+        var services = new SecondLevelServices(provider);
+        HybridCache cache = services.CreateCache(registration, registration.ServiceKey);
+        TimeProvider time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
+        return new CacheLevels(cache, provider.GetRequiredService<IMemoryCache>(), services.Level, time);
+    }
+}

@@ -1,0 +1,115 @@
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Gossip.Caching.Notices;
+using Gossip.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Caching.Hybrid;
+
+/// <summary>
+/// Warns if the instances keep dropping each other's value of a key. A <i>fill</i> is a set that follows a miss. It invalidates like any
+/// set, so the next read of another instance misses and fills, unless the value reaches that instance through a second level.
+/// Keys share the slots of a fixed table. So memory is bounded, and a collision only delays the warning.
+/// </summary>
+internal sealed class FillWatch(TimeProvider time, ILogger logger)
+{
+    private const int Slots = 1 << 12;
+
+    /// <summary>How often an instance fills a key again, after a fill of another one has dropped it, before that is logged.</summary>
+    private const int MostRefills = 5;
+
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
+
+    private readonly Lock _gate = new();
+    private readonly Slot[] _slots = new Slot[Slots];
+    private readonly LineThrottle _throttle = new(LogInterval, time);
+
+    /// <summary>
+    /// Notes the result of a read that was no hit, or that may not have been one. A miss shows as the type's default value.
+    /// </summary>
+    public void Read<T>(string? key, T value)
+    {
+        if (key is null || !IsDefault(value))
+        {
+            return;
+        }
+
+        ulong hash = HashOf(key);
+        lock (_gate)
+        {
+            ref Slot slot = ref _slots[hash % Slots];
+            if (slot.Key != hash)
+            {
+                slot = new Slot { Key = hash };
+            }
+
+            slot.HasMissed = true;
+        }
+    }
+
+    /// <summary>Notes a set of this instance.</summary>
+    /// <returns>Whether it is a fill.</returns>
+    public bool Set(string key, Type type)
+    {
+        ulong hash = HashOf(key);
+        int refills;
+        lock (_gate)
+        {
+            ref Slot slot = ref _slots[hash % Slots];
+            if (slot.Key != hash || !slot.HasMissed)
+            {
+                return false;
+            }
+
+            refills = slot.WasDropped ? slot.Refills + 1 : slot.Refills;
+            slot = new Slot { Key = hash, Refills = refills % MostRefills };
+        }
+
+        if (refills == MostRefills && _throttle.Allows(out _))
+        {
+            logger.FillsDropEachOther(type);
+        }
+
+        return true;
+    }
+
+    /// <summary>A fill of another instance drops a value that this one has.</summary>
+    public void Dropped(string key)
+    {
+        ulong hash = HashOf(key);
+        lock (_gate)
+        {
+            ref Slot slot = ref _slots[hash % Slots];
+            slot.WasDropped |= slot.Key == hash;
+        }
+    }
+
+    /// <summary>The second level has the key, so the cache works for it.</summary>
+    public void Found(string key)
+    {
+        ulong hash = HashOf(key);
+        lock (_gate)
+        {
+            ref Slot slot = ref _slots[hash % Slots];
+            if (slot.Key == hash)
+            {
+                slot = new Slot { Key = hash };
+            }
+        }
+    }
+
+    /// <summary>Not by <c>Equals</c>, which is code of the application, and may throw for a default value.</summary>
+    private static bool IsDefault<T>(T value) =>
+        !MemoryMarshal.CreateReadOnlySpan(ref Unsafe.As<T, byte>(ref value), Unsafe.SizeOf<T>()).ContainsAnyExcept((byte)0);
+
+    private static ulong HashOf(string key) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan()));
+
+    private struct Slot
+    {
+        public ulong Key;
+        public int Refills;
+        public bool HasMissed;
+        public bool WasDropped;
+    }
+}

@@ -1,0 +1,129 @@
+using System.Buffers;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Gossip.Caching.Hybrid;
+
+/// <summary>
+/// The second level as the framework's cache sees it. It tells whether a change has reached it, which the framework does not, and hides the
+/// entries that are known to be stale.
+/// </summary>
+internal class WatchedLevel : IDistributedCache
+{
+    private readonly IDistributedCache _filtered;
+
+    /// <summary>
+    /// The change that the caller is in the middle of. The framework writes in the flow of the call that makes the change.
+    /// </summary>
+    private readonly AsyncLocal<Change?> _current = new();
+
+    private WatchedLevel(IDistributedCache shared, IDistributedCache filtered)
+    {
+        Shared = shared;
+        _filtered = filtered;
+    }
+
+    /// <summary>The distributed cache itself, with the entries of all builds.</summary>
+    public IDistributedCache Shared { get; }
+
+    /// <summary>Returns whether the entry of a key must not be read.</summary>
+    public Func<string, bool> IsStale { get; set; } = _ => false;
+
+    /// <summary>Called with the key of each entry that a read has found.</summary>
+    public Action<string> Found { get; set; } = _ => { };
+
+    /// <param name="shared">The distributed cache.</param>
+    /// <param name="filtered">The same behind its <see cref="ISecondLevelFilter"/>, if it has one.</param>
+    public static WatchedLevel Create(IDistributedCache shared, IDistributedCache filtered) =>
+        filtered is IBufferDistributedCache buffers ? new WithBuffers(shared, buffers) : new WatchedLevel(shared, filtered);
+
+    /// <summary>Makes a call of the framework's cache, and notes in <paramref name="change"/> whether it writes here.</summary>
+    public ValueTask Watch(Change change, Func<ValueTask> call)
+    {
+        _current.Value = change;
+        try
+        {
+            return call();
+        }
+        finally
+        {
+            _current.Value = null;
+        }
+    }
+
+    public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
+    {
+        byte[]? entry = IsStale(key) ? null : await _filtered.GetAsync(key, token).ConfigureAwait(false);
+        if (entry is not null)
+        {
+            Found(key);
+        }
+
+        return entry;
+    }
+
+    public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    {
+        NoteAttempt();
+        await _filtered.SetAsync(key, value, options, token).ConfigureAwait(false);
+        NoteSuccess();
+    }
+
+    public async Task RemoveAsync(string key, CancellationToken token = default)
+    {
+        NoteAttempt();
+        await _filtered.RemoveAsync(key, token).ConfigureAwait(false);
+        NoteSuccess();
+    }
+
+    public Task RefreshAsync(string key, CancellationToken token = default) => _filtered.RefreshAsync(key, token);
+
+    public byte[]? Get(string key) => IsStale(key) ? null : _filtered.Get(key);
+
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => _filtered.Set(key, value, options);
+
+    public void Remove(string key) => _filtered.Remove(key);
+
+    public void Refresh(string key) => _filtered.Refresh(key);
+
+    /// <summary>
+    /// The application's own second level may fail as it does without Gossip. One that Gossip has added, and so filters, must not bring
+    /// back a value that the application has replaced.
+    /// </summary>
+    private void NoteAttempt() => _current.Value?.HasReachedLevel |= ReferenceEquals(Shared, _filtered);
+
+    private void NoteSuccess() => _current.Value?.HasReachedLevel = true;
+
+    /// <summary>A set or a removal.</summary>
+    internal sealed class Change
+    {
+        public bool HasReachedLevel { get; set; }
+    }
+
+    /// <summary>The framework avoids copies with a cache that takes buffers.</summary>
+    private sealed class WithBuffers(IDistributedCache shared, IBufferDistributedCache buffers)
+        : WatchedLevel(shared, buffers), IBufferDistributedCache
+    {
+        public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
+        {
+            bool isFound = !IsStale(key) && await buffers.TryGetAsync(key, destination, token).ConfigureAwait(false);
+            if (isFound)
+            {
+                Found(key);
+            }
+
+            return isFound;
+        }
+
+        public async ValueTask SetAsync(
+            string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
+        {
+            NoteAttempt();
+            await buffers.SetAsync(key, value, options, token).ConfigureAwait(false);
+            NoteSuccess();
+        }
+
+        public bool TryGet(string key, IBufferWriter<byte> destination) => !IsStale(key) && buffers.TryGet(key, destination);
+
+        public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) => buffers.Set(key, value, options);
+    }
+}
