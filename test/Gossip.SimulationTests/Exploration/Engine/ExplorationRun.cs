@@ -107,7 +107,12 @@ internal sealed class ExplorationRun : IDisposable
 
     private void CheckLoad()
     {
-        if (_plan.Load != PlannedLoad.None && _monitor.Breach is null && _injector.Running.Count() > 1)
+        if (_plan.Load.Readers && _monitor.Breach is null && _injector.Running.Count() > 1)
+        {
+            new ReaderCheck(_cluster, _plan, _injector, _monitor).Check();
+        }
+
+        if (_plan.Load.IsSteady && _monitor.Breach is null && _injector.Running.Count() > 1)
         {
             new LoadBounds(_cluster, _plan, _injector, _monitor).Check();
         }

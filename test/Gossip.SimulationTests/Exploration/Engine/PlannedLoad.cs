@@ -30,6 +30,15 @@ internal sealed record PlannedLoad
     /// </summary>
     public int Datagram { get; init; }
 
+    /// <summary>Whether a <see cref="ReaderCheck"/> follows the faults.</summary>
+    public bool Readers { get; init; }
+
+    /// <summary>See <see cref="GossipLimits.InboxDepth"/>; 0 for the default.</summary>
+    public int Inbox { get; init; }
+
+    /// <summary>Whether there is anything for <see cref="LoadBounds"/> to check.</summary>
+    public bool IsSteady => this with { Readers = false, Inbox = 0 } != None;
+
     /// <summary>Draws a load. Each kind is there in half of the draws, so that one does not always hide another.</summary>
     public static PlannedLoad Draw(Random random) => new()
     {
@@ -38,7 +47,12 @@ internal sealed record PlannedLoad
         Broadcasts = DrawRate(random, 0.5, 20),
         Filter = random.Next(2) == 0,
         Datagram = random.Next(2) * 1280,
+        Readers = random.Next(2) == 0,
+        Inbox = DrawInbox(random),
     };
+
+    /// <summary>Most inboxes are small, because the default would hide what happens when one is full.</summary>
+    public static int DrawInbox(Random random) => random.GetItems([0, 1, 2, 8, 30, 100], 1)[0];
 
     /// <summary>Returns the load with a setting as <see cref="ToString"/> writes it, or <see langword="null"/> for another name.</summary>
     public PlannedLoad? With(string name, string value) => name switch
@@ -48,6 +62,8 @@ internal sealed record PlannedLoad
         "broadcasts" => this with { Broadcasts = double.Parse(value, CultureInfo.InvariantCulture) },
         "filter" => this with { Filter = bool.Parse(value) },
         "datagram" => this with { Datagram = int.Parse(value, CultureInfo.InvariantCulture) },
+        "readers" => this with { Readers = bool.Parse(value) },
+        "inbox" => this with { Inbox = int.Parse(value, CultureInfo.InvariantCulture) },
         _ => null,
     };
 
@@ -56,13 +72,18 @@ internal sealed record PlannedLoad
     {
         MessageRelay = Broadcasts > 0 ? new RelayOnce() : null,
         MemberFilter = Filter && node == FilteringNode ? new OutcastFilter() : null,
-        Limits = Datagram > 0 ? new GossipLimits { HandoffQueueDepth = options.Limits.HandoffQueueDepth } : options.Limits,
+        LoggerFactory = Readers ? new RecordedLog() : options.LoggerFactory,
+        Limits = (Datagram > 0 ? new GossipLimits { HandoffQueueDepth = options.Limits.HandoffQueueDepth } : options.Limits) with
+        {
+            InboxDepth = Inbox > 0 ? Inbox : options.Limits.InboxDepth,
+        },
     };
 
     /// <inheritdoc />
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"changes {Changes}, workers {Workers}, broadcasts {Broadcasts}, filter {Filter}, datagram {Datagram}");
+        $"changes {Changes}, workers {Workers}, broadcasts {Broadcasts}, filter {Filter}, datagram {Datagram}, "
+        + $"readers {Readers}, inbox {Inbox}");
 
     private static double DrawRate(Random random, double lowest, double highest) =>
         random.Next(2) * Math.Round(lowest * Math.Pow(highest / lowest, random.NextDouble()), 2);

@@ -50,6 +50,8 @@ internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute
             load => load with { Broadcasts = 0 },
             load => load with { Filter = false },
             load => load with { Datagram = 0 },
+            load => load with { Readers = false },
+            load => load with { Inbox = 0 },
         ];
         foreach (Func<PlannedLoad, PlannedLoad> remove in removals)
         {
