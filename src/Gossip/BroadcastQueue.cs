@@ -54,8 +54,9 @@ public sealed class BroadcastQueue
     /// relayed ones. <see langword="null"/> by default.
     /// </summary>
     /// <remarks>
-    /// Called once for each broadcast that is queued or kept for repair, so a key is cheaper. It runs on the thread that queues the new
-    /// one, and never in the protocol's loops. If it throws, the exception is logged, and the new broadcast replaces no further ones.
+    /// Called for each queued broadcast, on the thread that queues the new one. Before a broadcast is repaired, it is called on the thread
+    /// pool for each newer one. So it must depend only on its arguments, and a key is cheaper. It never runs in the protocol's loops. If
+    /// it throws, the exception is logged, and the new broadcast replaces no further ones.
     /// </remarks>
     public BroadcastReplacement? Replaces { get; set; }
 
@@ -202,6 +203,7 @@ public sealed class BroadcastQueue
             return null;
         }
 
+        _outbox.Replacements.Add(broadcast, Replaces);
         _outbox.Add(broadcast, _support.NeedsGossip());
         return broadcast;
     }
@@ -292,7 +294,7 @@ public enum BroadcastOutcome
     /// </summary>
     Dropped,
 
-    /// <summary>There was no other live member to send it to.</summary>
+    /// <summary>There was no other live member to send it to. It is not sent later.</summary>
     NoMembers,
 
     // Declared after the present name, so that ToString returns that one.

@@ -92,7 +92,8 @@ public sealed partial class Cluster
 
     /// <summary>
     /// Receives messages that other nodes sent to this node or to all members, in order of arrival. Messages are kept from the moment the
-    /// node starts, up to <see cref="GossipLimits.InboxDepth"/>. Each goes to one reader.
+    /// node starts, up to <see cref="GossipLimits.MaximumInboxBytes"/> and <see cref="GossipLimits.InboxDepth"/>. Each goes to one reader.
+    /// A reader that is over 3 s behind skips broadcasts whose key has a newer value.
     /// </summary>
     /// <param name="cancellationToken">Ends reading with an <see cref="OperationCanceledException"/>. Unread messages stay.</param>
     /// <returns>The messages, until the node shuts down.</returns>

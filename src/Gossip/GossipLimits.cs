@@ -29,13 +29,17 @@ public sealed record GossipLimits
     public int HandoffQueueDepth { get; set; } = 1024;
 
     /// <summary>
-    /// Maximum number of application messages that wait to be received. At this limit, or at <see cref="MaximumInboxBytes"/>, a message
-    /// that arrives in a packet is dropped and counted. One that arrives over a stream waits for half of
-    /// <see cref="GossipOptions.StreamTimeout"/>; then its sender gets an error. 1024. Range 1 to 1,048,576.
+    /// Maximum number of application messages that wait to be received. At this limit, or at <see cref="MaximumInboxBytes"/>, the senders
+    /// of broadcasts wait, unless the reader has stopped. A reliable message waits for half of <see cref="GossipOptions.StreamTimeout"/>;
+    /// then its sender gets an error. Other messages are dropped and counted. 1,048,576, so that the memory is the limit. Range 1 to
+    /// 1,048,576.
     /// </summary>
-    public int InboxDepth { get; set; } = 1024;
+    public int InboxDepth { get; set; } = 1_048_576;
 
-    /// <summary>Maximum total size, in bytes, of the application messages that wait to be received. 64 MiB. At least 20 MiB, the longest message.</summary>
+    /// <summary>
+    /// Maximum memory, in bytes, for the application messages that wait to be received. Each counts with 256 bytes more than its length.
+    /// 64 MiB. At least 20 MiB, the longest message.
+    /// </summary>
     public long MaximumInboxBytes { get; set; } = 64L << 20;
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace Gossip;
 /// </summary>
 /// <remarks>
 /// Called for one message at a time, in order, outside the protocol's loops. While it decides, only messages that arrive in packets are
-/// delayed. If more than <see cref="GossipLimits.InboxDepth"/> messages wait for a decision, further ones are dropped and counted. If it
+/// delayed. The messages that wait for a decision have the limits of the inbox (<see cref="GossipLimits.InboxDepth"/>). If it
 /// throws, the exception is logged, and the message is delivered and not passed on.
 /// </remarks>
 public interface IMessageRelay

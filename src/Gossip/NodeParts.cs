@@ -180,8 +180,8 @@ internal sealed class MessageParts
         GossipOptions options = node.Options;
         int longest = network.Sender.Capacity - 1 - Math.Max(NumberedBroadcast.Overhead, options.Keyring is null ? 0 : DirectHeader.Length);
         Func<ulong> numbers = Instances.Numbers(options.RandomSeed + 1);
-        Inbox = new MessageInbox(options.Limits.InboxDepth, options.Limits.MaximumInboxBytes);
-        var outbox = new Outbox(options, network.Queues.Messages, node.Table);
+        Inbox = new MessageInbox(options);
+        var outbox = new Outbox(options, network.Queues.Messages);
         var support = new OfferSupport(node, outbox.Gate);
         Broadcasts = new BroadcastQueue(node, outbox, support, longest, numbers) { PacketCapacity = network.Sender.Capacity };
         Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
@@ -193,10 +193,12 @@ internal sealed class MessageParts
 
         ulong token = numbers();
         int batchLength = BroadcastOffer.CapacityOf(options.NodeName, network.Sender.Capacity);
-        var feeds = new Feeds(node, outbox, support, new FeedSettings(options.NodeName, batchLength, options.ProbeTimeout, () => ++token));
+        var settings = new FeedSettings(options.NodeName, batchLength, options.ProbeTimeout, () => ++token, outbox.Replacements);
+        var feeds = new Feeds(node, outbox, support, settings);
         var silent = new SilentFeeds(node, outbox, feeds, support, network.Pinger, errands);
-        Pusher = new BroadcastPusher(node, outbox, feeds, support, silent, network.Sender);
-        Offers = new OfferReceiver(node, Broadcasts, Receiver, Pusher, network.Sender);
+        Pusher = new BroadcastPusher(node, outbox, feeds, support, silent, network.Sender) { Replacements = new(node, outbox, errands) };
+        var missed = new MissedBroadcasts(node, Broadcasts, Receiver, errands);
+        Offers = new OfferReceiver(node, Broadcasts, Receiver, missed, Pusher, network.Sender);
         events.Changed += Pusher.MembersChanged;
         events.Changed += Offers.MembersChanged;
     }

@@ -9,17 +9,28 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// <summary>The memory for broadcasts whose push has ended, in bytes. The depth of the queue limits the others.</summary>
     public const int MostBytes = 8 << 20;
 
+    /// <summary>The number of broadcasts whose ids outlast their bytes, so that a member that is behind can count its losses.</summary>
+    private const int MostGone = 16_384;
+
     /// <summary>How long <see cref="LastRemoved"/> is remembered.</summary>
     private static readonly TimeSpan s_memoryOfRemoved = TimeSpan.FromMinutes(10);
 
     private KeptBroadcast?[] _ring = [];
     private long _bytes;
 
+    /// <summary>The broadcasts before this position have lost their bytes.</summary>
+    private long _released;
+
+    public TimeSpan Retention => retention;
+
     /// <summary>The position of the oldest broadcast.</summary>
     public long Start { get; private set; }
 
     /// <summary>The position of the next broadcast.</summary>
     public long End { get; private set; }
+
+    /// <summary>The first position that a member is still working on. From there on, only memory limits what is kept.</summary>
+    public long Needed { get; set; } = long.MaxValue;
 
     /// <summary>No gossip before this position waits to be ended.</summary>
     public long GossipStart { get; set; }
@@ -31,18 +42,6 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     public LinkedList<KeptBroadcast> Pushing { get; } = [];
 
     public bool IsEmpty => Start == End && LastRemoved is null;
-
-    /// <summary>The broadcasts, oldest first. The history must not change meanwhile.</summary>
-    public IEnumerable<KeptBroadcast> All
-    {
-        get
-        {
-            for (long position = Start; position < End; position++)
-            {
-                yield return this[position];
-            }
-        }
-    }
 
     public KeptBroadcast this[long position]
     {
@@ -83,17 +82,34 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         }
     }
 
+    /// <summary>Gives up the broadcasts that have waited for confirmations for too long, and that no member is working on.</summary>
+    /// <param name="now">The time.</param>
+    /// <param name="release">Called for each. Must end its push.</param>
+    public void Expire(TimeSpan now, Action<KeptBroadcast> release)
+    {
+        while (Pushing.First?.Value is { } oldest && oldest.Position < Needed && now - oldest.Added > retention)
+        {
+            release(oldest);
+            oldest.KeptSince = oldest.Added;
+        }
+    }
+
     /// <summary>Removes the broadcasts that are beyond the limits of time and memory.</summary>
     /// <param name="now">The time.</param>
     /// <param name="release">Called before each is removed. Must end its push.</param>
     public void Trim(TimeSpan now, Action<KeptBroadcast> release)
     {
-        while (Start < End && (_bytes > MostBytes || now - this[Start].KeptSince > retention))
+        while (_released < End && (_bytes > MostBytes || IsOverdue(this[_released], now)))
         {
-            KeptBroadcast oldest = this[Start];
+            KeptBroadcast oldest = this[_released++];
             release(oldest);
             Debug.Assert(oldest.Pushing is null, "No caller waits for a removed broadcast.");
             _bytes -= oldest.Size;
+        }
+
+        while (Start < _released && (Start < Needed || _released - Start > MostGone))
+        {
+            KeptBroadcast oldest = this[Start];
             _ring[Start++ % _ring.Length] = null;
             if (!oldest.IsWithdrawn)
             {
@@ -112,4 +128,6 @@ internal sealed class BroadcastHistory(TimeSpan retention)
             LastRemoved = null;
         }
     }
+
+    private bool IsOverdue(KeptBroadcast broadcast, TimeSpan now) => broadcast.Position < Needed && now - broadcast.KeptSince > retention;
 }

@@ -16,6 +16,8 @@ internal sealed class BroadcastPusher(
     private List<byte[]> _messages = [];
     private (TimeSpan Began, long OwnEnd, TaskCompletionSource Done)? _flush;
 
+    public required ReplacementCheck Replacements { get; init; }
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await outbox.Changed.WaitAsync(cancellationToken);
@@ -28,6 +30,7 @@ internal sealed class BroadcastPusher(
             // Compressing for each receiver would take an eighth of the processor time, and save no packet.
             _outgoing.ForEach(each => sender.SendAll(each.Messages, each.Receiver, TrafficKind.User, compresses: false));
             _outgoing.Clear();
+            Replacements.StartIfWanted();
             Report(longestWait);
             if (due != TimeSpan.MaxValue)
             {
@@ -51,12 +54,23 @@ internal sealed class BroadcastPusher(
 
     public void Accept(in OfferAnswer answer)
     {
+        Feed? awaited;
         lock (outbox.Gate)
         {
-            if (!TryAccept(feeds.Own, answer) && !TryAccept(feeds.Relayed, answer))
+            Feed? own = TryAccept(feeds.Own, answer);
+            if (own is null && TryAccept(feeds.Relayed, answer) is null)
             {
                 support.Accept(answer.Token);
             }
+
+            awaited = outbox.Own.Pushing.Count > 0 ? own : null;
+        }
+
+        if (answer.IsBusy && awaited is not null)
+        {
+            TimeSpan now = outbox.Now;
+            TimeSpan added = awaited.Waiting.Add(now, now);
+            node.Diagnostics.Broadcasts.WaitFor(awaited.Member, added, awaited.Waiting.Duration);
         }
 
         outbox.Changed.Set();
@@ -96,7 +110,10 @@ internal sealed class BroadcastPusher(
         {
             TimeSpan now = outbox.Now;
             long repairedFrom = hasShutDown ? outbox.Own.End : outbox.Own.Start;
-            behind = feeds.Own.Find(feed => feed.Confirmed < repairedFrom && feed.IsStalled(now));
+            behind = feeds.Own.Find(feed => feed.Complete < repairedFrom && IsLeftBehind(feed));
+
+            // A member that still answers learns of its losses from the offers, unless those have ended.
+            bool IsLeftBehind(Feed feed) => feed.IsStalled(now) || (hasShutDown && feed.Backlog is not null);
         }
 
         if (behind is not null)
@@ -107,20 +124,21 @@ internal sealed class BroadcastPusher(
 
     /// <summary>Without a relay, no other member repairs this node's broadcasts, so a stalled member counts too.</summary>
     private bool IsFlushed(TimeSpan began, long ownEnd) => (outbox.Oldest is null || outbox.Oldest.Added > began)
-        && (node.Options.MessageRelay is not null || feeds.Own.TrueForAll(feed => feed.Confirmed >= ownEnd));
+        && (node.Options.MessageRelay is not null || feeds.Own.TrueForAll(feed => feed.Complete >= ownEnd));
 
-    private bool TryAccept(List<Feed> candidates, in OfferAnswer answer)
+    /// <returns>The feed that the answer belongs to.</returns>
+    private Feed? TryAccept(List<Feed> candidates, in OfferAnswer answer)
     {
         TimeSpan now = outbox.Now;
         foreach (Feed feed in candidates)
         {
             if (feed.TryAccept(answer, now))
             {
-                return true;
+                return feed;
             }
         }
 
-        return false;
+        return null;
     }
 
     /// <summary>Collects what is due in <see cref="_outgoing"/>.</summary>
@@ -136,6 +154,11 @@ internal sealed class BroadcastPusher(
             // Suspicions and the end of the retention give no signal.
             bool keeps = outbox.Own.Start < outbox.Own.End || outbox.Relayed.Start < outbox.Relayed.End;
             TimeSpan due = keeps || outbox.Count > 0 ? now + node.Options.ProbeTimeout : TimeSpan.MaxValue;
+            foreach (Feed feed in feeds.Own)
+            {
+                feed.SetBacklogAside(now);
+            }
+
             Plan(feeds.Own, outbox.Own, now, ref due);
             Plan(feeds.Relayed, outbox.Relayed, now, ref due);
             if (keeps)
@@ -157,15 +180,16 @@ internal sealed class BroadcastPusher(
     {
         long confirmed = history.End;
         long offered = receivers.Count == 0 ? history.End : 0;
+        history.Needed = long.MaxValue;
         foreach (Feed feed in receivers)
         {
-            due = TimeSpan.FromTicks(Math.Min(due.Ticks, feed.Send(now, _messages).Ticks));
-            if (_messages.Count > 0)
+            Send(feed, feed.Member, now, ref due);
+            if (feed.Backlog is { } backlog)
             {
-                _outgoing.Add((feed.Member, _messages));
-                _messages = [];
+                Send(backlog, feed.Member, now, ref due);
             }
 
+            history.Needed = Math.Min(history.Needed, feed.FindNeeded(now) ?? long.MaxValue);
             offered = Math.Max(offered, feed.Next);
             if (feed.IsStalled(now))
             {
@@ -178,9 +202,20 @@ internal sealed class BroadcastPusher(
         }
 
         EndPushes(history, Math.Min(confirmed, offered), hasReceivers: receivers.Count > 0);
+        outbox.Expire(history);
         if (receivers.Count > 0 && !support.NeedsGossip())
         {
             outbox.EndGossipBefore(history, Math.Min(confirmed, offered));
+        }
+    }
+
+    private void Send(Feed feed, Member receiver, TimeSpan now, ref TimeSpan due)
+    {
+        due = TimeSpan.FromTicks(Math.Min(due.Ticks, feed.Send(now, _messages).Ticks));
+        if (_messages.Count > 0)
+        {
+            _outgoing.Add((receiver, _messages));
+            _messages = [];
         }
     }
 

@@ -9,7 +9,9 @@ namespace Gossip.Broadcasting;
 /// <param name="BatchLength">The number of broadcasts that fit into an offer.</param>
 /// <param name="ProbeTimeout">The measure of all waits.</param>
 /// <param name="NextToken">Returns a token that no other offer has.</param>
-internal sealed record FeedSettings(string Name, int BatchLength, TimeSpan ProbeTimeout, Func<ulong> NextToken);
+/// <param name="Replacements">Says whether a broadcast may be repaired.</param>
+internal sealed record FeedSettings(
+    string Name, int BatchLength, TimeSpan ProbeTimeout, Func<ulong> NextToken, ReplacementLog Replacements);
 
 /// <summary>
 /// Brings the broadcasts of a history to one member, in batches. A batch is offered until the member lacks none of it. New broadcasts
@@ -30,10 +32,12 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     /// <summary>How long a lazy feed collects broadcasts for an offer.</summary>
     private static readonly TimeSpan s_lazyDelay = TimeSpan.FromMilliseconds(50);
 
-    private readonly List<Batch> _batches = [];
+    private readonly List<FeedBatch> _batches = [];
     private readonly SendWindow _window = new(settings.ProbeTimeout);
     private TimeSpan? _lastAnswer;
+    private TimeSpan? _lastBusy;
     private TimeSpan? _joined;
+    private long _end = long.MaxValue;
 
     public Member Member { get; set; } = member;
 
@@ -47,8 +51,17 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     /// <summary>The position of the first broadcast that has not been offered.</summary>
     public long Next { get; private set; } = repairsEarlier ? 0 : history.Pushing.First?.Value.Position ?? history.End;
 
-    /// <summary>The member needs no broadcast before this position.</summary>
+    /// <summary>The member needs no broadcast before this position, apart from those of the <see cref="Backlog"/>.</summary>
     public long Confirmed => _batches.Count > 0 ? _batches[0].Start : Next;
+
+    /// <summary>The member needs no broadcast before this position.</summary>
+    public long Complete => (Backlog ?? this).Confirmed;
+
+    /// <summary>Repairs what the member has missed while it was silent, so that new broadcasts do not wait behind that.</summary>
+    public Feed? Backlog { get; private set; }
+
+    /// <summary>For how long the member's inbox has been slowing this feed.</summary>
+    public WaitingSpell Waiting => field ??= new(settings.ProbeTimeout);
 
     /// <summary>The time of the first offer since the member's last answer.</summary>
     public TimeSpan? SilentSince { get; private set; }
@@ -56,38 +69,78 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     /// <summary>Whether the member started after some of the kept broadcasts. It does not take those, and so cannot relay them.</summary>
     public bool IsNewcomer => history.Start < history.End && _joined > history[history.Start].Added;
 
+    private long End => Math.Min(_end, history.End);
+
     /// <summary>Plans an empty offer if the member has not answered lately. Only its answer shows a quick restart.</summary>
     public void CheckForRestart(TimeSpan now)
     {
         _lastAnswer ??= now;
         if (_batches.Count == 0 && history.Start < history.End && now - _lastAnswer > 10 * settings.ProbeTimeout)
         {
-            _batches.Add(new Batch(settings.NextToken(), Next, []) { Progressed = now });
+            _batches.Add(new FeedBatch(settings.NextToken(), Next, []) { Progressed = now });
         }
     }
 
     /// <summary>Whether the member has owed a confirmation for so long that callers no longer wait for it. Repair goes on.</summary>
-    public bool IsStalled(TimeSpan now) => _batches.Count > 0 && now - _batches[0].Progressed > _window.Patience;
+    public bool IsStalled(TimeSpan now) => _batches.Count > 0 && now - ProgressOf(_batches[0]) > _window.Patience;
+
+    /// <summary>Returns the first position that the member is still working on, if it has answered and there is one.</summary>
+    public long? FindNeeded(TimeSpan now)
+    {
+        long? needed = Backlog?.FindNeeded(now);
+        for (int i = 0; needed is null && _joined is not null && i < _batches.Count; i++)
+        {
+            if (now - ProgressOf(_batches[i]) <= history.Retention)
+            {
+                needed = _batches[i].Start;
+            }
+        }
+
+        return needed;
+    }
+
+    /// <summary>Leaves the broadcasts that no caller waits for to the <see cref="Backlog"/>, once the member answers.</summary>
+    public void SetBacklogAside(TimeSpan now)
+    {
+        if (Backlog is { } done && done.Confirmed >= done.End)
+        {
+            Backlog = null;
+        }
+
+        long awaited = history.Pushing.First?.Value.Position ?? history.End;
+        bool answers = _joined is not null && !IsStalled(now);
+        if (answers && awaited - Math.Max(Next, history.Start) > settings.BatchLength)
+        {
+            Backlog ??= new Feed(Member, history, settings, repairsEarlier) { Next = Confirmed, _joined = _joined };
+            Backlog._end = awaited;
+            _batches.Clear();
+            SilentSince = null;
+            Next = awaited;
+        }
+    }
 
     /// <summary>Adds the messages that are due to a list.</summary>
     /// <returns>When to call again, unless an answer or a broadcast comes first.</returns>
     public TimeSpan Send(TimeSpan now, List<byte[]> messages)
     {
         TimeSpan due = TimeSpan.MaxValue;
-        foreach (Batch batch in _batches)
+        foreach (FeedBatch batch in _batches)
         {
             if (batch.Due <= now && batch.IsUnanswered)
             {
                 _window.Shrink(batch.Offered, now);
                 Offer(batch, now, messages);
             }
-            else if (batch.Due <= now && Room() is > 0 and int room)
+            else if (batch.Due <= now && Room() is > 0 and int room && batch.IsCleared(settings.Replacements))
             {
                 Push(batch, room, now, messages);
             }
         }
 
-        while (Next < history.End && _batches.Count < MostBatches && Room() is > 0 and int room)
+        // The backlog expires first, so it gets the room in a full inbox.
+        bool yields = now - Backlog?._lastBusy <= _window.Patience;
+        int mostBatches = yields ? 0 : MostBatches;
+        while (Next < End && _batches.Count < mostBatches && Room() is > 0 and int room)
         {
             bool collects = IsLazy && Next >= history.Start && history.End - Next < settings.BatchLength;
             if (collects && history[Next].Added + s_lazyDelay > now)
@@ -103,7 +156,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
             }
         }
 
-        foreach (Batch batch in _batches)
+        foreach (FeedBatch batch in _batches)
         {
             if (batch.Due > now && batch.Due < due)
             {
@@ -117,7 +170,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     /// <returns>Whether the answer belongs to this feed.</returns>
     public bool TryAccept(in OfferAnswer answer, TimeSpan now)
     {
-        foreach (Batch batch in _batches)
+        foreach (FeedBatch batch in _batches)
         {
             if (batch.Token == answer.Token)
             {
@@ -126,7 +179,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
             }
         }
 
-        return false;
+        return Backlog?.TryAccept(answer, now) ?? false;
     }
 
     private static uint StampOf(TimeSpan time) => unchecked((uint)(time.Ticks / TimeSpan.TicksPerMillisecond));
@@ -134,7 +187,10 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     /// <summary>A broadcast that still waits for confirmations is new to every member, also to one that has just joined.</summary>
     private static TimeSpan AgeOf(KeptBroadcast broadcast, TimeSpan now) => broadcast.Pushing is null ? now - broadcast.Added : default;
 
-    private void Accept(Batch batch, in OfferAnswer answer, TimeSpan now)
+    /// <summary>A request to wait counts for all batches, because the others may be waiting for the window.</summary>
+    private TimeSpan ProgressOf(FeedBatch batch) => _lastBusy > batch.Progressed ? _lastBusy.Value : batch.Progressed;
+
+    private void Accept(FeedBatch batch, in OfferAnswer answer, TimeSpan now)
     {
         // An answer from before the last push asks for what is on its way.
         uint roundTrip = unchecked(StampOf(now) - answer.Stamp);
@@ -148,12 +204,12 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         _joined = now - answer.Membership;
         if (answer.IsBusy)
         {
-            batch.Progressed = now;
+            _lastBusy = now;
             return;
         }
 
         _window.Answered(TimeSpan.FromMilliseconds(roundTrip), batch.Bytes, now);
-        ulong lacking = Confirm(batch, answer.Lacking);
+        ulong lacking = batch.Confirm(answer.Lacking);
         if (lacking == 0)
         {
             _batches.Remove(batch);
@@ -166,30 +222,12 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         }
 
         batch.Wanted = lacking;
+        batch.Asked = settings.Replacements.End;
         batch.IsUnanswered = false;
-        while (Next >= history.Start && Next < history.End && AgeOf(history[Next], now) > answer.Membership + _window.Patience)
+        while (Next >= history.Start && Next < End && AgeOf(history[Next], now) > answer.Membership + _window.Patience)
         {
             Next++;
         }
-    }
-
-    /// <returns>The bits of the broadcasts that the member still needs.</returns>
-    private static ulong Confirm(Batch batch, ulong lacking)
-    {
-        ulong needed = 0;
-        for (int i = 0; i < batch.Broadcasts.Count; i++)
-        {
-            if ((lacking & (1UL << i)) == 0)
-            {
-                batch.Broadcasts[i].IsConfirmed = true;
-            }
-            else if (!batch.Broadcasts[i].IsWithdrawn)
-            {
-                needed |= 1UL << i;
-            }
-        }
-
-        return needed;
     }
 
     /// <summary>Returns how many bytes another batch may take. Its last broadcast may go beyond that.</summary>
@@ -197,7 +235,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     {
         int room = _window.Bytes;
         int unanswered = 0;
-        foreach (Batch batch in _batches)
+        foreach (FeedBatch batch in _batches)
         {
             if (batch.IsUnanswered)
             {
@@ -209,7 +247,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         return unanswered < MostUnanswered ? room : 0;
     }
 
-    private Batch? TakeBatch(int room, TimeSpan now)
+    private FeedBatch? TakeBatch(int room, TimeSpan now)
     {
         List<KeptBroadcast> broadcasts = [];
         if (history.LastRemoved is { } removed && removed.Position >= Next)
@@ -218,7 +256,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         }
 
         ulong wanted = 0;
-        for (Next = Math.Max(Next, history.Start); Next < history.End && room > 0 && broadcasts.Count < settings.BatchLength; Next++)
+        for (Next = Math.Max(Next, history.Start); Next < End && room > 0 && broadcasts.Count < settings.BatchLength; Next++)
         {
             KeptBroadcast broadcast = history[Next];
             if (broadcast.IsWithdrawn || Member.EndPoint.Equals(broadcast.Source))
@@ -232,16 +270,15 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
                 room -= message.Length;
             }
 
-            broadcast.KeptSince ??= now;
             broadcasts.Add(broadcast);
         }
 
         return broadcasts.Count == 0
             ? null
-            : new Batch(settings.NextToken(), broadcasts[0].Position, broadcasts) { Wanted = wanted, Progressed = now };
+            : new FeedBatch(settings.NextToken(), broadcasts[0].Position, broadcasts) { Wanted = wanted, Progressed = now };
     }
 
-    private void Push(Batch batch, int room, TimeSpan now, List<byte[]> messages)
+    private void Push(FeedBatch batch, int room, TimeSpan now, List<byte[]> messages)
     {
         Debug.Assert(!batch.IsUnanswered, "Broadcasts are sent again only on request.");
         int count = batch.Broadcasts.Count;
@@ -263,7 +300,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         Offer(batch, now, messages);
     }
 
-    private void Offer(Batch batch, TimeSpan now, List<byte[]> messages)
+    private void Offer(FeedBatch batch, TimeSpan now, List<byte[]> messages)
     {
         var offered = new OfferedBroadcast[batch.Broadcasts.Count];
         for (int i = 0; i < offered.Length; i++)
@@ -275,38 +312,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         messages.Add(new BroadcastOffer(batch.Token, StampOf(now), settings.Name, offered).Encode());
         batch.IsUnanswered = true;
         batch.Offered = now;
-        batch.Due = now + _window.TimeoutAfter(now - batch.Progressed);
+        batch.Due = now + _window.TimeoutAfter(now - ProgressOf(batch));
         SilentSince ??= now;
-    }
-
-    private sealed class Batch(ulong token, long start, List<KeptBroadcast> broadcasts)
-    {
-        public ulong Token => token;
-
-        public long Start => start;
-
-        public List<KeptBroadcast> Broadcasts => broadcasts;
-
-        /// <summary>A bit for each broadcast that the next push should take.</summary>
-        public ulong Wanted { get; set; }
-
-        /// <summary>The broadcasts take turns, so that one that never arrives does not hold up the others.</summary>
-        public int FirstToPush { get; set; }
-
-        public int FewestLacking { get; set; } = int.MaxValue;
-
-        /// <summary>The length of the last push.</summary>
-        public int Bytes { get; set; }
-
-        public bool IsUnanswered { get; set; }
-
-        public TimeSpan Pushed { get; set; }
-
-        public TimeSpan Offered { get; set; }
-
-        /// <summary>When the batch began, or the member last took a part of it or asked for patience.</summary>
-        public TimeSpan Progressed { get; set; }
-
-        public TimeSpan Due { get; set; }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class KeptBroadcast(byte[] message, ulong number)
     public byte[]? Message { get; set; } = message;
 
     /// <summary>What it counts against the memory for repair, in bytes.</summary>
-    public int Size { get; } = Overhead + message.Length;
+    public int Size { get; } = SizeOf(message);
 
     /// <summary>Stands for its key, if it has one.</summary>
     public ulong? Series { get; init; }
@@ -30,7 +30,7 @@ internal sealed class KeptBroadcast(byte[] message, ulong number)
 
     public TimeSpan Added { get; set; }
 
-    /// <summary>When it was first offered, and later when its push ended. Time in a backlog does not count.</summary>
+    /// <summary>When its push ended. The time for repair counts from then.</summary>
     public TimeSpan? KeptSince { get; set; }
 
     /// <summary>Its place in the <see cref="BroadcastHistory"/>.</summary>
@@ -42,6 +42,14 @@ internal sealed class KeptBroadcast(byte[] message, ulong number)
     /// <summary>Whether a member has confirmed it.</summary>
     public bool IsConfirmed { get; set; }
 
+    /// <summary>The index of the first newer broadcast in the <see cref="ReplacementLog"/>.</summary>
+    public long FirstReplacer { get; set; }
+
+    /// <summary>The index of the first one there that may replace it.</summary>
+    public long NextReplacer { get; set; }
+
+    public bool AwaitsComparison { get; set; }
+
     /// <summary>Its place among the broadcasts that wait for confirmations, while it does.</summary>
     public LinkedListNode<KeptBroadcast>? Pushing { get; set; }
 
@@ -50,4 +58,6 @@ internal sealed class KeptBroadcast(byte[] message, ulong number)
 
     /// <summary>Its place in the queue that the application sees, while it is pushed or gossiped.</summary>
     public LinkedListNode<KeptBroadcast>? Queued { get; set; }
+
+    public static int SizeOf(byte[] message) => Overhead + message.Length;
 }

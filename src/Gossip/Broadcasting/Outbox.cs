@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Gossip.Dissemination;
-using Gossip.Members;
 using Gossip.Scheduling;
 
 namespace Gossip.Broadcasting;
@@ -13,18 +12,16 @@ internal sealed class Outbox
 {
     private readonly GossipOptions _options;
     private readonly TransmitLimitedQueue _gossip;
-    private readonly MemberTable _members;
     private readonly long _started;
     private readonly Action<KeptBroadcast> _release;
     private readonly LinkedList<KeptBroadcast> _queued = [];
     private readonly Dictionary<ulong, KeptBroadcast> _bySeries = [];
     private int _dropped;
 
-    public Outbox(GossipOptions options, TransmitLimitedQueue gossip, MemberTable members)
+    public Outbox(GossipOptions options, TransmitLimitedQueue gossip)
     {
         _options = options;
         _gossip = gossip;
-        _members = members;
         _started = options.TimeProvider.GetTimestamp();
         _release = Release;
 
@@ -43,6 +40,8 @@ internal sealed class Outbox
     public BroadcastHistory Own { get; }
 
     public BroadcastHistory Relayed { get; }
+
+    public ReplacementLog Replacements { get; } = new();
 
     /// <summary>The time since the start of the node, in which all parts of this folder count.</summary>
     public TimeSpan Now => _options.TimeProvider.GetElapsedTime(_started);
@@ -82,12 +81,10 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Returns the broadcasts before one that are queued or kept for repair, with their encoded bytes.</summary>
+    /// <summary>Returns the queued broadcasts before one, with their encoded bytes.</summary>
     public List<(KeptBroadcast Broadcast, byte[] Message)> FindOlder(KeptBroadcast newer) =>
     [
-        .. Before(newer, Own.All).Concat(Before(newer, Relayed.All))
-            .Where(older => older is { Queued: null, Message: not null })
-            .Concat(Before(newer, _queued))
+        .. _queued.TakeWhile(older => older != newer && older.Added <= newer.Added)
             .Select(older => (older, older.Message ?? older.Gossiping!.Message)),
     ];
 
@@ -139,6 +136,22 @@ internal sealed class Outbox
         TimeSpan now = Now;
         Own.Trim(now, _release);
         Relayed.Trim(now, _release);
+        Replacements.Trim(Math.Min(FirstReplacerOf(Own), FirstReplacerOf(Relayed)));
+    }
+
+    /// <summary>Gives up the broadcasts of a history that no member confirms.</summary>
+    public void Expire(BroadcastHistory history) => history.Expire(Now, _release);
+
+    /// <summary>Frees the bytes of a broadcast. Members that lack it learn from an offer that it is gone.</summary>
+    public void Release(KeptBroadcast broadcast)
+    {
+        if (broadcast.Pushing is not null)
+        {
+            CountAsDropped(broadcast);
+        }
+
+        broadcast.Message = null;
+        EndPush(broadcast);
     }
 
     /// <summary>Stops waiting for confirmations of a broadcast.</summary>
@@ -183,8 +196,8 @@ internal sealed class Outbox
     /// <summary>Returns how many broadcasts a limit has dropped since the last call.</summary>
     public int TakeDropped() => Interlocked.Exchange(ref _dropped, 0);
 
-    private static IEnumerable<KeptBroadcast> Before(KeptBroadcast newer, IEnumerable<KeptBroadcast> oldestFirst) =>
-        oldestFirst.TakeWhile(older => older != newer && older.Added <= newer.Added);
+    private long FirstReplacerOf(BroadcastHistory history) =>
+        history.Start < history.End ? history[history.Start].FirstReplacer : Replacements.End;
 
     private bool IsPushed(KeptBroadcast broadcast) =>
         broadcast.Number != 0 && _options.Rules.PushBroadcasts && _options.GossipInterval > TimeSpan.Zero;
@@ -198,14 +211,10 @@ internal sealed class Outbox
         {
             CountAsDropped(broadcast);
         }
-        else if (outcome == BroadcastOutcome.NoMembers && broadcast.Source is null)
+        else if (outcome == BroadcastOutcome.NoMembers && broadcast is { Source: null, IsConfirmed: false })
         {
+            // The caller may send it again, so repair must not.
             Withdraw(broadcast, outcome);
-        }
-        else if (broadcast is { Outcome: BroadcastOutcome.Sent, IsConfirmed: false, Pushing: null } && _members.Snapshot.Count <= 1)
-        {
-            // Gossip also goes to members that have failed or left.
-            broadcast.Outcome = BroadcastOutcome.NoMembers;
         }
 
         if (!IsPushed(broadcast))
@@ -215,18 +224,6 @@ internal sealed class Outbox
 
         Settle(broadcast);
         Changed.Set();
-    }
-
-    /// <summary>Frees the bytes of a broadcast. Members that lack it learn from an offer that it is gone.</summary>
-    private void Release(KeptBroadcast broadcast)
-    {
-        if (broadcast.Pushing is not null)
-        {
-            CountAsDropped(broadcast);
-        }
-
-        broadcast.Message = null;
-        EndPush(broadcast);
     }
 
     private void CountAsDropped(KeptBroadcast broadcast)

@@ -35,7 +35,7 @@ internal sealed class SilentFeeds(NodeContext node, Outbox outbox, Feeds feeds, 
                 lock (outbox.Gate)
                 {
                     support.Doubt(member!);
-                    outbox.GossipFrom(feed.History, feed.Confirmed);
+                    outbox.GossipFrom(feed.History, feed.Complete);
                 }
 
                 outbox.Changed.Set();

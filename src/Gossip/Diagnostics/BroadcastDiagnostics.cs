@@ -6,6 +6,9 @@ namespace Gossip.Diagnostics;
 /// <summary>Reports broadcasts that are late or lost.</summary>
 internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle throttle, GossipMetrics metrics)
 {
+    /// <summary>Shorter waits for a reader are only counted.</summary>
+    private static readonly TimeSpan s_longWait = TimeSpan.FromSeconds(2);
+
     public void NeedRelay(int members, int receivers)
     {
         if (throttle.Allows(LogCause.BroadcastsNeedRelay, out LeftOut leftOut))
@@ -38,6 +41,7 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
 
     public void Missed(IPEndPoint source)
     {
+        metrics.BroadcastMissed();
         if (throttle.Allows(LogCause.BroadcastsMissed, out LeftOut leftOut))
         {
             BroadcastsMissed(source, leftOut);
@@ -49,6 +53,32 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
         if (throttle.Allows(LogCause.BroadcastsUnconfirmed, out LeftOut leftOut))
         {
             BroadcastsUnconfirmed(member.EndPoint, leftOut);
+        }
+    }
+
+    /// <summary>Reports that this node's broadcasts have waited for the inbox of a member.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="added">The time since the last report.</param>
+    /// <param name="duration">For how long they have been waiting.</param>
+    public void WaitFor(Member member, TimeSpan added, TimeSpan duration)
+    {
+        metrics.BroadcastsWaited(added);
+        if (duration >= s_longWait && throttle.Allows(LogCause.SlowedByMember, out LeftOut leftOut))
+        {
+            SlowedByMember(member.Name, duration, leftOut);
+        }
+    }
+
+    /// <summary>Reports that senders have waited for the inbox of this node.</summary>
+    /// <param name="added">The time since the last report.</param>
+    /// <param name="duration">For how long they have been waiting.</param>
+    /// <param name="unread">The number of messages in the inbox.</param>
+    public void SendersWait(TimeSpan added, TimeSpan duration, int unread)
+    {
+        metrics.SendersWaited(added);
+        if (duration >= s_longWait && throttle.Allows(LogCause.ReaderSlowsSenders, out LeftOut leftOut))
+        {
+            ReaderSlowsSenders(duration, unread, leftOut);
         }
     }
 
@@ -75,4 +105,12 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     [LoggerMessage(66, LogLevel.Warning, "The member at {Address} has not confirmed broadcasts that this node can no longer repair. "
         + "With RelayOnce, other members would repair them{LeftOut}")]
     private partial void BroadcastsUnconfirmed(IPEndPoint address, LeftOut leftOut);
+
+    [LoggerMessage(80, LogLevel.Warning, "Member {Member} has been slowing this node's broadcasts for {Wait}, because its inbox is full. "
+        + "Its application reads messages more slowly than they are sent{LeftOut}")]
+    private partial void SlowedByMember(string member, RoundedTime wait, LeftOut leftOut);
+
+    [LoggerMessage(81, LogLevel.Warning, "This node has been slowing its senders for {Wait}, because its inbox is full with {Count} "
+        + "messages. Read them faster, or raise Limits.MaximumInboxBytes, and Limits.InboxDepth if it is set{LeftOut}")]
+    private partial void ReaderSlowsSenders(RoundedTime wait, int count, LeftOut leftOut);
 }

@@ -52,6 +52,8 @@ internal sealed class GossipMetrics : IDisposable
     private readonly GuardedCounter _messages;
     private readonly GuardedCounter _broadcastsDropped;
     private readonly GuardedCounter _broadcastsMissed;
+    private readonly GuardedTimeCounter _broadcastWaits;
+    private readonly GuardedTimeCounter _inboxWaits;
     private readonly GuardedCounter _policyFailures;
     private readonly GuardedCounter _failures;
     private readonly GuardedCounter _probes;
@@ -85,6 +87,8 @@ internal sealed class GossipMetrics : IDisposable
         _messages = Counter("gossip.messages.received", "{message}", "Messages received for the application.");
         _broadcastsDropped = Counter("gossip.broadcasts.dropped", "{message}", "Broadcasts that this node gave up sending.");
         _broadcastsMissed = Counter("gossip.broadcasts.missed", "{message}", "Broadcasts that this node knows it has missed.");
+        _broadcastWaits = TimeCounter("gossip.broadcasts.wait.time", "Time that this node's broadcasts waited for full inboxes.");
+        _inboxWaits = TimeCounter("gossip.inbox.wait.time", "Time in which senders waited for this node's full inbox.");
         _policyFailures = Counter("gossip.policy.failures", "{failure}", "Exceptions thrown by the application's own code.");
         _failures = Counter("gossip.failures", "{failure}", "Unexpected failures. Each loses only the work in progress.");
         _probes = Counter("gossip.probes", "{probe}", "Probes of members.");
@@ -130,6 +134,10 @@ internal sealed class GossipMetrics : IDisposable
     public void BroadcastsDropped(int count) => _broadcastsDropped.Add(count);
 
     public void BroadcastMissed() => _broadcastsMissed.Add(1);
+
+    public void BroadcastsWaited(TimeSpan time) => _broadcastWaits.Add(time);
+
+    public void SendersWaited(TimeSpan time) => _inboxWaits.Add(time);
 
     public void PolicyFailed(string policy) => _policyFailures.Add(1, new KeyValuePair<string, object?>("gossip.policy", policy));
 
@@ -201,6 +209,8 @@ internal sealed class GossipMetrics : IDisposable
 
     private GuardedCounter Counter(string name, string unit, string description) => new(_meter.CreateCounter<long>(name, unit, description));
 
+    private GuardedTimeCounter TimeCounter(string name, string description) => new(_meter.CreateCounter<double>(name, "s", description));
+
     private GuardedHistogram Histogram(string name, string description, double[] bounds) => new(_meter.CreateHistogram(
         name, "s", description, tags: null, new InstrumentAdvice<double> { HistogramBucketBoundaries = bounds }));
 }
@@ -219,6 +229,23 @@ internal readonly struct GuardedCounter(Counter<long> counter)
         catch (Exception)
         {
             // The listener has lost one of its own measurements. Counting that would call it again.
+            return;
+        }
+    }
+}
+
+/// <inheritdoc cref="GuardedCounter"/>
+internal readonly struct GuardedTimeCounter(Counter<double> counter)
+{
+    public void Add(TimeSpan time)
+    {
+        try
+        {
+            counter.Add(time.TotalSeconds);
+        }
+        catch (Exception)
+        {
+            // As above.
             return;
         }
     }

@@ -168,6 +168,8 @@ internal enum LogCause
     BroadcastsDropped,
     BroadcastsMissed,
     BroadcastsUnconfirmed,
+    SlowedByMember,
+    ReaderSlowsSenders,
 }
 
 /// <summary>What the log does with the repetitions of a message.</summary>
@@ -201,6 +203,7 @@ internal sealed record LogKind(LogCause Cause, string Name, LogLevel Level, Repe
         LogCause.NoAnswerYet => [new(cause, $"{cause}", LogLevel.Information, Repetition.Uncounted)],
         LogCause.JoinFailed or LogCause.SeedsNotTold => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.BroadcastsNeedRelay => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Once)],
+        LogCause.SlowedByMember or LogCause.ReaderSlowsSenders => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.BroadcastBacklog => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.PolicyFailed or LogCause.PartFailed => [new(cause, $"{cause}", LogLevel.Error)],
         _ => [new(cause, $"{cause}", LogLevel.Warning)],

@@ -57,6 +57,11 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         if (receivers.Length == 0)
         {
             queues.News.ReleaseWaiters();
+        }
+
+        // Callers are told that there was no member, so a member that has only seemed to fail must not get their broadcasts.
+        if (queues.Messages.Count > 0 && !node.Table.Snapshot.Any(member => !node.Local.IsHere(member)))
+        {
             queues.Messages.Prune(0, BroadcastOutcome.NoMembers);
         }
 
@@ -70,7 +75,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             sender.Begin();
 
             // Short-lived members can outnumber the live ones, and would use up the sendings of a broadcast.
-            sender.Piggyback(countsMessages: receiver.IsLive || node.Table.Snapshot.Count <= 1);
+            sender.Piggyback(countsMessages: receiver.IsLive);
             if (sender.IsEmpty)
             {
                 return;

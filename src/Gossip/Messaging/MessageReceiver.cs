@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
+using Gossip.Broadcasting;
 using Gossip.Diagnostics;
 using Gossip.Wire;
 
@@ -9,39 +10,62 @@ namespace Gossip.Messaging;
 /// Receives the application's messages from packets and streams, and passes on broadcasts. The relay is called in a separate loop, so that
 /// it delays only messages.
 /// </summary>
-internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadcasts, GossipOptions options, NodeDiagnostics diagnostics)
+internal sealed class MessageReceiver
 {
-    private readonly Channel<UserMessage> _undecided = Channel.CreateBounded<UserMessage>(
-        new BoundedChannelOptions(options.Limits.InboxDepth) { SingleReader = true });
+    private readonly MessageInbox _inbox;
+    private readonly BroadcastQueue _broadcasts;
+    private readonly GossipOptions _options;
+    private readonly NodeDiagnostics _diagnostics;
+    private readonly WaitingSpell _waiting;
 
-    private readonly InboxPressure _pressure = new(options.Limits.InboxDepth, 2 * options.ProbeTimeout, options.TimeProvider);
+    /// <summary>Limited by <see cref="HasRoomAtRelay"/>.</summary>
+    private readonly Channel<(UserMessage Message, bool MayWait)> _undecided =
+        Channel.CreateUnbounded<(UserMessage, bool)>(new UnboundedChannelOptions { SingleReader = true });
+
     private int _undecidedCount;
+    private long _undecidedBytes;
 
-    /// <summary>Raised on any thread when this node has missed a broadcast, with the address of a node that had it.</summary>
+    public MessageReceiver(MessageInbox inbox, BroadcastQueue broadcasts, GossipOptions options, NodeDiagnostics diagnostics)
+    {
+        _inbox = inbox;
+        _broadcasts = broadcasts;
+        _options = options;
+        _diagnostics = diagnostics;
+        _waiting = new WaitingSpell(options.ProbeTimeout);
+        inbox.Changed += Count;
+    }
+
+    /// <summary>Raised on any thread when this node may have missed a broadcast, with the address of a node that had it.</summary>
     public event Action<IPEndPoint>? BroadcastMissed;
 
-    public int UndecidedCount => _undecided.Reader.Count;
+    /// <summary>Includes the message that the relay is deciding.</summary>
+    public int UndecidedCount => Volatile.Read(ref _undecidedCount);
 
-    /// <summary>The messages in the inbox and on their way there, including the one that the relay is deciding.</summary>
-    private int Waiting => Volatile.Read(ref _undecidedCount) + inbox.Count;
+    private MessageLoad Undecided => new(UndecidedCount, Volatile.Read(ref _undecidedBytes));
 
-    /// <summary>Whether the senders of broadcasts should wait for the application. Only for the loops of the node.</summary>
-    public bool IsBusy() => _pressure.IsBusy(Waiting);
-
-    public void Missed(IPEndPoint source)
+    /// <summary>Whether the sender of an offer must wait for the application. Only for the loops of the node.</summary>
+    public bool MustWait(OfferedBroadcast[] offered, bool lacksSome)
     {
-        diagnostics.Metrics.BroadcastMissed();
-        BroadcastMissed?.Invoke(source);
+        bool mustWait = offered.Length > 0 && _inbox.MustWait(offered, lacksSome, Undecided);
+        if (mustWait)
+        {
+            NoteWait(_inbox.Now);
+        }
+
+        return mustWait;
     }
+
+    public void RequestState(IPEndPoint source) => BroadcastMissed?.Invoke(source);
 
     /// <summary>Calls the relay for messages from packets. Ends immediately if there is no relay.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (options.MessageRelay is { } relay && await _undecided.Reader.WaitToReadAsync(cancellationToken))
+        while (_options.MessageRelay is { } relay && await _undecided.Reader.WaitToReadAsync(cancellationToken))
         {
-            while (_undecided.Reader.TryRead(out UserMessage? message))
+            while (_undecided.Reader.TryRead(out (UserMessage Message, bool MayWait) next))
             {
-                Apply(Decide(relay, message), message);
+                Apply(Decide(relay, next.Message), next.Message, next.MayWait);
+                Interlocked.Add(ref _undecidedBytes, -next.Message.Payload.Length);
                 Interlocked.Decrement(ref _undecidedCount);
             }
         }
@@ -50,15 +74,20 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
     /// <summary>Receives a message from a packet. Never waits. A broadcast may have a number, and then a key.</summary>
     public void Receive(ReadOnlySpan<byte> payload, IPEndPoint source, ulong broadcastNumber, BroadcastKey? key, bool isDirect)
     {
-        if (broadcastNumber != 0 && Waiting >= options.Limits.InboxDepth && IsBusy() && broadcasts.IsRepairedBy(source))
+        bool mayWait = false;
+        if (broadcastNumber != 0)
         {
-            return;
-        }
+            mayWait = _inbox.Judge(payload.Length, Undecided) != InboxVerdict.Refuse;
+            if (!mayWait && _broadcasts.IsRepairedBy(source))
+            {
+                return;
+            }
 
-        if (broadcastNumber != 0 && !broadcasts.IsNew(broadcastNumber, key))
-        {
-            diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
-            return;
+            if (!_broadcasts.IsNew(broadcastNumber, key))
+            {
+                _diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
+                return;
+            }
         }
 
         var message = new UserMessage(payload.ToArray(), source, Delivery.BestEffort)
@@ -67,29 +96,31 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
             BroadcastKey = key,
             IsDirect = isDirect,
         };
-        if (options.MessageRelay is null)
+        if (_options.MessageRelay is null)
         {
-            Deliver(message);
+            Deliver(message, mayWait);
         }
-        else if (_undecided.Writer.TryWrite(message))
+        else if (HasRoomAtRelay(mayWait))
         {
             Interlocked.Increment(ref _undecidedCount);
+            Interlocked.Add(ref _undecidedBytes, payload.Length);
+            _undecided.Writer.TryWrite((message, mayWait));
         }
         else
         {
-            Overflow(message, _undecided.Reader.Count);
+            Overflow(message, UndecidedCount);
         }
     }
 
     /// <summary>Receives a message from a link, if there is room. A link is shared, so nothing may wait on it.</summary>
     public bool TryReceive(ReadOnlyMemory<byte> payload, IPEndPoint source)
     {
-        if (!inbox.TryPost(new UserMessage(payload.ToArray(), source, Delivery.Reliable)))
+        if (!_inbox.TryPost(new UserMessage(payload.ToArray(), source, Delivery.Reliable)))
         {
             return false;
         }
 
-        diagnostics.Metrics.MessageReceived(Delivery.Reliable);
+        _diagnostics.Metrics.MessageReceived(Delivery.Reliable);
         return true;
     }
 
@@ -99,24 +130,48 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
     {
         if (payload.IsEmpty)
         {
-            diagnostics.Metrics.Dropped(DropReason.Empty, TrafficKind.User);
+            _diagnostics.Metrics.Dropped(DropReason.Empty, TrafficKind.User);
             return;
         }
 
         // Shorter than the sender's timeout, so that the sender learns the reason.
-        using var deadline = new CancellationTokenSource(options.StreamTimeout / 2, options.TimeProvider);
+        using var deadline = new CancellationTokenSource(_options.StreamTimeout / 2, _options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        TimeSpan began = _inbox.Now;
+        Task posting = _inbox.PostAsync(new UserMessage(payload, source, Delivery.Reliable), either.Token);
+        bool waits = !posting.IsCompleted;
         try
         {
-            await inbox.PostAsync(new UserMessage(payload, source, Delivery.Reliable), either.Token);
-            diagnostics.Metrics.MessageReceived(Delivery.Reliable);
+            await posting;
+            _diagnostics.Metrics.MessageReceived(Delivery.Reliable);
         }
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Overflow(source, inbox.Count);
+            Overflow(source, _inbox.Count);
             throw new WireException("The message was refused: too many messages are waiting to be received.");
         }
+        finally
+        {
+            if (waits)
+            {
+                NoteWait(began);
+            }
+        }
+    }
+
+    /// <summary>The relay has the limits of the inbox, and room for each broadcast that the inbox takes or holds.</summary>
+    private bool HasRoomAtRelay(bool mayWait)
+    {
+        (int count, long bytes) = Undecided;
+        int depth = mayWait ? Math.Max(_options.Limits.InboxDepth, InboxRule.MostHeld) : _options.Limits.InboxDepth;
+        return count < depth && bytes + ((long)count * UnreadMessages.Overhead) < _options.Limits.MaximumInboxBytes;
+    }
+
+    private void NoteWait(TimeSpan began)
+    {
+        TimeSpan added = _waiting.Add(began, _inbox.Now);
+        _diagnostics.Broadcasts.SendersWait(added, _waiting.Duration, _inbox.Count);
     }
 
     private RelayDecision Decide(IMessageRelay relay, UserMessage message)
@@ -127,16 +182,16 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
         }
         catch (Exception exception)
         {
-            diagnostics.PolicyFailed(nameof(IMessageRelay), exception);
+            _diagnostics.PolicyFailed(nameof(IMessageRelay), exception);
             return RelayDecision.Deliver;
         }
     }
 
-    private void Apply(RelayDecision decision, UserMessage message)
+    private void Apply(RelayDecision decision, UserMessage message, bool mayWait)
     {
         if (decision == RelayDecision.Discard)
         {
-            diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
+            _diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
             return;
         }
 
@@ -145,30 +200,52 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
             PassOn(message);
         }
 
-        Deliver(message);
+        Deliver(message, mayWait);
     }
 
     private void PassOn(UserMessage message)
     {
-        if (message.Payload.Length <= broadcasts.MaximumMessageLength)
+        if (message.Payload.Length <= _broadcasts.MaximumMessageLength)
         {
-            broadcasts.Relay(message);
+            _broadcasts.Relay(message);
         }
         else
         {
-            diagnostics.Metrics.Dropped(DropReason.TooLongToRelay, TrafficKind.User);
+            _diagnostics.Metrics.Dropped(DropReason.TooLongToRelay, TrafficKind.User);
         }
     }
 
-    private void Deliver(UserMessage message)
+    private void Deliver(UserMessage message, bool mayWait)
     {
-        if (inbox.TryPost(message))
+        if (mayWait)
         {
-            diagnostics.Metrics.MessageReceived(Delivery.BestEffort);
+            _inbox.PostBroadcast(message);
+        }
+        else if (_inbox.TryPost(message))
+        {
+            _diagnostics.Metrics.MessageReceived(Delivery.BestEffort);
         }
         else
         {
-            Overflow(message, inbox.Count);
+            Overflow(message, _inbox.Count);
+        }
+    }
+
+    private void Count(InboxChanges changes)
+    {
+        for (int i = 0; i < changes.Admitted; i++)
+        {
+            _diagnostics.Metrics.MessageReceived(Delivery.BestEffort);
+        }
+
+        if (changes.Skipped > 0)
+        {
+            _diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User, changes.Skipped);
+        }
+
+        for (int i = 0; i < changes.Dropped?.Count; i++)
+        {
+            Overflow(changes.Dropped[i], _inbox.Count);
         }
     }
 
@@ -177,16 +254,17 @@ internal sealed class MessageReceiver(MessageInbox inbox, BroadcastQueue broadca
         Overflow(message.Source, waiting);
         if (message.BroadcastNumber != 0)
         {
-            Missed(message.Source);
+            _diagnostics.Metrics.BroadcastMissed();
+            RequestState(message.Source);
         }
     }
 
     private void Overflow(IPEndPoint source, int waiting)
     {
-        diagnostics.Metrics.Dropped(DropReason.InboxFull, TrafficKind.User);
-        if (diagnostics.Throttle.Allows(LogCause.InboxFull, out LeftOut leftOut))
+        _diagnostics.Metrics.Dropped(DropReason.InboxFull, TrafficKind.User);
+        if (_diagnostics.Throttle.Allows(LogCause.InboxFull, out LeftOut leftOut))
         {
-            diagnostics.Log.InboxFull(source, waiting, leftOut);
+            _diagnostics.Log.InboxFull(source, waiting, leftOut);
         }
     }
 }

@@ -9,10 +9,9 @@ namespace Gossip.Messaging;
 
 /// <summary>Answers the offers of other members, and takes their answers to this node's offers.</summary>
 internal sealed class OfferReceiver(
-    NodeContext node, BroadcastQueue broadcasts, MessageReceiver messages, BroadcastPusher pusher, PacketSender sender)
+    NodeContext node, BroadcastQueue broadcasts, MessageReceiver messages, MissedBroadcasts missed, BroadcastPusher pusher,
+    PacketSender sender)
 {
-    /// <summary>Several members report the same loss.</summary>
-    private readonly LatestSet<ulong> _missed = new(4096);
     private readonly long _started = node.Time.GetTimestamp();
     private long? _joined = node.Options.KnownMembers.Count > 0 ? node.Time.GetTimestamp() : null;
 
@@ -59,8 +58,14 @@ internal sealed class OfferReceiver(
         NodeAddress asker = member is null || node.Local.IsHere(member) ? new NodeAddress("", source) : member.Address;
         TimeSpan membership = Membership;
         ulong lacking = FindLacking(offer, membership, asker.EndPoint);
+        bool isBusy = messages.MustWait(offer.Broadcasts, lacksSome: lacking != 0);
+        if (isBusy)
+        {
+            missed.Postpone();
+        }
+
         sender.Begin();
-        sender.Add(new OfferAnswer(offer.Token, offer.Stamp, lacking, membership, messages.IsBusy()).Encode());
+        sender.Add(new OfferAnswer(offer.Token, offer.Stamp, lacking, membership, isBusy).Encode());
         sender.Send(asker, member?.Versions.ProtocolMaximum ?? 0, kind: TrafficKind.User);
         return null;
     }
@@ -72,10 +77,9 @@ internal sealed class OfferReceiver(
         {
             (ulong number, TimeSpan age, bool isGone) = offer.Broadcasts[i];
             bool isWanted = (lacking & (1UL << i)) != 0 && age <= membership;
-            if (isWanted && isGone && _missed.Add(number))
+            if (isWanted && isGone)
             {
-                node.Diagnostics.Broadcasts.Missed(asker);
-                messages.Missed(asker);
+                missed.Add(number, asker);
             }
 
             if (!isWanted || isGone)

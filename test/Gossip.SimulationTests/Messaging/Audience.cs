@@ -49,26 +49,50 @@ internal sealed class Audience : IDisposable
 
     public void Read(VirtualNode node) => _received[node] = Cluster.Read(node);
 
+    /// <summary>Lets a member read, and await some work for each message.</summary>
+    public void Read(VirtualNode node, Func<UserMessage, Task> handle)
+    {
+        List<UserMessage> received = _received[node] = [];
+        Cluster.Simulator.Start(async () =>
+        {
+            await foreach (UserMessage message in node.Cluster.ReceiveAsync())
+            {
+                received.Add(message);
+                await handle(message);
+            }
+        });
+    }
+
     public int[] NumbersAt(VirtualNode node) => [.. _received[node].Select(NumberOf).Order()];
 
-    public Task<BroadcastOutcome> SendAsync(int length = 100)
+    public Task<BroadcastOutcome> SendAsync(int length = 100, string? key = null)
     {
         byte[] message = Noise(length);
         BitConverter.TryWriteBytes(message, _sent++);
-        return Sender.Cluster.BroadcastAsync(message);
+        return Sender.Cluster.BroadcastAsync(message, key);
     }
 
     public Task<BroadcastOutcome>[] SendBurst(int count, int length = 100) =>
         [.. Enumerable.Range(0, count).Select(_ => SendAsync(length))];
 
-    /// <summary>Sends five broadcasts a second.</summary>
-    public void SendFor(int seconds)
+    /// <summary>Sends broadcasts evenly.</summary>
+    /// <returns>How long each call takes.</returns>
+    public Task<TimeSpan>[] SendFor(int seconds, int rate = 5)
     {
-        for (int i = 0; i < 5 * seconds; i++)
+        var calls = new Task<TimeSpan>[rate * seconds];
+        for (int i = 0; i < calls.Length; i++)
         {
-            _ = SendAsync();
-            Cluster.Advance(TimeSpan.FromMilliseconds(200));
+            Task<BroadcastOutcome> sent = SendAsync();
+            TimeSpan began = Cluster.Elapsed;
+            calls[i] = Cluster.Simulator.Start(async () =>
+            {
+                await sent;
+                return Cluster.Elapsed - began;
+            });
+            Cluster.Advance(1.Seconds() / rate);
         }
+
+        return calls;
     }
 
     /// <summary>Asserts that each running reader has had each broadcast once, and the sender none.</summary>

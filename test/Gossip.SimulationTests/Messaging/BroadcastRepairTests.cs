@@ -53,6 +53,40 @@ public sealed class BroadcastRepairTests
 
     [Test]
     [Category("Medium")]
+    public void A_member_that_catches_up_stalls_no_sender_and_confirms_new_broadcasts()
+    {
+        using var audience = new Audience(3, relays: false, configure: options => options with { ProbeInterval = TimeSpan.Zero });
+        audience.Cluster.Network.Conditions = new LinkConditions { Latency = Latency(jitter: 0.1) };
+        using (audience.Cluster.Network.Divide([audience.Last.Transport]))
+        {
+            audience.SendFor(seconds: 10, rate: 400);
+        }
+
+        Task<TimeSpan>[] calls = audience.SendFor(seconds: 2, rate: 400);
+        audience.Cluster.Run(() => audience.SendAsync());
+        Assert.That(audience.NumbersAt(audience.Last), Has.Member(4800).And.Length.LessThan(4800));
+
+        audience.Cluster.Advance(10.Seconds());
+        Assert.That(calls.Max(call => call.Result), Is.LessThan(TimeSpan.FromSeconds(1.5)));
+        audience.AssertComplete();
+    }
+
+    [Test]
+    [Category("Medium")]
+    public void Jitter_is_not_taken_for_a_queue([Seed] int seed)
+    {
+        using var audience = new Audience(3, relays: false, seed);
+        audience.Cluster.Network.Conditions = new LinkConditions { Latency = Latency(jitter: 0.5) };
+
+        Task<TimeSpan>[] calls = audience.SendFor(seconds: 10, rate: 400);
+        audience.Cluster.Advance(2.Seconds());
+
+        audience.AssertComplete();
+        Assert.That(calls.Select(call => call.Result).Order().ElementAt(calls.Length / 2), Is.LessThan(1.Seconds()));
+    }
+
+    [Test]
+    [Category("Medium")]
     public void A_member_gets_a_broadcast_although_its_origin_and_all_its_relays_are_lost()
     {
         using var audience = new Audience(40, relays: true);
@@ -220,4 +254,6 @@ public sealed class BroadcastRepairTests
         Assert.That(sent.Select(each => each.IsCompleted && each.Result == BroadcastOutcome.Sent), Has.All.True);
         audience.AssertComplete();
     }
+
+    private static LatencyDistribution Latency(double jitter) => LatencyDistribution.LogNormal(TimeSpan.FromMilliseconds(40), jitter);
 }

@@ -224,6 +224,7 @@ public sealed class BroadcastTests
     {
         using VirtualCluster cluster = Joined(10, onlyGossips ? Audience.OnlyGossips : null);
         Cluster node = cluster.Nodes[0].Cluster;
+        cluster.Nodes[0].Transport.BytesPerSecond = 1_000_000;
         for (int i = 0; i < 2_000; i++)
         {
             _ = node.BroadcastAsync(Noise(100 + (i % 900)));

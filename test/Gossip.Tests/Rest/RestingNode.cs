@@ -63,9 +63,9 @@ internal sealed class RestingNode : IAsyncDisposable
             Watches = new MemberWatches(node, links, pinger.Streams, new CrashCheck(node, _mailbox, pinger, links, errands), errands),
         };
         var relays = new IndirectPinger(node, pinger, NewSender(), roundTrips, errands);
-        var outbox = new Broadcasting.Outbox(options, queues.Messages, _table);
+        var outbox = new Broadcasting.Outbox(options, queues.Messages);
         var messages = new MessageReceiver(
-            new MessageInbox(options.Limits.InboxDepth, options.Limits.MaximumInboxBytes),
+            new MessageInbox(options),
             new BroadcastQueue(node, outbox, new Broadcasting.OfferSupport(node, outbox.Gate), options.Limits.PacketBufferSize, () => 1),
             options,
             _diagnostics);
