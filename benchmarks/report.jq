@@ -171,8 +171,11 @@ def broadcasts:
   row(["memberlist"]; "5 a second: median until all have it, ms"; .rate == 5; .median_ms; "less"),
   (["highest steady rate of those below, a second", (highest("gossip") | short), (highest("memberlist") | cell(highest("gossip"); "more"; null))] | line),
   heading(["", "broadcasts a second", "median until all have it, ms", "reach all within 2 s, %", "processor time for a delivery, µs"]),
-  ($results[] | [names[.who], (.rate | grouped), (if .median_ms >= 2000 then "over 2,000" else .median_ms | short end),
+  ($results[] | select(.rate != null) | [names[.who], (.rate | grouped), (if .median_ms >= 2000 then "over 2,000" else .median_ms | short end),
     (.complete * 1000 | floor / 10 | tostring), (.cpu_us | short)] | line),
+  ($results[] | select(.reads != null)
+    | heading(["", "a sender that awaits its broadcasts tries, a second", "it reaches", "deliveries missing"]),
+      (["Gossip, one member reads \(.reads) a second", (.wanted, .reached, .missing | grouped)] | line)),
   source(cluster_versions);
 
 def joins: (["memberlist"] + with_akka) as $peers |

@@ -10,4 +10,5 @@ root.Add(AckCommands.Node());
 root.Add(NewsCommand.Create());
 root.Add(SteadyCommand.Create());
 root.Add(BroadcastsCommand.Create());
+root.Add(SlowReaderCommand.Create());
 return await root.Parse(args).InvokeAsync();

@@ -34,7 +34,8 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
         return command;
     }
 
-    private static async Task MeasureAsync(int count, int seconds, int[] rates)
+    /// <summary>Starts a cluster with relays, and lets it come to rest.</summary>
+    public static async Task<Cluster[]> StartAsync(int count)
     {
         Cluster[] nodes = await Task.WhenAll(Enumerable.Range(0, count).Select(i => Cluster.StartAsync(GossipOptions.Lan() with
         {
@@ -44,6 +45,12 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
         })));
         await Task.WhenAll(nodes[1..].Select(node => node.JoinAsync([$"{nodes[0].LocalMember.EndPoint}"])));
         await Task.Delay(TimeSpan.FromSeconds(3));
+        return nodes;
+    }
+
+    private static async Task MeasureAsync(int count, int seconds, int[] rates)
+    {
+        Cluster[] nodes = await StartAsync(count);
         var bench = new BroadcastsCommand(nodes);
         Task reading = Task.WhenAll(nodes.Select(bench.ReadAsync).Concat(nodes.Select(bench.WatchAsync)));
 
