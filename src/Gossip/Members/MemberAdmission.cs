@@ -122,10 +122,21 @@ internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbo
     }
 
     /// <summary>Whether the filter has to be asked. It does not decide about news that changes nothing, or about this node itself.</summary>
-    private bool NeedsFilter(in AliveNews news) =>
-        node.Options.MemberFilter is not null
-        && !node.Local.Is(news.Name)
-        && !(node.Table.TryFind(news.Name, out MemberRecord? record) && record.Current.Incarnation >= news.Incarnation);
+    private bool NeedsFilter(in AliveNews news)
+    {
+        if (node.Options.MemberFilter is null || node.Local.Is(news.Name))
+        {
+            return false;
+        }
+
+        if (!node.Table.TryFind(news.Name, out MemberRecord? record))
+        {
+            return true;
+        }
+
+        bool isOfAnotherRun = news.Run.IsKnown && news.Run.Id != record.Current.Run.Id;
+        return isOfAnotherRun || news.Incarnation > record.Current.Incarnation;
+    }
 
     private bool Accepts(in AliveNews news)
     {
@@ -147,6 +158,17 @@ internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbo
         }
 
         node.Refuse(news.Name, RefusalReason.Filtered);
+        SuspectEarlierRun(news);
         return false;
+    }
+
+    /// <summary>A refused run answers the probes of the earlier run at its address, which would otherwise stay alive for ever.</summary>
+    private void SuspectEarlierRun(in AliveNews refused)
+    {
+        Member? known = node.Table.Find(new NodeAddress(refused.Name, refused.EndPoint));
+        if (known is { State: MemberState.Alive } && known.Run.MayPrecede(refused.Run))
+        {
+            mailbox.TryPostSuspect(new Accusation(known.Name, node.Local.Name, known.Incarnation));
+        }
     }
 }

@@ -21,9 +21,11 @@ internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, St
 
     private readonly HashSet<IPEndPoint> _underWay = [];
 
-    /// <summary>Judges the answer to a join.</summary>
+    /// <summary>Judges the answer to a join, after its merge.</summary>
     public void Answered(NodeAddress seed, PushPullState answer)
     {
+        // The answer has been merged, so this is above the incarnation of an earlier run that the seed still lists.
+        uint incarnation = node.Local.Incarnation;
         if (answer.Header.IsAccepted is { } isAccepted)
         {
             if (!isAccepted && node.Diagnostics.Throttle.Allows(LogCause.JoinNotAccepted, out LeftOut leftOut))
@@ -31,13 +33,13 @@ internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, St
                 node.Diagnostics.Log.JoinNotAccepted(seed.ToString(), leftOut);
             }
         }
-        else if (!ListsThisNode(answer) && _underWay.Count < MostChecks && _underWay.Add(seed.EndPoint))
+        else if (!ListsThisNode(answer, incarnation) && _underWay.Count < MostChecks && _underWay.Add(seed.EndPoint))
         {
-            errands.Start("checking whether a seed has accepted this node", stopping => CheckAsync(seed, stopping));
+            errands.Start("checking whether a seed has accepted this node", stopping => CheckAsync(seed, incarnation, stopping));
         }
     }
 
-    private async Task CheckAsync(NodeAddress seed, CancellationToken cancellationToken)
+    private async Task CheckAsync(NodeAddress seed, uint incarnation, CancellationToken cancellationToken)
     {
         try
         {
@@ -46,7 +48,7 @@ internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, St
                 // The answer has all members, so a large cluster is asked later, as with push/pulls.
                 TimeSpan wait = ClusterScale.PushPullInterval(node.Options.StreamTimeout / 4, node.Table.Snapshot.Count);
                 await node.Time.DelayAsync(wait, cancellationToken);
-                if (node.Local.IsLeaving || !await LacksThisNodeAsync(seed, cancellationToken))
+                if (node.Local.IsLeaving || !await LacksThisNodeAsync(seed, incarnation, cancellationToken))
                 {
                     return;
                 }
@@ -63,13 +65,13 @@ internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, St
         }
     }
 
-    private async Task<bool> LacksThisNodeAsync(NodeAddress seed, CancellationToken cancellationToken)
+    private async Task<bool> LacksThisNodeAsync(NodeAddress seed, uint incarnation, CancellationToken cancellationToken)
     {
         try
         {
             await using Stream stream = await transport.ConnectAsync(seed, node.Options.StreamTimeout, node.Time, cancellationToken);
             using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
-            return !ListsThisNode(await MemberPull.AskAsync(stream, reader, codec, cancellationToken));
+            return !ListsThisNode(await MemberPull.AskAsync(stream, reader, codec, cancellationToken), incarnation);
         }
         catch (Exception exception)
         {
@@ -80,13 +82,13 @@ internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, St
         }
     }
 
-    private bool ListsThisNode(PushPullState state)
+    private bool ListsThisNode(PushPullState state, uint incarnation)
     {
         foreach (PushPullNode member in state.Nodes)
         {
-            if (node.Local.Is(member.Name) && member.State is MemberState.Alive or MemberState.Suspect)
+            if (node.Local.Is(member.Name))
             {
-                return true;
+                return member.Incarnation >= incarnation && member.State is MemberState.Alive or MemberState.Suspect;
             }
         }
 

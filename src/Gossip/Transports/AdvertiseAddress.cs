@@ -31,18 +31,6 @@ internal static class AdvertiseAddress
         return new IPEndPoint(address, port);
     }
 
-    /// <summary>Throws if a transport has started without saying where it listens, unless the address and the port are given.</summary>
-    public static void ThrowIfUnknown(EndPoint? advertise, ITransport transport)
-    {
-        bool isGiven = advertise is IPEndPoint { Port: > 0 } or DnsEndPoint { Port: > 0 };
-        if (transport.LocalEndPoints is null || (transport.LocalEndPoints.Count == 0 && !isGiven))
-        {
-            throw new TransportException(
-                $"The {nameof(ITransport.LocalEndPoints)} of the transport {transport.GetType().Name} are "
-                + $"{(transport.LocalEndPoints is null ? "null" : "empty")} after its start. Return the endpoints that it listens on.");
-        }
-    }
-
     /// <summary>
     /// Returns whether a node advertises loopback only because it listens on IPv4 and this machine has nothing but IPv6 addresses that others
     /// reach.

@@ -61,14 +61,17 @@ public sealed class FirstProgramTests
         Assert.That(result.ToString(), Is.EqualTo("JoinResult { Contacted = 1, Failures = [a:1: refused] }"));
     }
 
-    [Test]
-    public void A_transport_without_endpoints_is_named_in_the_error()
+    [TestCase("are empty")]
+    [TestCase("contain null", new string?[] { null })]
+    [TestCase("have the port 0", "10.0.0.1:0")]
+    public void A_transport_without_a_real_endpoint_is_named_in_the_error(string fault, params string?[] texts)
     {
         using var cluster = new VirtualCluster(seed: 1);
+        IPEndPoint[] told = [.. texts.Select(text => text is null ? null! : IPEndPoint.Parse(text))];
 
         Assert.That(
-            () => cluster.AddNode("a", options => options with { Transport = new FirstTransport(options.Transport!) { IsHidden = true } }),
-            Throws.TypeOf<TransportException>().With.Message.Contains("LocalEndPoints of the transport FirstTransport are empty"));
+            () => cluster.AddNode("a", options => options with { Transport = new FirstTransport(options.Transport!) { Told = told } }),
+            Throws.TypeOf<TransportException>().With.Message.Contains($"LocalEndPoints of the transport FirstTransport {fault}"));
     }
 
     [Test]
@@ -106,9 +109,9 @@ public sealed class FirstProgramTests
     {
         private readonly Channel<Packet> _packets = Channel.CreateUnbounded<Packet>();
 
-        public bool IsHidden { get; init; }
+        public IPEndPoint[]? Told { get; init; }
 
-        public IReadOnlyList<IPEndPoint> LocalEndPoints => IsHidden ? [] : inner.LocalEndPoints;
+        public IReadOnlyList<IPEndPoint> LocalEndPoints => Told ?? inner.LocalEndPoints;
 
         public ChannelReader<Packet> Packets => _packets.Reader;
 

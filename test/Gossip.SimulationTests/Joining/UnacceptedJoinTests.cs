@@ -1,4 +1,5 @@
 using Gossip.Simulation;
+using Gossip.Simulation.Network;
 using Gossip.Simulation.Scenarios;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,25 @@ public sealed class UnacceptedJoinTests
 
         Assert.That(log.Lines, Has.One.Contains(Warning).And.One.Contains($"seed {seed.EndPoint}").And.One.Contains("MemberFilter"));
         Assert.That((result.Contacted, node.Cluster.JoinState, node.Cluster.IsRefused), Is.EqualTo((1, JoinState.Joined, false)));
+    }
+
+    [Test]
+    public void A_refused_restart_is_logged_and_ends_the_earlier_run([Values] CrashKind kind)
+    {
+        var log = new RecordedLog();
+        var filter = new Filter(candidate => !candidate.Tags.ContainsKey("bad"));
+        using var cluster = VirtualCluster.Start(3, seed: 1, GossipOptions.Lan() with { MemberFilter = filter });
+        cluster.Advance(5.Seconds());
+        VirtualNode earlier = cluster.Nodes[2];
+        earlier.Crash(kind);
+
+        Dictionary<string, string> tags = new() { ["bad"] = "yes" };
+        VirtualNode back = cluster.AddNode(earlier.Name, options => options with { Tags = tags, LoggerFactory = log }, earlier.EndPoint);
+        cluster.Run(() => back.JoinAsync(cluster.Nodes[0]));
+        cluster.Advance(28.Seconds());
+
+        Assert.That(log.Lines, Has.One.Contains(Warning));
+        Assert.That(cluster.Nodes.Take(2).Select(node => node.Sees(back)), Has.All.False);
     }
 
     [Test]
