@@ -54,6 +54,8 @@ internal sealed class Node
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
         Detection.Crashes.Restarted += member => Joining.Syncer.ExchangeSoon(member);
         Network.Detours.Blocked += member => Joining.Syncer.ExchangeSoon(member);
+        Membership.Gossiper.ExpectsMembers = () => Joining.Status.IsFirstSearchUnderWay;
+        Messages.Pusher.ExpectsMembers = Membership.Gossiper.ExpectsMembers;
         Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
 
         StartDiagnostics(Context.Diagnostics);

@@ -18,6 +18,9 @@ internal sealed class BroadcastPusher(
 
     public required ReplacementCheck Replacements { get; init; }
 
+    /// <inheritdoc cref="Gossiper.ExpectsMembers"/>
+    public Func<bool> ExpectsMembers { get; set; } = static () => false;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await outbox.Changed.WaitAsync(cancellationToken);
@@ -230,7 +233,7 @@ internal sealed class BroadcastPusher(
             {
                 outbox.EndPush(broadcast);
             }
-            else if (!hasReceivers)
+            else if (!hasReceivers && !ExpectsMembers())
             {
                 outbox.Gossip(broadcast);
                 outbox.EndPush(broadcast);

@@ -24,6 +24,9 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
     /// </summary>
     private bool Yields => node.Lateness.IsRecent && queues.News.Count > NewsFlood.Few;
 
+    /// <summary>Whether this node has just started and is still asking its seeds. Broadcasts wait for the result.</summary>
+    public Func<bool> ExpectsMembers { get; set; } = static () => false;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         // A timer that goes on while the process is paused: a member that runs for moments only then sends its refutations twice as soon.
@@ -60,7 +63,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         }
 
         // Callers are told that there was no member, so a member that has only seemed to fail must not get their broadcasts.
-        if (queues.Messages.Count > 0 && !node.Table.Snapshot.Any(member => !node.Local.IsHere(member)))
+        if (queues.Messages.Count > 0 && IsAlone())
         {
             queues.Messages.Prune(0, BroadcastOutcome.NoMembers);
         }
@@ -84,6 +87,8 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             sender.Send(receiver.Address, receiver.Versions.ProtocolMaximum);
         }
     }
+
+    private bool IsAlone() => !ExpectsMembers() && !node.Table.Snapshot.Any(member => !node.Local.IsHere(member));
 
     /// <summary>
     /// While application messages wait, the members take turns. Nothing repairs a broadcast at a memberlist peer, so none of its

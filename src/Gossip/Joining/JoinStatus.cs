@@ -57,6 +57,10 @@ internal sealed class JoinStatus
 
     public bool IsJoined => State == JoinState.Joined;
 
+    /// <summary>Whether the first attempt to join in the background is under way, and has not taken longer than a stream may.</summary>
+    public bool IsFirstSearchUnderWay =>
+        _isSearchWanted && !_searched.IsCancellationRequested && _node.Time.GetElapsedTime(_started) < _node.Options.StreamTimeout;
+
     public IReadOnlyList<JoinFailure> Failures => Volatile.Read(ref _failures);
 
     /// <summary>
