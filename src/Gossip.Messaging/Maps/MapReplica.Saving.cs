@@ -39,6 +39,8 @@ internal sealed partial class MapReplica
                     _map.History.Coverage?.Load(image.Forgotten);
                 }
 
+                // A new write must be later than the removals that are forgotten, even if the clock was ahead then.
+                _map.Follow(image.Forgotten);
                 _map.History.Load(image with { Forgotten = Math.Max(image.Forgotten, _map.History.Forgotten) }, _map.Now);
                 foreach (MapEntry entry in image.Entries.Where(
                     entry => !HasExpired(entry) || changes.ContainsKey((entry.Key, MapOffer.Renewal)) || shared.Find(entry.Key, entry.KeyHash) is not null))
