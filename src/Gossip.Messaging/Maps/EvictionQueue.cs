@@ -8,6 +8,9 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
     /// <summary>The oldest eighth of at least this many entries goes.</summary>
     private const int SampleLength = 4096;
 
+    /// <summary>About this many entries are sorted at most, because the map is locked meanwhile.</summary>
+    private const int MostChosen = 16_384;
+
     /// <summary>In ticks. A value can be written a moment after the record that invalidates it.</summary>
     private const long LateWrite = TimeSpan.TicksPerSecond;
 
@@ -46,11 +49,32 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
 
     private void Choose()
     {
-        List<MapEntry> sample = kind == EntryKind.Invalidation ? [.. entries.All.Where(Includes)] : Sample();
-        foreach (MapEntry entry in sample.OrderBy(entry => (RankOf(entry), entry.Change)).Take((sample.Count + 7) / 8))
+        List<MapEntry> sample = Sample();
+        int count = (sample.Count + 7) / 8;
+        if (kind == EntryKind.Invalidation)
+        {
+            // Here no older entry may be overlooked, so the sample only says how far to go.
+            int index = (int)Math.Min(count - 1, (long)sample.Count * MostChosen / entries.Count);
+            sample = FindAllUpTo(sample.Select(RankOf).Order().ElementAt(index));
+            count = Math.Min(sample.Count, (entries.Count + 7) / 8);
+        }
+
+        foreach (MapEntry entry in sample.OrderBy(entry => (RankOf(entry), entry.Change)).Take(count))
         {
             _chosen.Enqueue((entry.Key, RankOf(entry)));
         }
+    }
+
+    private List<MapEntry> FindAllUpTo(long rank)
+    {
+        List<MapEntry> found = [];
+        for (int bucket = 0; bucket < SharedEntries.BucketCount; bucket++)
+        {
+            // The stamp is cheap to look at, and no rank is earlier.
+            found.AddRange(entries.Bucket(bucket).Where(entry => entry.Stamp.Time <= rank && Includes(entry) && RankOf(entry) <= rank));
+        }
+
+        return found;
     }
 
     private List<MapEntry> Sample()
