@@ -18,15 +18,20 @@ internal sealed class BootClock : TimeProvider
     /// <summary>Returns this clock in place of the system's. An application's own clock stays.</summary>
     public static TimeProvider For(TimeProvider time) => time == System ? Best : time;
 
-    public override long GetTimestamp() => GetTime(ClockId, out TimeSpec time) == 0
-        ? (time.Seconds * TimeSpan.TicksPerSecond) + (time.Nanoseconds / TimeSpan.NanosecondsPerTick)
-        : throw new InvalidOperationException("The system no longer tells the time since its start.");
+    public override long GetTimestamp() =>
+        Read() ?? throw new InvalidOperationException("The system no longer tells the time since its start.");
+
+    private static long? Read()
+    {
+        TimeSpec time = TimeSpec.Unwritten;
+        return GetTime(ClockId, ref time) == 0 ? time.Ticks : null;
+    }
 
     private static bool IsAvailable()
     {
         try
         {
-            return (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) && GetTime(ClockId, out _) == 0;
+            return (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) && Read() is not null;
         }
         catch (Exception exception) when (exception is DllNotFoundException or EntryPointNotFoundException)
         {
@@ -35,8 +40,20 @@ internal sealed class BootClock : TimeProvider
     }
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
-    private static extern int GetTime(int clock, out TimeSpec time);
+    private static extern int GetTime(int clock, ref TimeSpec time);
 
+    /// <summary>
+    /// Has room for both layouts of <c>timespec</c>. On a 32-bit system, glibc writes two numbers of 32 bits, and musl writes 64 bits of
+    /// seconds and then 32 of nanoseconds.
+    /// </summary>
     [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct TimeSpec(nint Seconds, nint Nanoseconds);
+    internal readonly record struct TimeSpec(long First, long Second)
+    {
+        public static TimeSpec Unwritten => new(0, -1);
+
+        public long Ticks => Second == Unwritten.Second ? ToTicks((int)First, (int)(First >> 32)) : ToTicks(First, (int)Second);
+
+        private static long ToTicks(long seconds, int nanoseconds) =>
+            (seconds * TimeSpan.TicksPerSecond) + (nanoseconds / TimeSpan.NanosecondsPerTick);
+    }
 }

@@ -38,8 +38,9 @@ internal static class UnixFlush
     /// <inheritdoc cref="Disk.FlushFolder"/>
     public static void FlushFolder(string folder)
     {
-        nint stream = OpenFolder(Encoding.UTF8.GetBytes($"{folder}\0"));
-        int error = Marshal.GetLastPInvokeError();
+        byte[] path = Encoding.UTF8.GetBytes($"{folder}\0");
+        nint stream = 0;
+        int error = Call(() => (stream = OpenFolder(path)) == 0 ? -1 : 0);
         if (stream != 0)
         {
             error = Sync(DescriptorOf(stream));

@@ -110,6 +110,12 @@ public sealed class RealMachineTests
         Assert.That(BootClock.For(own), Is.SameAs(own));
     }
 
+    [TestCase(7L, 500L)]
+    [TestCase(7L, (-1L << 32) + 500)]
+    [TestCase((500L << 32) + 7, -1L)]
+    public void The_clock_reads_the_layouts_of_64_and_32_bit_systems(long first, long second) =>
+        Assert.That(new BootClock.TimeSpec(first, second).Ticks, Is.EqualTo((7 * TimeSpan.TicksPerSecond) + 5));
+
     [Test]
     [Platform("Linux,MacOsX", Reason = "The clock of Windows runs through a suspend already.")]
     public async Task The_clock_that_runs_through_a_suspend_keeps_pace()
