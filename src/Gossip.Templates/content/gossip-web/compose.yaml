@@ -31,6 +31,21 @@ services:
       - "8080:80"
     volumes:
       - ./nginx.conf:/etc/nginx/conf.d/default.conf:ro
+      - dns:/dns:ro
+    depends_on:
+      resolver:
+        condition: service_completed_successfully
+
+  # Docker and Podman have their DNS at different addresses. This tells nginx which one it is.
+  resolver:
+    image: busybox:stable
+    command:
+      - sh
+      - -c
+      - sed -n 's/^nameserver \([0-9]*\.[0-9.]*\).*/resolver \1 valid=1s ipv6=off;/p' /etc/resolv.conf | head -n 1 > /dns/resolver.conf
+    volumes:
+      - dns:/dns
 
 volumes:
   data:
+  dns:
