@@ -1,5 +1,7 @@
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Gossip.Hosting.Running;
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
 using Gossip.Transports;
@@ -29,6 +31,9 @@ internal sealed class MessengerContext
         // With a fixed seed, the time keeps the messengers of one node apart.
         Random random = randomSeed is { } seed ? new Random(~(seed + 2 + Time.GetTimestamp().GetHashCode())) : new Random();
         Instance = (ulong)random.NextInt64(1, long.MaxValue);
+
+        // A simulation must run alike on every system.
+        Platform = options.Platform ?? (randomSeed is null ? ClosingErrors.OwnSystem : OSPlatform.Linux);
     }
 
     public GossipOptions NodeOptions { get; }
@@ -55,6 +60,14 @@ internal sealed class MessengerContext
 
     /// <summary>Identifies this run of the messenger.</summary>
     public ulong Instance { get; }
+
+    /// <summary>The system that reports the errors of the links.</summary>
+    public OSPlatform Platform { get; }
+
+    /// <summary>What this messenger's greeting says.</summary>
+    public Abilities Abilities => Greeting.OwnAbilities
+        | (ClosingErrors.DoubtsResets(Platform) ? Abilities.DoubtsResets : Abilities.None)
+        | (Options.BehindProxy ? Abilities.BehindProxy : Abilities.None);
 
     public bool HasNode => _node is not null;
 

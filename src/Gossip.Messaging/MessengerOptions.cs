@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Gossip.Hosting.Registry;
 
 namespace Gossip.Messaging;
@@ -63,6 +64,16 @@ public sealed record MessengerOptions
     /// Use the same setting on all instances.
     /// </summary>
     public bool ServeWhenCutOff { get; set; }
+
+    /// <summary>
+    /// Declares that a proxy, a service mesh or a firewall may accept, close or reset the connections between the instances. A crash or a
+    /// pause then counts as a lost machine, because its signs may be forged. Gossip detects a proxy by itself only if that changes the
+    /// source port. Use the same setting on all instances.
+    /// </summary>
+    public bool BehindProxy { get; set; }
+
+    /// <summary>The system that a simulation imitates.</summary>
+    internal OSPlatform? Platform { get; set; }
 
     /// <summary>The registry of the host, if it has one.</summary>
     internal IRunningInstances? Registry { get; init; }

@@ -35,6 +35,38 @@ internal sealed class MachineTests
     public Task A_connection_that_its_own_machine_aborts_proves_nothing() => PassesAsync($"{Two} cut:b abort:b wait:20 works:a");
 
     [Test]
+    public Task An_abort_with_an_unusual_error_causes_no_split_brain(
+        [Values("cut:c abort:c", "sever:c")] string fault,
+        [Values("", "store")] string store,
+        [Values("macos:abc NotConnected", "macos:abc Shutdown", "windows:abc ConnectionReset", "windows:c ConnectionReset", "NoData")]
+        string machines)
+    {
+        string[] words = machines.Split(' ');
+        return PassesAsync($"{store} {string.Concat(words[..^1])} {Three} {fault}:{words[^1]} wait:20 works:ab");
+    }
+
+    [Test]
+    public Task On_Windows_a_reset_lets_only_the_older_of_two_serve() =>
+        PassesAsync($"windows:ab {Two} sever:a:ConnectionReset wait:20 works:a");
+
+    [Test]
+    public Task On_Windows_an_instance_yields_to_one_that_trusts_resets() =>
+        PassesAsync($"windows:a {Two} sever:a:ConnectionReset wait:20 works:b");
+
+    [Test]
+    public Task A_declared_proxy_that_keeps_the_port_causes_no_split_brain(
+        [Values("", "store")] string store, [Values("abc", "ab", "c")] string declared) =>
+        PassesAsync($"{store} envoy:abc declare:{declared} {Three} cut:c wait:20 works:ab");
+
+    [Test]
+    public async Task Without_the_declaration_that_proxy_causes_one() =>
+        Assert.That(await ResultAsync($"registry 1 envoy:abc {Three} cut:c wait:20 works:ab"), Does.StartWith("NoOldAnswer"));
+
+    [Test]
+    public Task The_declaration_also_prevents_the_split_brain_of_forged_resets() =>
+        PassesAsync($"declare:abc {Three} reject:c wait:30 works:ab");
+
+    [Test]
     public Task The_younger_serves_if_the_older_looks_like_an_ended_container() => PassesAsync($"{Two} sever:a wait:25 works:b");
 
     [Test]

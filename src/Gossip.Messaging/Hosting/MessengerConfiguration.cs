@@ -20,6 +20,7 @@ internal sealed class MessengerConfiguration(string cluster, IServiceProvider se
         .Time(nameof(MessengerOptions.StartTimeout), (options, value) => options.StartTimeout = value)
         .Time(nameof(MessengerOptions.FlushTimeout), (options, value) => options.FlushTimeout = value)
         .Flag(nameof(MessengerOptions.ServeWhenCutOff), (options, value) => options.ServeWhenCutOff = value)
+        .Flag(nameof(MessengerOptions.BehindProxy), (options, value) => options.BehindProxy = value)
         .Text(nameof(MessengerOptions.Application), (options, value) => options.Application = value);
 
     /// <summary>Reads the configuration first, so that options set in code replace it, in whatever order they were added.</summary>

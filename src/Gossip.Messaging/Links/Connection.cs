@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Gossip.Links;
 using Gossip.Messaging.Silence;
 
@@ -36,6 +37,9 @@ internal abstract class Connection
 
     /// <summary>Where it has ended, once it has.</summary>
     public virtual LinkEnd End => LinkEnd.None;
+
+    /// <inheritdoc cref="IDataLink.HangUpError"/>
+    public virtual SocketError? HangUpError => null;
 
     /// <summary>The trace context of the message that is being received, if it has one.</summary>
     public byte[]? Trace { get; protected set; }

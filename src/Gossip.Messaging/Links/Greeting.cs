@@ -99,4 +99,10 @@ internal enum Abilities : ulong
 
     /// <summary>It reads what <see cref="Silence.ServiceRecord"/> writes.</summary>
     ServiceRecords = 64,
+
+    /// <summary>On its system, a reset proves nothing. See <see cref="Silence.ClosingErrors"/>.</summary>
+    DoubtsResets = 128,
+
+    /// <summary>It has <see cref="MessengerOptions.BehindProxy"/>.</summary>
+    BehindProxy = 256,
 }

@@ -136,7 +136,8 @@ internal sealed partial class Mesh
     /// <summary>A guest without a link has not told its route. A proxy before other peers is taken to be before it too.</summary>
     private bool ProvesEnd(Knock knock)
     {
-        Route route = peers.All.Any(peer => peer.Contact.Outgoing == Route.Proxied) ? Route.Proxied : Route.Untold;
+        bool hasProxy = context.Options.BehindProxy || peers.All.Any(peer => peer.Contact.Outgoing == Route.Proxied);
+        Route route = hasProxy ? Route.Proxied : Route.Untold;
         var evidence = new Evidence(route, route, LinkEnd.None, HadLease: false, IsVoter: false);
         return Evidence.SignOfEnd(knock) is { } sign && evidence.Judge(sign) == Finding.Ended;
     }

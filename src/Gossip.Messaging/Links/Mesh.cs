@@ -289,7 +289,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         neighbour.Hear();
         try
         {
-            await connection.RunAsync(peers.Greet(context.Instance), neighbour.Gone.Token);
+            await connection.RunAsync(peers.Greet(context.Instance, context.Abilities), neighbour.Gone.Token);
         }
         catch (Exception exception)
         {

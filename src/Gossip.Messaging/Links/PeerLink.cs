@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Gossip.Links;
 using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
@@ -47,6 +48,8 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     public override bool IsDialled => link.IsDialled;
 
     public override LinkEnd End => link.HasMemberClosed ? LinkEnd.None : link.HasMemberHungUp ? LinkEnd.There : LinkEnd.Here;
+
+    public override SocketError? HangUpError => link.HangUpError;
 
     /// <summary>Whether the other side has a messenger, which has greeted this one.</summary>
     public bool IsGreeted => Peer is not null;

@@ -44,7 +44,7 @@ internal sealed class Peers(TimeProvider time, string application)
     public int LinkCount => _all.Count(peer => peer.Connection is { IsSettled: true });
 
     /// <summary>What this node says of itself when a connection begins.</summary>
-    public Greeting Greet(ulong instance) => new(instance, Greeting.OwnAbilities, Age, application);
+    public Greeting Greet(ulong instance, Abilities abilities) => new(instance, abilities, Age, application);
 
     /// <summary>The name counts too, so a member cannot take the place of another by claiming its instance.</summary>
     public Peer? Find(ulong instance, string name) => Array.Find(_all, peer => peer.Instance == instance && peer.Member.Name == name);

@@ -80,6 +80,9 @@ internal sealed class Contact
     /// <inheritdoc cref="Evidence.Outgoing"/>
     public Route? Outgoing { get; set; }
 
+    /// <summary>Whether either side has <see cref="MessengerOptions.BehindProxy"/>.</summary>
+    public bool IsProxyDeclared { get; private set; }
+
     /// <summary>When the <see cref="RouteFinder"/> may try next.</summary>
     public long RouteDue { get; set; }
 
@@ -109,12 +112,13 @@ internal sealed class Contact
     /// <summary>Whether the <see cref="PauseDetector"/> looks into its silence.</summary>
     public bool IsProbed { get; set; }
 
-    public void Link(Connection connection)
+    public void Link(Connection connection, bool isBehindProxy)
     {
+        IsProxyDeclared = isBehindProxy || connection.Abilities.HasFlag(Abilities.BehindProxy);
         Links++;
         _link = connection.Route;
         _linkEnd = LinkEnd.None;
-        Outgoing = connection.IsDialled || _link == Route.Untold ? _link : null;
+        Outgoing = IsProxyDeclared ? Route.Proxied : connection.IsDialled || _link == Route.Untold ? _link : null;
         RouteDue = 0;
         Asked = 0;
         End = Finding.None;
@@ -135,7 +139,7 @@ internal sealed class Contact
     public bool Lose(LinkEnd end, RunningClock clock)
     {
         _stopped = clock.Now;
-        _linkEnd = end;
+        _linkEnd = IsProxyDeclared && end == LinkEnd.There ? LinkEnd.Unknown : end;
         FirstRefusal = null;
         _hadLease = HeldUntil > clock.Now;
 

@@ -56,6 +56,9 @@ internal enum LinkEnd
 
     /// <summary>A reset or the end of the stream has arrived.</summary>
     There,
+
+    /// <summary>The sign may come from either end, or from a proxy. Both ends take that for silence.</summary>
+    Unknown,
 }
 
 /// <summary>What is observed of a silent peer.</summary>

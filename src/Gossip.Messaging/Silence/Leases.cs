@@ -190,7 +190,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     public void Linked(Connection connection) => Change(clock =>
     {
-        connection.Peer.Contact.Link(connection);
+        connection.Peer.Contact.Link(connection, context.Options.BehindProxy);
         if (connection.Abilities.HasFlag(Abilities.Leases))
         {
             _connections.Add(connection);
@@ -204,16 +204,18 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     public void Lost(Connection connection)
     {
         Peer peer = connection.Peer;
+        LinkEnd end = connection.End != LinkEnd.There ? connection.End
+            : ClosingErrors.Judge(context.Platform, connection.HangUpError, connection.Abilities.HasFlag(Abilities.DoubtsResets));
         Change(clock =>
         {
-            if (peer is { Connection: null } && peer.Contact.Lose(connection.End, clock))
+            if (peer is { Connection: null } && peer.Contact.Lose(end, clock))
             {
                 Array.ForEach(_quorums, quorum => quorum.YieldTo(peer));
             }
 
             return _connections.Remove(connection);
         });
-        if (connection.End != LinkEnd.None && mesh.IsOpen)
+        if (end != LinkEnd.None && mesh.IsOpen)
         {
             Ends.Watch(connection);
         }

@@ -15,7 +15,7 @@ internal sealed class RouteFinder(MessengerContext context, Leases leases)
     public void Follow(Peer peer, long now)
     {
         Contact contact = peer.Contact;
-        if (contact.Outgoing == Route.Proxied && !_hasLogged)
+        if (contact.Outgoing == Route.Proxied && !contact.IsProxyDeclared && !_hasLogged)
         {
             _hasLogged = true;
             context.SilenceLog.FoundProxy(peer.Member.Name, peer.Member.EndPoint.Port);

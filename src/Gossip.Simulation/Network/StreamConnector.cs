@@ -19,12 +19,20 @@ internal sealed class StreamConnector(InMemoryNetwork network, Random random)
     {
         cancellationToken.ThrowIfCancellationRequested();
         await client.WhenRunningAsync(cancellationToken);
-        return client.HasProxy
-            ? new ProxiedStream(closing => DialAsync(client, destination, closing)) { Ports = (NextSource(client).Port, destination.Port) }
-            : await DialAsync(client, destination, cancellationToken);
+        if (!client.HasProxy)
+        {
+            return await DialAsync(client, destination, source: null, cancellationToken);
+        }
+
+        IPEndPoint? kept = client.ProxyKeepsPort ? NextSource(client) : null;
+        return new ProxiedStream(closing => DialAsync(client, destination, kept, closing))
+        {
+            Ports = ((kept ?? NextSource(client)).Port, destination.Port),
+        };
     }
 
-    private async Task<Stream> DialAsync(InMemoryTransport client, IPEndPoint destination, CancellationToken cancellationToken)
+    private async Task<Stream> DialAsync(
+        InMemoryTransport client, IPEndPoint destination, IPEndPoint? source, CancellationToken cancellationToken)
     {
         long deadline = network.Clock.Now + network.ConnectTimeout.Ticks;
         for (long retry = FirstRetry; ; retry *= 2)
@@ -32,7 +40,7 @@ internal sealed class StreamConnector(InMemoryNetwork network, Random random)
             long nextAttempt = Math.Min(network.Clock.Now + retry, deadline);
             if (await TryReachAsync(client, destination, cancellationToken) is { } server)
             {
-                return await HandshakeAsync(client, server, cancellationToken);
+                return await HandshakeAsync(client, server, source, cancellationToken);
             }
 
             await DelayAsync(Math.Max(nextAttempt - network.Clock.Now, 0), cancellationToken);
@@ -84,9 +92,10 @@ internal sealed class StreamConnector(InMemoryNetwork network, Random random)
         return true;
     }
 
-    private async Task<Stream> HandshakeAsync(InMemoryTransport client, InMemoryTransport server, CancellationToken cancellationToken)
+    private async Task<Stream> HandshakeAsync(
+        InMemoryTransport client, InMemoryTransport server, IPEndPoint? source, CancellationToken cancellationToken)
     {
-        InMemoryStream? stream = Answer(client, server, out long latency);
+        InMemoryStream? stream = Answer(client, server, source, out long latency);
         try
         {
             await DelayAsync(latency, cancellationToken);
@@ -100,20 +109,19 @@ internal sealed class StreamConnector(InMemoryNetwork network, Random random)
     }
 
     // Returns the client's end of a new connection, or null if no process listens.
-    private InMemoryStream? Answer(InMemoryTransport client, InMemoryTransport server, out long latency)
+    private InMemoryStream? Answer(InMemoryTransport client, InMemoryTransport server, IPEndPoint? source, out long latency)
     {
         using var turn = new Turn(network.Clock);
-        InMemoryStream? stream = server.IsDown ? null : Connect(client, server);
+        InMemoryStream? stream = server.IsDown ? null : Connect(client, server, source ?? NextSource(client));
         latency = LatencyOf(server, client);
         return stream;
     }
 
-    private InMemoryStream Connect(InMemoryTransport client, InMemoryTransport server)
+    private InMemoryStream Connect(InMemoryTransport client, InMemoryTransport server, IPEndPoint source)
     {
         StreamPipe request = Open(client, server);
         StreamPipe response = Open(server, client);
         network.Statistics.Connections++;
-        IPEndPoint source = NextSource(client);
         var accepted = new InMemoryStream(network.Clock, request, response) { Ports = (server.EndPoint.Port, source.Port) };
         server.Accept(new StreamConnection(accepted, source));
         return new InMemoryStream(network.Clock, response, request) { Ports = (source.Port, server.EndPoint.Port) };

@@ -198,7 +198,8 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
         bool written = Transmit();
         if (read == 0 && _reset && !_readBuffer.IsEmpty)
         {
-            _read.Fail(new IOException($"The connection was reset by {writer.EndPoint}."));
+            string text = $"The connection was reset by {writer.EndPoint}.";
+            _read.Fail(_writeError is null ? new IOException(text) : Failure(SocketError.ConnectionReset, text));
         }
         else if (read >= 0)
         {

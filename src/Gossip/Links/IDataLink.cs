@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Gossip.Links;
 
 /// <summary>A <see cref="Link"/>, as the protocol on it sees it.</summary>
@@ -14,6 +16,9 @@ internal interface IDataLink
 
     /// <inheritdoc cref="Link.HasMemberHungUp"/>
     bool HasMemberHungUp { get; }
+
+    /// <inheritdoc cref="Link.HangUpError"/>
+    SocketError? HangUpError { get; }
 
     /// <inheritdoc cref="Link.HasMemberDeclined"/>
     bool HasMemberDeclined { get; }

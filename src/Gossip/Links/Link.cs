@@ -37,6 +37,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     private volatile bool _isEndAnnounced;
     private volatile bool _hasEndedUnasked;
     private volatile bool _hasFailedHere;
+    private volatile SocketError _hangUpError;
     private long _lastHeard = context.Time.GetTimestamp();
 
     /// <summary>The packets of a transport that has no datagrams. They take turns with data. Must be set before the link runs.</summary>
@@ -64,6 +65,11 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
 
     /// <summary>Like <see cref="HasBroken"/>, also after a goodbye, but only if the end came from the other side.</summary>
     public bool HasMemberHungUp => _hasEndedUnasked && !_hasFailedHere;
+
+    /// <summary>
+    /// The error of the socket with which <see cref="HasMemberHungUp"/>, if there was one. Not on every system does it prove that.
+    /// </summary>
+    public SocketError? HangUpError => _hangUpError == SocketError.Success ? null : _hangUpError;
 
     /// <summary>Whether the other side has sent its last frame.</summary>
     public bool HasMemberClosed { get; private set; }
@@ -238,18 +244,30 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         }
         catch (Exception exception)
         {
-            // The system tells the cause only once. Of a read and a write, the other one finds an ordinary end, perhaps earlier.
-            _hasFailedHere |= IsAbortByThisMachine(exception) || (IsOpen && exception is not (IOException or SocketException));
+            NoteCause(exception);
             context.Failed(exception);
             Break();
         }
     }
 
-    private static bool IsAbortByThisMachine(Exception exception) => exception.GetBaseException() is SocketException
+    /// <summary>The system tells the cause only once. Of a read and a write, the other finds an ordinary end, perhaps earlier.</summary>
+    private void NoteCause(Exception exception)
     {
-        SocketErrorCode: SocketError.ConnectionAborted or SocketError.TimedOut or SocketError.NetworkDown or SocketError.NetworkReset
-            or SocketError.NetworkUnreachable or SocketError.HostUnreachable or SocketError.HostDown or SocketError.AddressNotAvailable,
-    };
+        switch ((exception.GetBaseException() as SocketException)?.SocketErrorCode)
+        {
+            // No other error can come from the other side.
+            case (SocketError.ConnectionReset or SocketError.Shutdown) and var error:
+                _hangUpError = _hangUpError == SocketError.ConnectionReset ? _hangUpError : error;
+                break;
+            case null when exception is IOException:
+                break; // the stream has ended where TLS did not expect that
+            case null or SocketError.OperationAborted when !IsOpen:
+                break; // the link had ended, and has cancelled the call
+            default:
+                _hasFailedHere = true;
+                break;
+        }
+    }
 
     private void Break()
     {

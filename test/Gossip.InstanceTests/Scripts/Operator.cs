@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Gossip.InstanceTests.Checks;
 using Gossip.InstanceTests.World;
 using Gossip.Simulation.Network;
@@ -41,6 +43,8 @@ internal sealed class Operator(Site site, Checker checker)
 
     private static double Number(string text) => text.Length == 0 ? 0 : double.Parse(text, CultureInfo.InvariantCulture);
 
+    private static SocketError ErrorOf(string text) => text.Length == 0 ? SocketError.ConnectionAborted : Enum.Parse<SocketError>(text);
+
     private bool TrySetUp(string step, string value, Machine[] machines)
     {
         switch (step)
@@ -66,6 +70,15 @@ internal sealed class Operator(Site site, Checker checker)
                 break;
             case "mesh":
                 Array.ForEach(machines, machine => machine.HasProxy = true);
+                break;
+            case "envoy": // a proxy that keeps the source port
+                Array.ForEach(machines, machine => machine.HasProxy = machine.ProxyKeepsPort = true);
+                break;
+            case "declare": // their instances are told of a proxy
+                Array.ForEach(machines, machine => machine.DeclaresProxy = true);
+                break;
+            case "windows" or "macos": // otherwise Linux
+                Array.ForEach(machines, machine => machine.Platform = step == "windows" ? OSPlatform.Windows : OSPlatform.OSX);
                 break;
             case "bug":
                 site.Bug = value;
@@ -111,8 +124,8 @@ internal sealed class Operator(Site site, Checker checker)
             case "reject":
                 site.Reject(machines);
                 break;
-            case "abort":
-                site.Abort(machines);
+            case "abort": // with this error of the sockets
+                site.Abort(machines, ErrorOf(value));
                 break;
             case "sleep": // suspends the machines, until "heal" and "resume"
                 instances.ForEach(instance => instance.Pause());
@@ -151,7 +164,7 @@ internal sealed class Operator(Site site, Checker checker)
     private Task WaitAsync(string step, string first, Machine[] machines, string second) => step switch
     {
         "wait" => PassAsync(Number(first)),
-        "sever" => site.SeverAsync(machines),
+        "sever" => site.SeverAsync(machines, ErrorOf(second)),
         "after" => AimAsync(machines, second), // one of them does this: join, link, serve, leave, save, load, file or end
         "ready" => UntilAsync(() => Wanted.All(instance => instance.IsReady || !instance.Clock.IsRunning), LongestWait),
         "gone" => UntilAsync(() => _stopped.All(instance => !instance.Clock.IsRunning), LongestWait),

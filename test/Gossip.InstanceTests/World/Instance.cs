@@ -28,6 +28,7 @@ internal sealed class Instance
         _site = site;
         _transport = site.Network.CreateTransport(machine.EndPoint);
         _transport.HasProxy = machine.HasProxy;
+        _transport.ProxyKeepsPort = machine.ProxyKeepsPort;
         _transport.HidesClosedPort = machine.Kind != MachineKind.Process;
         Machine = machine;
         Name = $"{machine.Name}{site.Instances.Count + 1}";
@@ -140,7 +141,8 @@ internal sealed class Instance
     {
         WasKilled = true;
         EndedInSilence = _site.Running.Any(other =>
-            other != this && (other.Machine.HasProxy || (Machine.HasProxy && Machine.Kind != MachineKind.Process)));
+            other != this && (other.Machine.HasProxy || other.Machine.DeclaresProxy || Machine.DeclaresProxy
+                || (Machine.HasProxy && Machine.Kind != MachineKind.Process)));
         End("is killed");
     }
 
@@ -185,7 +187,12 @@ internal sealed class Instance
         services.AddGossip(Configure)
             .ConfigureHosting(options => options.ClusterName = "Shop")
             .ConfigureHosting(options => options.Registry = _site.Layout.HasRegistry ? SimulatedDisk.RegistryFolder : null);
-        services.Configure<MessengerOptions>(options => options.RandomSeed = Random.Next(1 << 30));
+        services.Configure<MessengerOptions>(options =>
+        {
+            options.RandomSeed = Random.Next(1 << 30);
+            options.BehindProxy = Machine.DeclaresProxy;
+            options.Platform = Machine.Platform;
+        });
         if (HasStore)
         {
             services.AddSingleton(_site.Store.Connect(Clock, Random));

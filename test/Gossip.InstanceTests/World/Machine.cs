@@ -1,4 +1,6 @@
 using System.Net;
+using System.Runtime.InteropServices;
+using Gossip.Messaging;
 using Gossip.Simulation.Network;
 
 namespace Gossip.InstanceTests.World;
@@ -29,6 +31,14 @@ internal sealed class Machine(char name, InMemoryTransport place, Mount registry
 
     /// <summary>Whether a proxy takes each connection that its instances open.</summary>
     public bool HasProxy { get; set; }
+
+    /// <summary>Whether that proxy keeps the source port, so that it cannot be detected.</summary>
+    public bool ProxyKeepsPort { get; set; }
+
+    /// <summary>Whether its instances have <see cref="MessengerOptions.BehindProxy"/>.</summary>
+    public bool DeclaresProxy { get; set; }
+
+    public OSPlatform Platform { get; set; } = OSPlatform.Linux;
 }
 
 /// <summary>What others see of a machine once its process has ended, and its connections are closed.</summary>

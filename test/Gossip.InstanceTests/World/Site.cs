@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Sockets;
 using Gossip.Simulation.Network;
 
 namespace Gossip.InstanceTests.World;
@@ -116,17 +117,17 @@ internal sealed class Site : ISeedProvider, IDisposable
     }
 
     /// <summary>Lets some machines abort the connections of their instances.</summary>
-    public void Abort(Machine[] machines)
+    public void Abort(Machine[] machines, SocketError error)
     {
         Interruptions.Add(Clock.Now);
         Aborts.Add(Clock.Now);
-        Array.ForEach(machines, machine => machine.Running?.Transport.AbortConnections());
+        Array.ForEach(machines, machine => machine.Running?.Transport.AbortConnections(error));
     }
 
     /// <summary>Aborts the connections of some machines, and cuts those off as soon as the resets have arrived.</summary>
-    public async Task SeverAsync(Machine[] side)
+    public async Task SeverAsync(Machine[] side, SocketError error)
     {
-        Abort(side);
+        Abort(side, error);
         await Clock.WaitAsync(TimeSpan.FromTicks(Network.Conditions.Latency.Sample(Random)).TotalSeconds + 0.001);
         Cut(side);
     }

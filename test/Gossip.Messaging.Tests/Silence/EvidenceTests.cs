@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Gossip.Links;
 using Gossip.Messaging.Silence;
 
@@ -14,6 +16,7 @@ internal sealed class EvidenceTests
     [TestCase(Direct, Direct, LinkEnd.There, true, "Paused Ended None Vanished None Ended")]
     [TestCase(Direct, Direct, LinkEnd.There, false, "Paused Ended None None None Ended")]
     [TestCase(Direct, Direct, LinkEnd.Here, true, "Paused Ended None None None Ended")]
+    [TestCase(Direct, Direct, LinkEnd.Unknown, true, "Paused Ended None None None Ended")]
     [TestCase(Direct, Proxied, LinkEnd.There, true, "Paused Ended None None None Ended")]
     [TestCase(Proxied, Direct, LinkEnd.There, true, "None None None None None Ended")]
     [TestCase(Proxied, Proxied, LinkEnd.There, true, "None None None None None Ended")]
@@ -36,6 +39,19 @@ internal sealed class EvidenceTests
 
         Assert.That((atPeer with { End = LinkEnd.Here }).MustYield, Is.EqualTo(atPeer.Judge(Sign.Unreached) == Finding.Vanished));
         Assert.That(atPeer.MustYield, Is.False);
+    }
+
+    [TestCase("Linux", "ConnectionReset Shutdown")]
+    [TestCase("OSX", "ConnectionReset")]
+    [TestCase("Windows", "")]
+    [TestCase("FreeBSD", "")]
+    public void Only_the_listed_errors_prove_that_the_peer_has_closed(string system, string errors)
+    {
+        ILookup<LinkEnd, SocketError> ends = Enum.GetValues<SocketError>()
+            .ToLookup(error => ClosingErrors.Judge(OSPlatform.Create(system), error, doesPeerDoubtResets: false));
+
+        Assert.That(string.Join(' ', ends[LinkEnd.There]), Is.EqualTo(errors));
+        Assert.That(ends[LinkEnd.Unknown], Is.Empty);
     }
 
     private static string Judge(Evidence evidence) => string.Join(' ', Columns.Select(evidence.Judge));
