@@ -197,6 +197,9 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <inheritdoc cref="Maps.MapExchange.WaitForRoomAsync"/>
     internal Task WaitForRoomAsync(CancellationToken cancellationToken) => _parts.Maps.WaitForRoomAsync(cancellationToken);
 
+    /// <inheritdoc cref="Saving.MapSaver.Hurry"/>
+    internal void Hurry() => _parts.Savers.Hurry();
+
     internal Task LoadSavesAsync(CancellationToken cancellationToken) => _parts.Savers.LoadEarlyAsync(cancellationToken);
 
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());

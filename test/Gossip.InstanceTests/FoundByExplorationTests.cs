@@ -100,8 +100,8 @@ internal sealed class FoundByExplorationTests
         + "after:a:file after:a:file wait:0.002 kill:a wait:0.5 start:a", "SaveElsewhere")]
     [TestCase("own 700833 stealth:abcde start:e start:a ready wait:0.039 term:e:2 term:ad:8 after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file sleep:a wait:1.117 kill:e", "SaveElsewhere")]
-    [TestCase("folder 701273 start:a ready start:d start:e wait:2.239 hang:abcde cut:a start:c ready kill:e term:c:8 after:abcde:file "
-        + "after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "FolderFailed NoMajorityAtStop")]
+    [TestCase("folder 701273 savetime:4 start:a ready start:d start:e wait:2.239 hang:abcde cut:a start:c ready kill:e term:c:8 "
+        + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "FolderFailed NoMajorityAtStop")]
     [TestCase("folder 715520 slow busy start:a ready start:b ready wait:1.2 cut:b wait:21 start:c after:c:join term:abc:0 gone",
         "NoMajorityAtStop")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>

@@ -55,7 +55,7 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
     public void AddSteps(HostedPart part)
     {
         part.On(new PartStep(HostStep.StartMessenger, StartAsync) { Skipped = Fail });
-        part.On(HostStep.StopMessenger, async _ => await DisposeAsync());
+        part.On(HostStep.StopMessenger, StopAsync);
     }
 
     private async Task StartAsync(CancellationToken cancellationToken)
@@ -86,6 +86,12 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
                 Environment.ExitCode = 1;
             }
         }
+    }
+
+    private async Task StopAsync(CancellationToken overdue)
+    {
+        using CancellationTokenRegistration registration = overdue.Register(() => Current?.Hurry());
+        await DisposeAsync();
     }
 
     private Messenger Create()

@@ -18,7 +18,7 @@ internal sealed class MapSaver
     /// <summary>In bytes. A longer journal is replaced by a new snapshot.</summary>
     private const long LongestJournal = 256 << 20;
 
-    /// <summary>How long a stop waits for a save that does not advance, and for an instance that is behind.</summary>
+    /// <summary>How long a stop waits for a save that does not advance, and at least for an instance that is behind.</summary>
     private const int StalledSeconds = 30, BehindSeconds = 3;
 
     /// <summary>In ticks. How long an instance waits for the journals and saves of others, and how long after a failure.</summary>
@@ -47,6 +47,7 @@ internal sealed class MapSaver
     private volatile string? _failure;
     private volatile bool _isEnding;
     private volatile bool _hasEnded;
+    private volatile bool _isOverdue;
 
     /// <summary>Loads the save that is there. Without links yet, its entries are not sent to instances that load it too.</summary>
     public MapSaver(MapReplica replica, Disk disk, TimeProvider time, SaveLog log, RegistryStorage? registry)
@@ -81,6 +82,9 @@ internal sealed class MapSaver
 
     /// <inheritdoc cref="SaveSteps.Drain"/>
     public void Drain() => _steps.Drain();
+
+    /// <summary>The host's time for the stop is over. An instance that is behind no longer waits until it may save.</summary>
+    public void Hurry() => _isOverdue = true;
 
     /// <summary>Asks the registry about a save that waits for it, and loads that before there are links. Only before the loops run.</summary>
     public async Task LoadEarlyAsync(CancellationToken cancellationToken)
@@ -138,7 +142,10 @@ internal sealed class MapSaver
         return isSafe;
     }
 
-    /// <summary>A save that fails is tried again for as long as the platform waits, less a second to report that.</summary>
+    /// <summary>
+    /// A save that fails is tried again for as long as the platform waits, less a second to report that. An instance that is behind, and
+    /// may have the only copy, waits as long for its majority.
+    /// </summary>
     /// <inheritdoc cref="FinishAsync" path="/returns"/>
     private async Task<bool> WaitForEndAsync()
     {
@@ -148,11 +155,11 @@ internal sealed class MapSaver
         while (!await _changes.UntilAsync(IsDone, second, _time, CancellationToken.None))
         {
             timeLeft -= second;
-            stalled = Interlocked.Read(ref _progress) == progress ? stalled + 1 : 0;
-            progress = Interlocked.Read(ref _progress);
             SaveProgress save = _steps.GetProgress();
             bool isSure = save is { IsSure: true, MustLook: false };
             behind = isSure || (save.Phase == SavePhase.Writing && save.IsWriter) ? 0 : behind + 1;
+            stalled = Interlocked.Read(ref _progress) != progress ? 0 : behind < BehindSeconds ? stalled + 1 : stalled;
+            progress = Interlocked.Read(ref _progress);
             if (save.Phase == SavePhase.Saved)
             {
                 return true; // its folder hangs, and there is nothing left to write
@@ -163,7 +170,8 @@ internal sealed class MapSaver
                 return GiveUp(failure);
             }
 
-            if (behind >= BehindSeconds || (stalled >= StalledSeconds && !save.IsWriter))
+            bool isWorthWaiting = save.MayHaveOnlyCopy && timeLeft >= second && !_isOverdue;
+            if ((behind >= BehindSeconds && !isWorthWaiting) || (stalled >= StalledSeconds && !save.IsWriter))
             {
                 return LeaveToOthers(isSure ? "The instance that writes the snapshot has not finished." : _replica.Doubt);
             }

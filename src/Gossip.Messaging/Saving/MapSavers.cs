@@ -29,6 +29,9 @@ internal sealed class MapSavers(MessengerContext context)
     /// <inheritdoc cref="SaveSteps.Drain"/>
     public void Drain() => Array.ForEach(_all, saver => saver.Drain());
 
+    /// <inheritdoc cref="MapSaver.Hurry"/>
+    public void Hurry() => Array.ForEach(_all, saver => saver.Hurry());
+
     /// <inheritdoc cref="MapSaver.FinishAsync"/>
     public async Task<bool> FinishAsync()
     {

@@ -65,6 +65,9 @@ internal sealed class Operator(Site site, Checker checker)
                 site.Network.Conditions =
                     new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(Number(value))) };
                 break;
+            case "savetime": // in seconds
+                site.SaveTime = Number(value);
+                break;
             case "container" or "stealth": // for the instances that start later
                 Array.ForEach(machines, machine => machine.Kind = step == "container" ? MachineKind.Container : MachineKind.Stealthy);
                 break;

@@ -224,6 +224,7 @@ internal sealed class Instance
         options.Store = HasStore ? CacheStoreRole.Behind : CacheStoreRole.None;
         options.ListStore = (_, _) => _site.Store.Keys.ToArray().ToAsyncEnumerable();
         options.OwnsStore = true;
+        options.SaveTime = TimeSpan.FromSeconds(_site.SaveTime);
         options.Folder = _site.Layout.Saves switch
         {
             SavePlace.None => GossipDistributedCacheOptions.NoFolder,

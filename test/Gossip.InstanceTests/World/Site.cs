@@ -70,6 +70,9 @@ internal sealed class Site : ISeedProvider, IDisposable
 
     public bool HasStore { get; set; }
 
+    /// <summary>In seconds. The <c>SaveTime</c> of new instances.</summary>
+    public double SaveTime { get; set; } = 10;
+
     public bool IsBusy { get; set; }
 
     public bool HasSlowDisks { get; set; }
