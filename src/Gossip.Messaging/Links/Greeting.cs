@@ -16,7 +16,7 @@ namespace Gossip.Messaging.Links;
 internal sealed record Greeting(ulong Instance, Abilities Abilities, TimeSpan Age, string Application)
 {
     public const Abilities OwnAbilities = Abilities.Traces | Abilities.Applications | Abilities.Expiry | Abilities.Leases | Abilities.Streams
-        | Abilities.Saving | Abilities.ServiceRecords;
+        | Abilities.Saving | Abilities.ServiceRecords | Abilities.Stalls;
 
     /// <summary>Peers refuse any other number, so it never changes.</summary>
     private const byte Version = 3;
@@ -105,4 +105,7 @@ internal enum Abilities : ulong
 
     /// <summary>It has <see cref="MessengerOptions.BehindProxy"/>.</summary>
     BehindProxy = 256,
+
+    /// <summary>It excuses a peer only after a <see cref="Silence.Contact.Stall"/>, and keeps its own vote in a shorter one.</summary>
+    Stalls = 512,
 }

@@ -29,12 +29,13 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         for (; _writes.TryPeek(out (long Offer, long Since, TaskCompletionSource Done) write); _writes.Dequeue())
         {
             long waited = partners.Verdict.Awake - write.Since;
+            long behind = partners.Verdict.Awake - Math.Max(write.Since, partners.Quorum.Report.Since ?? 0);
             string? doubt = partners.Quorum.Report.Reason;
             if (partners.Confirms(write.Offer))
             {
                 write.Done.TrySetResult();
             }
-            else if (waited > (doubt is null ? Contact.Patience : map.Options.CatchUpTimeout.Ticks))
+            else if (doubt is null ? waited > Contact.Patience : behind > map.Options.CatchUpTimeout.Ticks)
             {
                 write.Done.TrySetException(new MapBehindException(
                     $"A write to the map '{map.Name}' was not confirmed within {TimeSpan.FromTicks(waited).TotalSeconds:0.#} s. It may still reach the other members. {doubt}".TrimEnd()));

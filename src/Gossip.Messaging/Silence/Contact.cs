@@ -12,8 +12,14 @@ internal sealed class Contact
     /// <summary>How often a process checks that it runs. Every second beat asks for leases.</summary>
     public const long Beat = 100 * TimeSpan.TicksPerMillisecond;
 
-    /// <summary>How long an answer holds, from its question on. A process that has not run for half of this was paused.</summary>
+    /// <summary>How long an answer holds, from its question on. A process that has not run for half of this has stalled.</summary>
     public const long Lease = 750 * TimeSpan.TicksPerMillisecond;
+
+    /// <summary>
+    /// A stall of this length is a pause, and costs the vote. It is a second, and the beat before it. Without
+    /// <see cref="Abilities.Stalls"/>, every stall is a pause.
+    /// </summary>
+    public const long Stall = 1250 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>After this silence a peer is given up, unless a registry says that it may be running.</summary>
     public const long Patience = 15 * TimeSpan.TicksPerSecond;
@@ -41,6 +47,18 @@ internal sealed class Contact
     /// <summary>When its last connection ended. Once its end is found: from when on it has not served.</summary>
     private long _stopped;
 
+    /// <summary>The time in which it has ignored one knock after the other, since it was last heard.</summary>
+    private (long From, long To)? _ignored;
+
+    /// <summary>The same beginning, if its link has ended during those knocks.</summary>
+    private long? _ignoredBeforeEnd;
+
+    /// <summary>The <see cref="RunningClock.Awake"/> until which this process may yet find that the link has ended in a stall.</summary>
+    private long _uncheckedUntil;
+
+    /// <summary>An answer to an earlier question is no lease, because it may have excused this process since.</summary>
+    private long _resumed;
+
     /// <summary>Equals <see cref="Heard"/> while the last sign came from another instance.</summary>
     private long _heardOf;
 
@@ -54,7 +72,7 @@ internal sealed class Contact
     public long Asked { get; set; }
 
     /// <summary>The end of its lease to this process.</summary>
-    public long HeldUntil { get; set; }
+    public long HeldUntil { get; private set; }
 
     /// <summary>The end of this process's lease to it, which is never earlier than the end that it knows.</summary>
     public long GrantedUntil { get; private set; }
@@ -103,7 +121,7 @@ internal sealed class Contact
     /// <summary>Whether the signs have been wrong since its last connection began.</summary>
     public bool IsRefuted { get; private set; }
 
-    /// <summary>Since when it has not run, if it is known to be paused.</summary>
+    /// <summary>When the last round of knocks began, if it is known to be paused.</summary>
     public long? Paused { get; set; }
 
     /// <summary>Whether the wait for it is over, although its end is not known.</summary>
@@ -112,9 +130,16 @@ internal sealed class Contact
     /// <summary>Whether the <see cref="PauseDetector"/> looks into its silence.</summary>
     public bool IsProbed { get; set; }
 
+    /// <summary>Whether it has <see cref="Abilities.Stalls"/>.</summary>
+    public bool ToleratesStalls { get; private set; }
+
+    /// <summary>For this long after its lease, the closing of its link is still evidence. That covers a stall of either side.</summary>
+    private long Grace => ToleratesStalls ? Lease : 0;
+
     public void Link(Connection connection, bool isBehindProxy)
     {
         IsProxyDeclared = isBehindProxy || connection.Abilities.HasFlag(Abilities.BehindProxy);
+        ToleratesStalls = connection.Abilities.HasFlag(Abilities.Stalls);
         Links++;
         _link = connection.Route;
         _linkEnd = LinkEnd.None;
@@ -134,6 +159,48 @@ internal sealed class Contact
         Lead = asked - clock.Now;
     }
 
+    /// <summary>It has answered a question of that time.</summary>
+    public void Hold(RunningClock clock, long asked)
+    {
+        if (asked < _resumed || asked > clock.Now)
+        {
+            return;
+        }
+
+        HeldUntil = Math.Max(HeldUntil, asked + Lease);
+        if (asked >= clock.Resumed)
+        {
+            _uncheckedUntil = 0;
+        }
+    }
+
+    /// <summary>This process has not run since a time.</summary>
+    public void Resume(RunningClock clock, long since)
+    {
+        if (ToleratesStalls && GrantedUntil + Grace > since)
+        {
+            _uncheckedUntil = clock.Awake + Lease;
+        }
+
+        if (!ToleratesStalls || clock.Now - since >= Stall)
+        {
+            HeldUntil = Math.Min(HeldUntil, since);
+            _resumed = clock.Now;
+        }
+    }
+
+    /// <inheritdoc cref="Observation.MayHaveLostLink"/>
+    public bool MayHaveLostLink(RunningClock clock) => clock.Awake < _uncheckedUntil;
+
+    /// <summary>
+    /// Whether it could take the end of the link for this process's end. The machine may have ended the link before a stall of this
+    /// process, or half a lease before the process noticed.
+    /// </summary>
+    public bool MayFindVanished(RunningClock clock) => clock.Awake - _granted < (3 * Lease / 2) + Grace;
+
+    /// <summary>It has ignored all knocks since a time, the last one until now.</summary>
+    public void Ignore(long since, long now) => _ignored = (since, now);
+
     /// <summary>Its connection has ended.</summary>
     /// <returns>Whether this process has to give up its vote.</returns>
     public bool Lose(LinkEnd end, RunningClock clock)
@@ -141,10 +208,13 @@ internal sealed class Contact
         _stopped = clock.Now;
         _linkEnd = IsProxyDeclared && end == LinkEnd.There ? LinkEnd.Unknown : end;
         FirstRefusal = null;
-        _hadLease = HeldUntil > clock.Now;
+        _uncheckedUntil = 0;
 
-        // The machine may have ended the link before a pause of this process, or half a lease before the process noticed.
-        _hasYielded = Evidence.MustYield && clock.Awake - _granted < 3 * Lease / 2;
+        // After the last knock, it may have run again. But it has not had its vote back yet: see MayHaveLostLink.
+        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignored?.To + PauseDetector.Round;
+        _ignoredBeforeEnd = wasStalled ? _ignored?.From : null;
+        _hadLease = wasStalled || HeldUntil + Grace > clock.Now;
+        _hasYielded = Evidence.MustYield && MayFindVanished(clock);
         if (_hasYielded)
         {
             HeldUntil = Math.Min(HeldUntil, clock.Now);
@@ -162,6 +232,7 @@ internal sealed class Contact
             // Otherwise it may have served after its link had ended.
             bool hasStoppedWithLink = !IsRefuted && (Evidence.HasPeerYielded || (Evidence.IsClosedByPeer && _link == Route.Untold));
             _stopped = hasStoppedWithLink ? _stopped : FirstRefusal is { } refused && now - refused < Sight ? refused : now;
+            _ignoredBeforeEnd = hasStoppedWithLink ? _ignoredBeforeEnd : null;
             End = finding;
             Presumed = IsVoter ? now : null;
         }
@@ -178,7 +249,11 @@ internal sealed class Contact
         IsRefuted = true;
     }
 
-    public void Hear(RunningClock clock) => (Heard, HeardAt, Paused, IsGivenUp, IsSilent) = (clock.Awake, clock.Now, null, false, false);
+    public void Hear(RunningClock clock)
+    {
+        NoteRunning(clock);
+        IsSilent = false;
+    }
 
     public void Hear(ulong group, Status status)
     {
@@ -192,11 +267,12 @@ internal sealed class Contact
     {
         if (clock.Awake - Heard > Sight || _heardOf == Heard)
         {
-            (Heard, HeardAt, Paused, IsGivenUp, _heardOf) = (clock.Awake, clock.Now, null, false, clock.Awake);
+            NoteRunning(clock);
+            _heardOf = Heard;
         }
     }
 
-    public Observation Observe(PeerEnd? end, long now)
+    public Observation Observe(PeerEnd? end, RunningClock clock)
     {
         // The membership soon drops an instance that looks like an ended container.
         long sight = _hasYielded ? Lease : Sight;
@@ -207,8 +283,24 @@ internal sealed class Contact
             PeerEnd.Crashed when End == Finding.Ended => _stopped < HeldUntil + sight ? Presence.EndedInSight : Presence.Ended,
             _ => Paused is null ? Presence.MayBeRunning : Presence.Paused,
         };
-        return new Observation(HeldUntil, GrantedUntil, presence, Paused ?? _stopped, now - HeardAt, IsGivenUp);
+        return new Observation(HeldUntil, GrantedUntil, presence, Paused ?? _stopped, clock.Now - HeardAt, IsGivenUp)
+        {
+            StalledAt = presence == Presence.Paused ? _ignored?.From : _ignoredBeforeEnd,
+            IsUnlinked = _linkEnd != LinkEnd.None,
+            ToleratesStalls = ToleratesStalls,
+            MayHaveLostLink = MayHaveLostLink(clock),
+        };
     }
 
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Paused is null;
+
+    private void NoteRunning(RunningClock clock)
+    {
+        Heard = clock.Awake;
+        HeardAt = clock.Now;
+        Paused = null;
+        IsGivenUp = false;
+        _ignored = null;
+        _ignoredBeforeEnd = null;
+    }
 }

@@ -9,7 +9,7 @@ namespace Gossip.Messaging.Silence;
 /// <param name="Outgoing">How the connections that this instance opens reach the peer; <see langword="null"/> until that is known.</param>
 /// <param name="Link">How the latest link ran, whichever side opened it.</param>
 /// <param name="End">How that link ended.</param>
-/// <param name="HadLease">Whether this instance then held the peer's lease.</param>
+/// <param name="HadLease">Whether this instance then held the peer's lease, or would have but for a stall.</param>
 /// <param name="IsVoter">Whether the two share something that needs a majority.</param>
 internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd End, bool HadLease, bool IsVoter)
 {

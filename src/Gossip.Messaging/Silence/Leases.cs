@@ -267,16 +267,16 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     private bool Receive(Connection connection, Operation operation, long number, Status? status)
     {
         (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
-        bool wasLasting = contact.IsInTouch(_clock.RunsUntil);
+        bool wasLasting = contact.IsInTouch(_clock.RunsUntil) && !contact.MayHaveLostLink(_clock);
         contact.Hear(_clock);
         if (operation == Operation.Question)
         {
             contact.Grant(_clock, number);
             connection.Reply(ExchangeKind.Leases, Write(Operation.Answer, number));
         }
-        else if (operation == Operation.Answer && number >= _clock.Resumed && number <= now)
+        else if (operation == Operation.Answer)
         {
-            contact.HeldUntil = Math.Max(contact.HeldUntil, number + Contact.Lease);
+            contact.Hold(_clock, number);
         }
         else if (status is not null)
         {
@@ -321,8 +321,11 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Array.ForEach(_quorums, quorum => quorum.Resume(since, _clock.Now));
         foreach (Peer peer in peers.All)
         {
-            peer.Contact.HeldUntil = Math.Min(peer.Contact.HeldUntil, since);
+            peer.Contact.Resume(_clock, since);
         }
+
+        // Questions have waited meanwhile. They must not renew the backing of a peer that is no longer in touch.
+        Array.ForEach(_quorums, quorum => quorum.Update(_clock));
 
         return true;
     }

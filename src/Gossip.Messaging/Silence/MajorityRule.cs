@@ -30,7 +30,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
 
     /// <summary>[NewHasNoVote]</summary>
     public VoteState Vote => ServedUntil == 0 ? VoteState.New
-        : _hasYielded || Voters.Exists(voter => voter.MayHaveGoneOn) ? VoteState.Suspended
+        : _hasYielded || Voters.Exists(voter => voter.MayHaveGoneOn || voter.IsUnchecked) ? VoteState.Suspended
         : VoteState.Voting;
 
     /// <summary>
@@ -64,7 +64,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     /// <summary>This process did not run for a while.</summary>
     public void Resume(long pausedSince, long now)
     {
-        Voters.ForEach(voter => voter.Resume(pausedSince));
+        Voters.ForEach(voter => voter.Resume(pausedSince, now));
         if (now - pausedSince > Contact.LongPause)
         {
             Voters.ForEach(voter => voter.Suspend()); // [LongPauseSuspends]

@@ -9,22 +9,22 @@ namespace Gossip.Messaging.Silence;
 /// </summary>
 internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases leases)
 {
-    /// <summary>A process that ignores a ping for this long knows afterwards that it was paused.</summary>
-    private const long Timeout = 3 * Contact.Lease / 4;
+    /// <summary>How long one round of knocks takes. A process that ignores it knows afterwards that it has stalled.</summary>
+    public const long Round = 3 * Contact.Lease / 4;
 
-    /// <summary>Knocks once. Called under the lock of <see cref="Leases"/>.</summary>
+    /// <summary>A process that ignores so many has stalled for longer than <see cref="Contact.Stall"/>. [StallIsNoPause]</summary>
+    private const int RoundsOfPause = 3;
+
+    /// <summary>Knocks until it knows whether the peer is paused. Called under the lock of <see cref="Leases"/>.</summary>
     public void Start(Peer peer, RunningClock clock)
     {
         peer.Contact.IsProbed = true;
-        (bool mayBeExcused, long heard, int pauses) = (peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses);
+        var probe = new Probe(peer, MayBeExcused: peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses);
         context.Errands.Start("looking into the silence of a peer", async stopping =>
         {
-            bool isPaused = false;
             try
             {
-                Task rest = context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Timeout), stopping);
-                isPaused = await KnockAsync(peer, mayBeExcused, rest, stopping);
-                await (isPaused ? Task.CompletedTask : rest);
+                await ProbeAsync(probe, stopping);
             }
             catch (ObjectDisposedException)
             {
@@ -32,34 +32,56 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
             }
             finally
             {
-                leases.Change(clock =>
-                {
-                    isPaused &= peer.Contact.Heard == heard && clock.Pauses == pauses && (peer.Connection?.LastHeard ?? 0) == peer.Contact.LastArrival;
-                    isPaused &= peer.Contact.Evidence.Judge(Sign.Ignored) == Finding.Paused;
-                    if (isPaused && peer.Contact.Paused is null)
-                    {
-                        peer.Contact.Paused = clock.Now - Timeout;
-                        peer.Contact.Presumed = clock.Now;
-                    }
-
-                    peer.Contact.IsProbed = false;
-                    return isPaused;
-                });
+                leases.Change(_ => peer.Contact.IsProbed = false);
             }
         });
     }
 
-    /// <returns>Whether the process is paused.</returns>
+    private async Task ProbeAsync(Probe probe, CancellationToken stopping)
+    {
+        Contact contact = probe.Peer.Contact;
+        int rounds = contact.ToleratesStalls ? RoundsOfPause : 1;
+        long? since = null;
+        for (bool isIgnoring = true; isIgnoring && rounds > 0; rounds--)
+        {
+            Task rest = context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Round), stopping);
+            if (!await KnockAsync(probe.Peer, probe.MayBeExcused, rest, stopping))
+            {
+                await rest;
+                return;
+            }
+
+            leases.Change(clock =>
+            {
+                isIgnoring = probe.IsUndisturbed(clock) && contact.Evidence.Judge(Sign.Ignored) == Finding.Paused;
+                if (!isIgnoring || contact.Paused is not null)
+                {
+                    return false;
+                }
+
+                contact.Ignore(since ??= clock.Now - Round, clock.Now);
+                if (rounds == 1)
+                {
+                    contact.Paused = clock.Now - Round;
+                    contact.Presumed = clock.Now;
+                }
+
+                return rounds == 1;
+            });
+        }
+    }
+
+    /// <returns>Whether the process has ignored the round.</returns>
     private async Task<bool> KnockAsync(Peer peer, bool mayBeExcused, Task rest, CancellationToken stopping)
     {
         (Connection? connection, long? arrival) = (peer.Connection, peer.Connection?.LastHeard);
-        Task<Knock> first = context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Timeout), stopping);
+        Task<Knock> first = context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Round), stopping);
         Knock? last = null;
         if (mayBeExcused)
         {
             // The network may fail just after the first connection. The second shows that it has not.
-            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(2 * Timeout / 3), stopping);
-            last = first.IsCompleted ? null : await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Timeout / 3), stopping);
+            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(2 * Round / 3), stopping);
+            last = first.IsCompleted ? null : await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Round / 3), stopping);
         }
 
         if (await first == Knock.Answered && !mayBeExcused && !mesh.HasNoMessenger(peer.Member.Name))
@@ -84,9 +106,25 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
         }
 
         await rest;
-        if (connection.LastHeard == arrival)
+
+        // An earlier abort would cost this instance its vote. The next round is late enough.
+        bool isTooEarly = false;
+        leases.Change(clock =>
+        {
+            isTooEarly = peer.Contact.ToleratesStalls && peer.Contact.MayFindVanished(clock);
+            return false;
+        });
+        if (connection.LastHeard == arrival && !isTooEarly)
         {
             connection.Abort();
         }
+    }
+
+    /// <summary>What was so when the knocks began.</summary>
+    private sealed record Probe(Peer Peer, bool MayBeExcused, long Heard, int Pauses)
+    {
+        /// <summary>Whether nothing has arrived from the peer since, and this process has run all along.</summary>
+        public bool IsUndisturbed(RunningClock clock) =>
+            Peer.Contact.Heard == Heard && clock.Pauses == Pauses && (Peer.Connection?.LastHeard ?? 0) == Peer.Contact.LastArrival;
     }
 }

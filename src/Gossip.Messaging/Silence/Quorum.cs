@@ -269,7 +269,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 peer.Contact.HearOf(clock);
             }
 
-            voter.Observe(peer.Contact.Observe(peer.End, now), now, takesPart: _isStarted && _withdrawal is null);
+            voter.Observe(peer.Contact.Observe(peer.End, clock), now, takesPart: _isStarted && _withdrawal is null);
             Separation separation = _separations[voter];
             if (voter.HasEnded)
             {

@@ -59,6 +59,9 @@
 #define VanishedIsOutOfSight 47
 #define UnlistedDoubtsVanished 48
 #define RenewalRefutes 49
+#define StallIsNoPause 50
+#define StallKeepsVote 51
+#define StallChecksLinks 52
 #define Rule(condition) (WITHOUT != condition)
 #define If(condition, set) ((condition) -> (set) : 0)
 
@@ -80,6 +83,8 @@ hidden int NEWCOMERS, FAULTS, KINDS, REGISTRY, PROMPT, WITHOUT;
 #define RegistryFaults 32
 #define Aborts 64
 #define ForgedResets 128
+#define Stalls 256
+#define Containers 512
 
 #define All ((1 << N) - 1)
 #define One(i) (1 << (i))
@@ -107,6 +112,8 @@ typedef Instance {
     byte closed;                               /* the other end has closed the link */
     byte Vanished;                             /* Ended, by no other sign than that and silence */
     byte yieldedTo;                            /* it has lost the link at its own end, and does not serve without them */
+    byte unnoticed;                            /* its machine has aborted these links during a stall */
+    byte unchecked;                            /* Observation.MayHaveLostLink: it is Suspended while there are any */
     byte silent;                               /* not heard of for nearly the patience */
     byte saidVoting, saidSure, saidDraining;
     byte mayKnowOfDrain;                       /* it has awaited them since it began to drain */
@@ -119,6 +126,7 @@ byte CatchingUp, Serving;         /* ServiceState; the rest are Waiting */
 byte New, Voting;                 /* VoteState; the rest are Suspended */
 byte Yielded;                     /* those that have not served since they lost a link at their own end */
 byte running, paused, ended, unlisted, cutFromRegistry;
+byte stalled;                     /* those of the paused that continue within Contact.Stall */
 byte FirstContact;                /* those that have met, and still wait to be found by others */
 byte cut[N];                      /* the instances to which each cannot send */
 byte heldAtStop[N];               /* the instances that still hold a lease from before each stopped: Seat.HasJustStopped */
@@ -183,7 +191,7 @@ inline Listen(i) {
         if
         :: In(b, at[i].supporters) ->
             MoveTo(i, Counted, If(!In(i, Serving) && Rule(WaitingEndsExcuses), at[i].Excused & Named(i, b) & ~at[i].Ended));
-            Add(excused, If(In(b, at[i].saidSure) && Rule(ExcuseByWitness) && (In(i, New | Yielded) || at[i].mayHaveGoneOn), at[i].said[b].excused & ~at[i].supporters));
+            Add(excused, If(In(b, at[i].saidSure) && Rule(ExcuseByWitness) && (In(i, New | Yielded) || at[i].mayHaveGoneOn || at[i].unchecked), at[i].said[b].excused & ~at[i].supporters));
             Add(excused, If(In(b, at[i].saidSure) && Rule(DismissByWitness), longEnded & ~at[i].said[b].counted))
         :: else
         fi
@@ -197,12 +205,13 @@ inline Listen(i) {
 #define ServesWithout(k, i, j) (In(k, at[i].counts & at[i].saidSure & ~at[i].supporters) && IsLinked(i, k) && Rule(NewWaitsForServing))
 
 inline Decide(i) {
-    Add(at[i].mayKnowOfDrain, If(In(i, at[i].saidDraining), at[i].awaited));
+    Add(at[i].mayKnowOfDrain, If(In(i, at[i].saidDraining), at[i].awaited & ~at[i].closed));
     Remove(at[i].mayHaveGoneOn, If(Rule(SupportRestoresVote), at[i].supporters) | Out(i));
     Remove(at[i].yieldedTo, at[i].supporters | at[i].Ended | Out(i));
+    Remove(at[i].unchecked, at[i].supporters | at[i].closed | at[i].Ended | Out(i));
     overdue = If(In(i, unlisted) && Rule(UnlistedSuspends), at[i].silent & ~at[i].GivenUp); Suspend(i);
     Listen(i);
-    Voting = Voting & ~One(i) | If(!(In(i, New) && Rule(NewHasNoVote)) && !at[i].mayHaveGoneOn && !In(i, Yielded), One(i));
+    Voting = Voting & ~One(i) | If(!(In(i, New) && Rule(NewHasNoVote)) && !at[i].mayHaveGoneOn && !at[i].unchecked && !In(i, Yielded), One(i));
     inTouch = at[i].counts & at[i].supporters & at[i].saidVoting | Voting & One(i);
     missing = at[i].counts & ~at[i].supporters;
     Tally(i);
@@ -292,6 +301,7 @@ inline End(i) {
     at[i].Counted = 0; at[i].Excused = 0; at[i].Dismissed = 0; at[i].GivenUp = 0; at[i].awaited = 0; at[i].mayHaveGoneOn = 0;
     at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0; at[i].mayKnowOfDrain = 0;
     at[i].closed = 0; at[i].Vanished = 0; at[i].yieldedTo = 0; Remove(Yielded, One(i));
+    at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
     Each(b) { at[i].said[b].counted = 0; at[i].said[b].excused = 0; at[i].said[b].awaited = 0 }
     skip
 }
@@ -304,17 +314,23 @@ inline End(i) {
 
 /* The link ends at i, whose process runs on, and then the network fails. A link without a lease is no evidence: its loss is a cut. */
 #define HasLink(i, j) (i != j && In(j, at[i].met & ~ended) && IsUncut(i, j))
-#define Close(i, j) Add(at[j].closed, If(In(j, running), One(i))); Add(cut[i], One(j)); Add(cut[j], One(i))
+#define Close(i, j) Add(at[j].closed, If(In(j, running | stalled), One(i))); Add(cut[i], One(j)); Add(cut[j], One(i))
+inline Yield(i, j) {
+    Remove(at[i].supporters, One(j)); Add(at[i].yieldedTo, If(Rule(AbortStopsService), One(j)));
+    Add(Yielded, If(Rule(AbortCostsVote), One(i))); Remove(Voting, Yielded); Remove(Serving, One(i))
+}
+
 inline Abort(i, j) {
     Close(i, j);
     Each(a) { Add(heldAtStop[i], If(In(i, at[a].supporters), One(a))) }
     if
-    :: Rule(OwnAbortProvesNothing) ->
-        Remove(at[i].supporters, One(j)); Add(at[i].yieldedTo, If(Rule(AbortStopsService), One(j)));
-        Add(Yielded, If(Rule(AbortCostsVote), One(i))); Remove(Voting, Yielded); Remove(Serving, One(i))
+    :: Rule(OwnAbortProvesNothing) -> Yield(i, j)
     :: else -> Close(j, i)
     fi
 }
+
+/* A stall is no reason for the others to wait, so PROMPT still demands service of the instance. */
+inline Stall(i) { before = undisturbed; Stop(i); undisturbed = before; Add(paused, One(i)); Add(stalled, One(i)) }
 
 #define Step(name, guard) :: d_step { (guard) -> printf(name, i, j);
 #define MayFail(kind) (faults < FAULTS && !haveFaultsEnded && (KINDS & kind) && (!PROMPT || In(i, undisturbed) && !New && i < N - NEWCOMERS))
@@ -362,7 +378,7 @@ end:
             Add(at[i].supporters, One(j)); Add(at[i].caughtUp, If(In(i, CatchingUp), One(j))) }
         Step("Lapse: the lease of %d from %d ends\n", !PROMPT && Lapses(i, j))
             Remove(at[i].supporters, One(j)); Remove(at[i].caughtUp, One(j)) }
-        Step("Observe: %d finds %d Paused\n", Runs && In(j, paused & at[i].met & ~at[i].Paused) && IsUncut(i, j) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)))
+        Step("Observe: %d finds %d Paused\n", Runs && In(j, paused & ~If(Rule(StallIsNoPause), stalled) & at[i].met & ~at[i].Paused) && IsUncut(i, j) && (In(j, at[i].supporters) || !Rule(ExcuseOnlySupporters)))
             Observe(i, j, Paused) }
         Step("Observe: %d finds %d EndedInSight\n", Runs && In(j, ended & at[i].met & ~at[i].Ended) && IsUncut(i, j) && (In(j, at[i].supporters) || !Any(IsUnknown, i, j)))
             Observe(i, j, Ended); Add(at[i].EndedInSight, One(j)) }
@@ -391,18 +407,29 @@ end:
         Step("Cut around %d (%d)\n", MayFail(Cuts) && i == j && !In(i, ended)) faults++; Each(b) { Add(cut[b], One(i)) }; cut[i] = All & ~One(i) }
         Step("Abort at %d of the link with %d\n", MayFail(Aborts) && Runs && HasLink(i, j)) faults++; Abort(i, j); skip }
         Step("Abort at %d of all links (%d)\n", MayFail(Aborts) && Own) Each(b) { When(HasLink(i, b), Abort(i, b)) }; faults++ }
-        Step("Container %d ends (%d)\n", MayFail(Aborts) && (KINDS & Crashes) && Own)
+        Step("Container %d ends (%d)\n", (MayFail(Aborts) && (KINDS & Crashes) || MayFail(Containers)) && Own)
             Each(b) { When(HasLink(i, b), Close(i, b)) }; faults++; End(i) }
         Step("Forged resets around %d (%d)\n", REGISTRY && MayFail(ForgedResets) && Own)
             Each(b) { When(HasLink(i, b), Close(i, b); Close(b, i)) }; faults++; isDeceived = true; hasLoggedGivingUp = true; copies = 0 }
-        Step("Heal %d and %d\n", i < j && !IsUncut(i, j)) Remove(cut[i], One(j)); Remove(cut[j], One(i)) }
+        Step("Heal %d and %d\n", i < j && !IsUncut(i, j) && !In(j, at[i].unnoticed) && !In(i, at[j].unnoticed)) Remove(cut[i], One(j)); Remove(cut[j], One(i)) }
         Step("Pause %d (%d)\n", MayFail(Pauses) && Own) faults++; Stop(i); Add(paused, One(i)) }
-        Step("Entry of paused %d expires (%d)\n", REGISTRY && i == j && In(i, paused & ~unlisted) && !HasLeaseOut(i)) Add(unlisted, One(i)) }
-        Step("Resume %d (%d)\n", i == j && In(i, paused) && !haveFaultsEnded)
+        Step("Entry of paused %d expires (%d)\n", REGISTRY && i == j && In(i, paused & ~stalled & ~unlisted) && !HasLeaseOut(i)) Add(unlisted, One(i)) }
+        Step("Resume %d (%d)\n", i == j && In(i, paused & ~stalled) && !haveFaultsEnded)
             Remove(paused, One(i)); Add(running, One(i));
             Add(at[i].mayHaveGoneOn, If(Rule(PauseSuspends), at[i].awaited));
             overdue = If(In(i, unlisted) && Rule(LongPauseSuspends), at[i].met); Suspend(i);
             Remove(unlisted, One(i) & ~cutFromRegistry); Remove(Voting, If(at[i].mayHaveGoneOn, One(i))) }
+        Step("Stall %d (%d)\n", MayFail(Stalls) && Own) faults++; Stall(i) }
+        Step("All stall (%d %d)\n", MayFail(Stalls) && i + j == 0 && running) faults++; Each(a) { When(In(a, running), Stall(a)) }; skip }
+        Step("Abort at stalled %d of all links (%d)\n", MayFail(Aborts) && i == j && In(i, stalled))
+            Each(b) { When(HasLink(i, b), Close(i, b); Add(at[i].unnoticed, One(b))) }; faults++ }
+        Step("Continue %d (%d)\n", i == j && In(i, stalled))
+            Remove(stalled, One(i)); Remove(paused, One(i)); Add(running, One(i));
+            Add(at[i].mayHaveGoneOn, If(!Rule(StallKeepsVote), at[i].awaited));
+            Add(at[i].unchecked, If(Rule(StallChecksLinks), at[i].met)); Remove(Voting, If(at[i].unchecked, One(i))) }
+        Step("%d notices the abort of its link with %d\n", Runs && In(j, at[i].unnoticed))
+            Remove(at[i].unnoticed, One(j)); Remove(at[i].unchecked, One(j)); Yield(i, j) }
+        Step("%d has run for a lease (%d)\n", Own && at[i].unchecked && !at[i].unnoticed) at[i].unchecked = 0 }
         Step("Crash %d (%d)\n", MayFail(Crashes) && i == j && In(i, running | paused)) faults++; End(i) }
         Step("Drain %d (%d)\n", MayFail(Goodbyes) && Own && !In(i, at[i].saidDraining)) faults++; Add(at[i].saidDraining, One(i)) }
         Step("Goodbye %d (%d)\n", Own && In(i, at[i].saidDraining) && !haveFaultsEnded)
@@ -413,7 +440,7 @@ end:
         Step("Registry returns for %d (%d)\n", Own && In(i, cutFromRegistry)) Remove(cutFromRegistry, One(i)); Remove(unlisted, One(i)) }
         Step("Start %d (%d)\n", i == j && !In(i, running | paused | ended) && Any(IsSeed, i, j) && !haveFaultsEnded) Add(running, One(i)) }
         Step("FirstContact of %d ends (%d)\n", Own && In(i, FirstContact)) Remove(FirstContact, One(i)) }
-        Step("Faults end (%d %d)\n", i + j == 0 && !haveFaultsEnded && !slowWriter && (PROMPT -> undisturbed || !paused && !Any(HasLostSight, i, j) : !paused && !(unlisted & running) && !Any(HasCut, i, j)))
+        Step("Faults end (%d %d)\n", i + j == 0 && !haveFaultsEnded && !slowWriter && !stalled && (PROMPT -> undisturbed || !paused && !Any(HasLostSight, i, j) : !paused && !(unlisted & running) && !Any(HasCut, i, j)))
             haveFaultsEnded = true; faults = 0; copies = 0; hasLoggedGivingUp = true }
 
         Step("Slow write at %d reaches %d\n", MayFail(SlowWrites) && i != j && In(i, Serving) && IsLinked(i, j) && !slowWriter && !hasLoggedGivingUp)

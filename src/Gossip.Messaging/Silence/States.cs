@@ -73,5 +73,20 @@ internal enum Presence
 internal readonly record struct Observation(
     long HeldUntil, long GrantedUntil, Presence Presence = Presence.MayBeRunning, long StoppedAt = 0, long Silence = 0, bool IsGivenUp = false)
 {
+    /// <summary>Since when it had not run before it was found paused, or before it ended.</summary>
+    public long? StalledAt { get; init; }
+
+    /// <summary>Whether its link has broken, so that it hears nothing more.</summary>
+    public bool IsUnlinked { get; init; }
+
+    /// <inheritdoc cref="Contact.ToleratesStalls"/>
+    public bool ToleratesStalls { get; init; }
+
+    /// <summary>
+    /// Whether this process has just stalled, and its machine may have ended the link meanwhile. The other may then take it for ended.
+    /// An answer, the end of the link, or running for a lease settles that.
+    /// </summary>
+    public bool MayHaveLostLink { get; init; }
+
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Presence == Presence.MayBeRunning;
 }

@@ -52,6 +52,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <summary>Whether it is a reason for <see cref="VoteState.Suspended"/>.</summary>
     public bool MayHaveGoneOn { get; private set; }
 
+    /// <summary>Whether it is a reason for <see cref="VoteState.Suspended"/>, for a moment after a stall. [StallChecksLinks]</summary>
+    public bool IsUnchecked => Seen.MayHaveLostLink && !HasEnded && !IsOut;
+
     /// <summary>Whether it may take this instance for ended. This one does not serve until it has its support again.</summary>
     public bool IsYieldedTo { get; private set; }
 
@@ -128,7 +131,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
         {
             // [ExcuseStopped] [ExcuseOnlySupporters]
             _stoppedAt = Seen.StoppedAt;
-            State = !IsOut && _stoppedAt < SupportsUntil ? VoterState.Excused : State;
+            State = !IsOut && (Seen.StalledAt ?? _stoppedAt) < SupportsUntil ? VoterState.Excused : State;
         }
 
         State = State switch
@@ -156,7 +159,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     }
 
     /// <summary>This instance drains.</summary>
-    public void TellOfDrain(long now) => MayKnowOfDrain |= AwaitedUntil > now;
+    public void TellOfDrain(long now) => MayKnowOfDrain |= AwaitedUntil > now && !Seen.IsUnlinked;
 
     /// <summary>Another instance counts or excuses it. [CountNamed]</summary>
     public void CountNamed() => State = State == VoterState.Uncounted ? VoterState.Counted : State;
@@ -166,10 +169,11 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// </summary>
     public void EndExcuse(long now) => State = State == VoterState.Excused && !HasEnded && !HasJustStopped(now) ? VoterState.Counted : State;
 
-    /// <summary>This process was paused. If the other held its lease then, the other may have excused it. [PauseSuspends]</summary>
-    public void Resume(long pausedSince)
+    /// <summary>This process did not run. If that was a pause, and the other held its lease, the other may have excused it.</summary>
+    public void Resume(long since, long now)
     {
-        MayHaveGoneOn |= AwaitedUntil > pausedSince;
+        bool wasPaused = !Seen.ToleratesStalls || now - since >= Contact.Stall; // [StallKeepsVote]
+        MayHaveGoneOn |= wasPaused && AwaitedUntil > since; // [PauseSuspends]
         HasServedSincePause = false;
     }
 

@@ -36,6 +36,7 @@ internal sealed class ScriptDrawer
         AddSometimes("busy", 0.3);
         AddSometimes("late", layout.Saves == SavePlace.SharedFolder ? 0.15 : 0);
         AddSometimes($"latency:{Pick(3, 10, 25)}", 0.4);
+        AddSometimes("savetime:40", 0.2);
         ChooseMachines();
         ChooseMoves(hasStore);
 
@@ -87,6 +88,7 @@ internal sealed class ScriptDrawer
         TurnOn(LosePower, _losesPower ? 0.6 : 0);
         _moves.Add(StartOne);
         TurnOn(Interrupt, 0.4);
+        TurnOn(Stall, 0.35);
     }
 
     private void TurnOn(Action move, double chance) => _moves.AddRange(Enumerable.Repeat(move, Chance(chance) ? Pick(1, 2, 3) : 0));
@@ -196,6 +198,17 @@ internal sealed class ScriptDrawer
         }
     }
 
+    /// <summary>Some instances stall for about as long as one of the rule's thresholds. Another may end, or a link, meanwhile.</summary>
+    private void Stall()
+    {
+        string stalled = Chance(0.3) ? _running : One(_running + _ending);
+        double seconds = Pick(0.3, 0.375, 0.55, 0.75, 0.95, 0.95, 1.2, 1.5, 1.9, 2.1) + (0.1 * (_random.NextDouble() - 0.5));
+        double before = seconds * _random.NextDouble();
+        _steps.AddRange([$"pause:{stalled}", WaitFor(before)]);
+        Pick(() => { }, () => Kill(One(_running)), () => Kill(One(_running)), () => Signal(One(_running)), Abort)();
+        _steps.AddRange([WaitFor(seconds - before), $"resume:{stalled}"]);
+    }
+
     private void EndOneBut(string machine)
     {
         Action<string> end = Chance(0.5) ? Kill : Signal;
@@ -215,7 +228,7 @@ internal sealed class ScriptDrawer
         string machine = One(_running + _ending);
         if (Chance(0.4))
         {
-            Begin($"sever:{machine}", "heal");
+            Begin($"sever:{machine}{Pick("", ":NotConnected")}", "heal");
             return;
         }
 
@@ -225,7 +238,7 @@ internal sealed class ScriptDrawer
             AddSometimes(Wait(2), 0.5);
         }
 
-        _steps.Add($"abort:{machine}");
+        _steps.Add($"abort:{machine}{Pick("", ":NotConnected")}");
     }
 
     /// <summary>One machine loses its power, or all do, and some start again.</summary>
@@ -304,7 +317,9 @@ internal sealed class ScriptDrawer
         _ending = "";
     }
 
-    private string Wait(double most) => string.Create(CultureInfo.InvariantCulture, $"wait:{most * _random.NextDouble():0.###}");
+    private string Wait(double most) => WaitFor(most * _random.NextDouble());
+
+    private static string WaitFor(double seconds) => string.Create(CultureInfo.InvariantCulture, $"wait:{seconds:0.###}");
 
     private void AddSometimes(string step, double chance) => _steps.AddRange(Chance(chance) ? [step] : []);
 

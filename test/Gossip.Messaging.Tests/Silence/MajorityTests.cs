@@ -115,7 +115,8 @@ public sealed class MajorityTests
         using var maps = new MapCluster(2, Confirmed);
         maps.Cluster.Nodes[paused].Pause();
 
-        Assert.That(maps.Set(1 - paused, "key", "first"), Is.LessThan(TimeSpan.FromSeconds(1.2)));
+        // The older is a majority by itself. The younger has to tell the pause from a stall.
+        Assert.That(maps.Set(1 - paused, "key", "first"), Is.LessThan(TimeSpan.FromSeconds(paused == 1 ? 1.2 : 2.2)));
         maps.Advance(seconds);
         maps.Set(1 - paused, "key", "second");
         maps.Cluster.Nodes[paused].Resume();

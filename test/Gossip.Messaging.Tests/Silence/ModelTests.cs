@@ -38,6 +38,8 @@ public sealed partial class ModelTests
         ("FAULTS=2 KINDS=66", "VanishedIsOutOfSight"),
         ("FAULTS=2 KINDS=96 REGISTRY=1", "UnlistedDoubtsVanished"),
         ("FAULTS=1 KINDS=128 REGISTRY=1", "RenewalRefutes"),
+        ("FAULTS=2 KINDS=321 NEWCOMERS=1", "StallIsNoPause StallChecksLinks"),
+        ("FAULTS=2 KINDS=768 PROMPT=1", "StallKeepsVote"),
     ];
 
     private static string Model => Repository.Read($"{Folder}/Silence.pml");
@@ -48,6 +50,8 @@ public sealed partial class ModelTests
     [TestCase("FAULTS=1 KINDS=255 REGISTRY=1", Category = "Long")]
     [TestCase("FAULTS=3 KINDS=14 PROMPT=1", Category = "Long")]
     [TestCase("FAULTS=3 KINDS=14 PROMPT=1 NEWCOMERS=1", Category = "Long")]
+    [TestCase("FAULTS=2 KINDS=768 PROMPT=1", Category = "Long")]
+    [TestCase("FAULTS=2 KINDS=383", Category = "Long,Release")]
     [TestCase("FAULTS=2 KINDS=127 REGISTRY=1", Category = "Long,Release")]
     [TestCase("FAULTS=2 NEWCOMERS=1", Category = "Long,Release")]
     [TestCase("FAULTS=2 KINDS=78 NEWCOMERS=1", Category = "Long,Release")]

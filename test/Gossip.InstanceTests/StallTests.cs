@@ -1,0 +1,39 @@
+using static Gossip.InstanceTests.ExplorerProcess;
+
+namespace Gossip.InstanceTests;
+
+/// <summary>A stall of up to a second costs no vote.</summary>
+[Category("Medium")]
+internal sealed class StallTests
+{
+    private const string Two = "start:a ready start:b ready wait:6", Three = "start:a ready start:b ready start:c ready wait:6";
+
+    [Test]
+    public Task A_stop_after_a_stall_in_which_a_container_ends_keeps_the_sessions([Values("0.35", "0.5", "0.65", "0.95")] string seconds) =>
+        PassesAsync($"container:ab {Two} pause:a wait:{seconds} kill:b wait:0.05 resume term:a gone start:a");
+
+    [Test]
+    public Task Two_of_three_serve_after_a_stall_in_which_the_third_ends([Values("0.5", "1")] string seconds, [Values] bool isOldest)
+    {
+        (string ended, string rest) = isOldest ? ("a", "bc") : ("c", "ab");
+        return PassesAsync($"container:abc {Three} pause:{rest} wait:{seconds} kill:{ended} resume works:{rest}");
+    }
+
+    [Test]
+    public Task The_younger_of_two_serves_if_its_lease_has_outlasted_the_stall() =>
+        PassesAsync($"container:ab {Two} pause:b wait:0.4 kill:a resume works:b");
+
+    [Test]
+    public Task The_younger_of_two_serves_if_the_older_stalls_and_is_killed([Values("0.5", "1.1", "1.6", "2.5")] string seconds) =>
+        PassesAsync($"container:ab {Two} pause:a wait:{seconds} kill:a works:b");
+
+    [Test]
+    public Task A_stall_and_then_a_partition_let_only_the_older_serve([Values("0.7", "1.1")] string seconds) =>
+        PassesAsync($"{Two} pause:a wait:{seconds} cut:a resume wait:3 works:a");
+
+    [Test]
+    public Task An_instance_whose_link_was_aborted_in_a_stall_gives_no_old_answer([Values("0.5", "1.1")] string seconds) =>
+        PassesAsync($"{Two} pause:a sever:a wait:{seconds} resume wait:3 works:b");
+
+    private static async Task PassesAsync(string steps) => Assert.That(await ResultAsync($"registry 1 {steps}"), Is.EqualTo("passed"));
+}
