@@ -17,6 +17,12 @@ internal sealed class ScenarioTests
     public Task A_stop_of_both_just_after_a_join_keeps_the_sessions([Values(0.01, 0.05, 0.3)] double seconds) =>
         PassesAsync($"folder 1 latency:10 {One} start:b after:b:join term:a wait:{seconds} term:b gone start:a ready");
 
+    [TestCase("wait:1 works:c")]
+    [TestCase("wait:40")]
+    [TestCase("gone term:c gone start:d")]
+    public Task A_newcomer_that_has_stopped_unready_does_not_hold_up_the_next(string ending) =>
+        PassesAsync($"registry 1 start:a ready wait:6 start:b after:b:link term:b:0 start:c ready term:a:0 {ending}");
+
     [Test]
     public Task The_older_of_two_saves_after_the_other_machine_is_lost() =>
         PassesAsync($"registry 1 {Two} cut:b kill:b wait:3 term:a gone heal start:ab ready");

@@ -286,6 +286,7 @@ internal sealed class Contact
         return new Observation(HeldUntil, GrantedUntil, presence, Paused ?? _stopped, clock.Now - HeardAt, IsGivenUp)
         {
             StalledAt = presence == Presence.Paused ? _ignored?.From : _ignoredBeforeEnd,
+            HasSaidGoodbye = end == PeerEnd.Goodbye,
             IsUnlinked = _linkEnd != LinkEnd.None,
             ToleratesStalls = ToleratesStalls,
             MayHaveLostLink = MayHaveLostLink(clock),

@@ -109,6 +109,7 @@ typedef Instance {
     byte caughtUp;                             /* it has compared with them since it began CatchingUp */
     byte mayHaveGoneOn;                        /* it is Suspended while there are any */
     byte Paused, Ended, EndedInSight;          /* Presence */
+    byte leftAsNew;                            /* they have said goodbye without ever having served */
     byte closed;                               /* the other end has closed the link */
     byte Vanished;                             /* Ended, by no other sign than that and silence */
     byte yieldedTo;                            /* it has lost the link at its own end, and does not serve without them */
@@ -170,7 +171,7 @@ inline Hear(i, j) {
     MoveTo(i, Counted, If(Rule(CountVoting), Voting & One(j)));
     at[i].saidVoting = at[i].saidVoting & ~One(j) | Voting & One(j);
     at[i].saidSure = at[i].saidSure & ~One(j) | Serving & One(j);
-    at[i].said[j].counted = at[j].Counted & ~One(i); at[i].said[j].excused = at[j].Excused & ~at[j].Ended & ~One(i); at[i].said[j].awaited = at[j].awaited
+    at[i].said[j].counted = at[j].Counted & ~at[j].leftAsNew & ~One(i); at[i].said[j].excused = at[j].Excused & ~at[j].Ended & ~One(i); at[i].said[j].awaited = at[j].awaited
 }
 
 /* The overdue ones may have given this instance up. */
@@ -301,7 +302,7 @@ inline End(i) {
     at[i].Counted = 0; at[i].Excused = 0; at[i].Dismissed = 0; at[i].GivenUp = 0; at[i].awaited = 0; at[i].mayHaveGoneOn = 0;
     at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0; at[i].mayKnowOfDrain = 0;
     at[i].closed = 0; at[i].Vanished = 0; at[i].yieldedTo = 0; Remove(Yielded, One(i));
-    at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
+    at[i].leftAsNew = 0; at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
     Each(b) { at[i].said[b].counted = 0; at[i].said[b].excused = 0; at[i].said[b].awaited = 0 }
     skip
 }
@@ -433,7 +434,7 @@ end:
         Step("Crash %d (%d)\n", MayFail(Crashes) && i == j && In(i, running | paused)) faults++; End(i) }
         Step("Drain %d (%d)\n", MayFail(Goodbyes) && Own && !In(i, at[i].saidDraining)) faults++; Add(at[i].saidDraining, One(i)) }
         Step("Goodbye %d (%d)\n", Own && In(i, at[i].saidDraining) && !haveFaultsEnded)
-            Each(a) { When(a != i && IsLinked(a, i), Observe(a, i, Ended); Add(at[a].EndedInSight, One(i))) }; End(i) }
+            Each(a) { When(a != i && IsLinked(a, i), Observe(a, i, Ended); Add(at[a].EndedInSight, One(i)); Add(at[a].leftAsNew, New & One(i))) }; End(i) }
         Step("Registry fails for %d and %d\n", REGISTRY && MayFail(RegistryFaults) && i <= j && Within(One(i) | One(j), running & ~unlisted))
             faults++; Add(cutFromRegistry, One(i) | One(j)); Add(unlisted, cutFromRegistry);
             When(Rule(UnlistedCountsAgain), Remove(at[i].GivenUp, ~at[i].Ended); Remove(at[j].GivenUp, ~at[j].Ended)) }

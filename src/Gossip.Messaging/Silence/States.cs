@@ -76,6 +76,9 @@ internal readonly record struct Observation(
     /// <summary>Since when it had not run before it was found paused, or before it ended.</summary>
     public long? StalledAt { get; init; }
 
+    /// <summary>Whether its messenger has said its last goodbye. No status of it is lost then.</summary>
+    public bool HasSaidGoodbye { get; init; }
+
     /// <summary>Whether its link has broken, so that it hears nothing more.</summary>
     public bool IsUnlinked { get; init; }
 

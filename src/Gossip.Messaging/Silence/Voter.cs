@@ -86,6 +86,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <summary>Whether it is neither waited for nor counted.</summary>
     public bool IsOut => State is VoterState.Dismissed or VoterState.GivenUp;
 
+    /// <summary>Whether it has ended without ever having had a vote. An instance that has not met it must not wait for it.</summary>
+    private bool HasLeftAsNew => Seen.HasSaidGoodbye && Said.Is(OwnState.New);
+
     public bool Supports(long time) => SupportsUntil > time && Seen.Presence == Presence.MayBeRunning;
 
     /// <summary>Whether others may still hold a lease from before it paused or ended, even if it runs again.</summary>
@@ -202,7 +205,8 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     public void Dismiss() => (State, MayHaveGoneOn) = (VoterState.Dismissed, false);
 
     public Regard RegardAt(long now) =>
-        (State == VoterState.Counted ? Regard.Counted : 0) | (State == VoterState.Excused && !HasEnded ? Regard.Excused : 0)
+        (State == VoterState.Counted && !HasLeftAsNew ? Regard.Counted : 0)
+        | (State == VoterState.Excused && !HasEnded ? Regard.Excused : 0)
         | (IsReached ? Regard.Reached : 0) | (IsBacked ? Regard.Backed : 0) | (AwaitedUntil > now ? Regard.Awaited : 0);
 
     private void FollowLeases(long now, bool takesPart)
