@@ -18,6 +18,15 @@ internal sealed class CheckerTests
         CatchesAsync("registry 1", "stall", $"{Two} term:ab:8 wait:5 kill:ab", Rule.StopKeepsSessions);
 
     [Test]
+    public Task The_cut_of_a_machine_without_an_instance_excuses_no_missing_save() =>
+        CatchesAsync("registry 1", "stall", $"{Two} term:ab:0 cut:e wait:10 kill:ab start:a", Rule.StopKeepsSessions);
+
+    [Test]
+    public async Task A_loss_at_the_graceful_stop_of_a_survivor_is_no_crash_of_all() => Assert.That(
+        await ResultAsync($"registry 1 container:ab {Two} pause:b wait:3 kill:a resume term:b gone start:a"),
+        Is.EqualTo("passed NoMajorityAtStop"));
+
+    [Test]
     public Task A_survivor_without_a_registry_must_log_that_it_lacks_writes() =>
         CatchesAsync("seeds-own 1 container:a", "mute", $"{Two} cut:b wait:3 kill:a wait:20", Rule.LossIsLogged);
 

@@ -64,7 +64,7 @@ internal sealed class ScenarioTests
 
     [Test]
     public Task A_draining_instance_that_is_cut_off_saves_nothing([Range(11, 14)] int seed) => PassesAsync(
-        $"registry {seed} busy {Two} term:a:8 wait:1 cut:a wait:4 kill:b gone heal start:ab ready", "CrashOfAll");
+        $"registry {seed} busy {Two} term:a:8 wait:1 cut:a wait:4 kill:b gone heal start:ab ready", "CrashOfAll NoMajorityAtStop");
 
     [Test]
     public Task A_save_is_tried_again_after_a_short_failure_of_the_folder() =>

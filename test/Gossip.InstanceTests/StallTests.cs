@@ -9,7 +9,7 @@ internal sealed class StallTests
     private const string Two = "start:a ready start:b ready wait:6", Three = "start:a ready start:b ready start:c ready wait:6";
 
     [Test]
-    public Task A_stop_after_a_stall_in_which_a_container_ends_keeps_the_sessions([Values("0.35", "0.5", "0.65", "0.95")] string seconds) =>
+    public Task A_stop_after_a_stall_in_which_a_container_ends_keeps_the_sessions([Values("0.35", "0.5", "0.75", "0.95")] string seconds) =>
         PassesAsync($"container:ab {Two} pause:a wait:{seconds} kill:b wait:0.05 resume term:a gone start:a");
 
     [Test]

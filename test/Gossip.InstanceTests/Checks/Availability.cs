@@ -14,8 +14,13 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>In seconds. A write may wait for about a second, and again if another instance fails meanwhile.</summary>
     private const double LongestRequest = 2.5;
 
+    /// <summary>In seconds. A longer stall is a pause.</summary>
+    private const double LongestStall = 1.001;
+
     /// <summary>In seconds. The longest wait of a minority that may go on: 15 to 20 s, and the time to find the silence.</summary>
     private const double TimeToFailOver = 21.5;
+
+    private const string StartsAndStops = "Starts and stops cause no error";
 
     /// <summary>The instances of the cluster when it was last healthy.</summary>
     private List<Instance> _members = [];
@@ -38,8 +43,13 @@ internal sealed class Availability(Site site, Observer observer)
         Registry = 16,
         Newcomer = 32,
 
+        Stall = 64,
+
+        /// <summary>The kill of a container while an instance stalls, which may look like a lost machine.</summary>
+        CrashInStall = 128,
+
         /// <summary>Anything that the table does not cover.</summary>
-        Other = 64,
+        Other = 256,
     }
 
     private double Now => site.Clock.Now;
@@ -67,16 +77,37 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>Returns the row that a request has broken, which has just ended; <see langword="null"/> if there is none.</summary>
     public string? FindBrokenPromise(Instance instance, double began, bool isRefused)
     {
-        if ((!isRefused && Now - began <= LongestRequest) || began < _healthySince || !_members.Contains(instance) || IsHit(instance))
+        bool isInTime = Now - began - instance.Pauses.SecondsWithin(began, Now) <= LongestRequest;
+        if ((!isRefused && isInTime) || began < _healthySince || instance.HasEnded || instance.Signalled is not null)
         {
             return null;
         }
 
         _faults |= FindFaults();
+        return !_members.Contains(instance) ? FindPromiseToNewcomer(instance, began)
+            : instance.Pauses.LongestWithin(_lastHealthy, Now) > LongestStall ? FindPromiseAfterPause(began)
+            : FindPromiseToMember(instance, began);
+    }
+
+    private string? FindPromiseToNewcomer(Instance instance, double began) =>
+        observer.Of(instance).FirstServed <= began && AreOnly(Faults.Stop | Faults.Newcomer) ? StartsAndStops : null;
+
+    private string? FindPromiseAfterPause(double began) =>
+        AreOnly(Faults.Pause | Faults.Stall) && !site.Instances.Exists(other => other.Pauses.Overlaps(began + 0.001, Now))
+            ? "A paused instance catches up and answers again"
+            : null;
+
+    private string? FindPromiseToMember(Instance instance, double began)
+    {
+        bool hasStalled = instance.Pauses.Overlaps(_lastHealthy, Now);
         return _faults switch
         {
-            _ when AreOnly(Faults.Stop | Faults.Newcomer) => "Starts and stops cause no error",
-            _ when AreOnly(Faults.Stop | Faults.Crash | Faults.Pause) => "Stops, crashes and pauses cause no error on the others",
+            _ when AreOnly(Faults.Stop | Faults.Newcomer) => StartsAndStops,
+            _ when AreOnly(Faults.Stall) => "A stall causes no error",
+            _ when AreOnly(Faults.Stall | Faults.Crash | Faults.CrashInStall) && AreMost(_members.FindAll(other => !other.HasEnded)) =>
+                "A stall costs no vote",
+            _ when !hasStalled && AreOnly(Faults.Stop | Faults.Crash | Faults.Pause | Faults.Stall) =>
+                "Stops, crashes and pauses cause no error on the others",
             Faults.Registry => "Sessions go on if only the registry fails",
             Faults.Cut when IsInMajority(instance) => "The majority goes on",
             Faults.Cut when began > _cut!.Value.Time + TimeToFailOver && MayFailOver(instance) => "The rest continue after 20 s",
@@ -85,9 +116,6 @@ internal sealed class Availability(Site site, Observer observer)
     }
 
     private bool AreOnly(Faults allowed) => (_faults & ~allowed) == Faults.None;
-
-    private bool IsHit(Instance instance) =>
-        instance.HasEnded || instance.Signalled is not null || instance.Pauses.Overlaps(_lastHealthy, Now);
 
     private bool IsWhole() => observer.AreAllOne && !site.Store.Outages.IsOn
         && site.Machines.TrueForAll(machine => machine is { Side: 0, Registry.Failures.IsOn: false, Folder.Failures.IsOn: false })
@@ -119,9 +147,10 @@ internal sealed class Availability(Site site, Observer observer)
             bool isLost = instance.Ended == _cut?.Time && instance.Machine.Side != 0;
             bool hasOwnMount = instance.Machine.Folder != instance.Machine.Registry;
             found |= If(instance.Signalled is not null, Faults.Stop)
-                | If(instance.WasKilled && !isLost, observer.MayLookLost(instance) ? Faults.Other : Faults.Crash)
+                | If(instance.WasKilled && !isLost, KindOfKill(instance))
                 | If(IsGoodbyeMissed(instance), Faults.Other)
-                | If(instance.Clock.IsPaused, isDirect ? Faults.Pause : Faults.Other)
+                | If(instance.Clock.IsPaused, isDirect ? Faults.Stall : Faults.Other)
+                | If(instance.Pauses.LongestWithin(_lastHealthy, Now) > LongestStall, Faults.Pause)
                 | If(!_members.Contains(instance), Faults.Newcomer)
                 | If(instance.Machine.Registry.Failures.IsOn, Faults.Registry)
                 | If(hasOwnMount && instance.Machine.Folder.Failures.IsOn, Faults.Other)
@@ -130,6 +159,10 @@ internal sealed class Availability(Site site, Observer observer)
 
         return found;
     }
+
+    private Faults KindOfKill(Instance killed) => !observer.MayLookLost(killed) ? Faults.Crash
+        : _members.Contains(killed) && _members.Exists(member => member.Pauses.Overlaps(_lastHealthy, Now)) ? Faults.CrashInStall
+        : Faults.Other;
 
     private Faults FindFaultsOfNetwork()
     {
@@ -148,10 +181,11 @@ internal sealed class Availability(Site site, Observer observer)
     private bool AreOnOneSide(Instance one, Instance other) =>
         _cut!.Value.Sides[site.Machines.IndexOf(one.Machine)] == _cut.Value.Sides[site.Machines.IndexOf(other.Machine)];
 
+    private bool IsInMajority(Instance instance) => AreMost(_members.FindAll(other => AreOnOneSide(instance, other) && !other.HasEnded));
+
     /// <summary>The oldest instance decides a tie. Of those that started together, any may be the oldest.</summary>
-    private bool IsInMajority(Instance instance)
+    private bool AreMost(List<Instance> side)
     {
-        List<Instance> side = _members.FindAll(other => AreOnOneSide(instance, other) && !other.HasEnded);
         bool hasOldest = _members.Except(side).All(other => other.Started > side[0].Started + 0.1);
         return (2 * side.Count) + (hasOldest ? 1 : 0) > _members.Count;
     }

@@ -130,6 +130,7 @@ internal sealed class Judge(Site site, Observer observer)
 
         // Of those that were last in charge in the same instant, the one that was told to stop later, or never, comes last.
         Instance last = write.Holders.MaxBy(holder => (observer.Of(holder).LastInCharge ?? -1, holder.Signalled ?? double.MaxValue))!;
+        last = last.Signalled is null ? FindSurvivor(last, write) ?? last : last;
         if (last.Signalled is not { } stop)
         {
             return last.WasKilled ? Excuse.CrashOfAll : null;
@@ -157,8 +158,33 @@ internal sealed class Judge(Site site, Observer observer)
         List<Instance> bound =
             [.. write.Holders.Where(holder => observer.Of(holder) is { ServedAtSignal: true } history && history.LastOpen >= stop)];
         List<Excuse?> reasons = bound.ConvertAll(FindObstacle);
-        return bound.Count == 0 ? Excuse.NoMajorityAtStop : reasons.Contains(null) ? null : reasons[0];
+        if (bound.Count == 0)
+        {
+            return HadFault(last) ? Excuse.NoMajorityAtStop : null;
+        }
+
+        return reasons.Contains(null) ? null : reasons[0];
     }
+
+    /// <summary>Returns an instance that had served, and still took requests after a kill. Its graceful stop is no crash of all.</summary>
+    private Instance? FindSurvivor(Instance killed, Write write) => write.Holders
+        .Where(holder => holder is { Signalled: not null, WasKilled: false } && observer.Of(holder).FirstServed is not null)
+        .Where(holder => holder.Signalled >= killed.Ended || observer.Of(holder).LastOpen > killed.Ended + Notice)
+        .MaxBy(holder => holder.Signalled);
+
+    /// <summary>Returns whether anything but starts and graceful stops may have kept an instance from serving.</summary>
+    private bool HadFault(Instance instance)
+    {
+        double from = instance.Started - Observer.TimeToConfirmEnd, end = instance.Ended ?? Now;
+        return WasAnySeparated(from, end)
+            || site.Instances.Exists(other => other.WasKilled && other.Ended >= from && other.Ended <= end)
+            || instance.Machine.Registry.Failures.Overlaps(from, end)
+            || instance.Machine.Folder.Failures.Overlaps(from, end);
+    }
+
+    /// <summary>A fault of a machine without an instance separates none.</summary>
+    private bool WasAnySeparated(double from, double to) =>
+        site.Instances.Exists(other => !(other.Ended < from) && observer.Of(other).Separations.Overlaps(from, to));
 
     private bool HasSaved(Instance instance, double since) =>
         site.Log.Exists(line => line.Id == 230 && line.Instance == instance && line.Time >= since);
@@ -170,7 +196,8 @@ internal sealed class Judge(Site site, Observer observer)
     {
         double end = instance.Ended ?? Now;
         IEnumerable<double> interruptions = site.Instances.Where(other => other.Ended < end && observer.MayLookLost(other))
-            .Select(lost => lost.Ended!.Value).Concat(site.Interruptions);
+            .Select(lost => lost.Ended!.Value)
+            .Concat(site.Interruptions.Where(time => WasAnySeparated(time, end)));
         return instance.WasKilled && !HadTimeToSave(instance, end) ? Excuse.KilledWhileSaving
             : instance.Machine.Folder.Failures.Overlaps(end - 1, end) ? Excuse.FolderFailed
             : interruptions.Any(time => time >= instance.Signalled - Notice && time <= end) ? Excuse.NoMajorityAtStop
