@@ -20,8 +20,10 @@ internal static class GossipConfiguration
         [nameof(GossipOptions.BindEndPoints)] = (options, reader) =>
             reader.List<IPEndPoint>(Parsers.Listening, "a port, or an address with or without one, such as 7946, localhost:7946 or 10.0.0.5", value => options.BindEndPoints = value),
         [nameof(GossipOptions.SparePorts)] = Number<int>((options, value) => options.SparePorts = value),
-        [nameof(GossipOptions.AdvertiseEndPoint)] = (options, reader) =>
-            reader.Value<EndPoint>(Parsers.Advertised, "an address or the name of a host, with or without a port", value => options.AdvertiseEndPoint = value),
+        [nameof(GossipOptions.AdvertiseEndPoint)] = (options, reader) => reader.Value<EndPoint>(
+            Parsers.Advertised,
+            "an address or the name of a host, with or without a port, or a network such as 10.1.0.0/16 in which this machine has an address",
+            value => options.AdvertiseEndPoint = value),
         [nameof(GossipOptions.AddressFamilyPreference)] = (options, reader) => reader.Value<AddressFamilyPreference>(
             Parsers.Name, string.Join(", ", Enum.GetNames<AddressFamilyPreference>()), value => options.AddressFamilyPreference = value),
         [nameof(GossipOptions.NameServers)] = EndPoints(DnsPort, (options, value) => options.NameServers = value),

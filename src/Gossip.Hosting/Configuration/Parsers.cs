@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 
 namespace Gossip.Hosting.Configuration;
 
@@ -56,9 +57,18 @@ internal static class Parsers
     public static Parse<IPEndPoint> EndPoint(int defaultPort) =>
         (string text, [MaybeNullWhen(false)] out IPEndPoint value) => TryParseEndPoint(text, defaultPort, out value);
 
-    /// <summary>An endpoint whose host may be a name. Without a port, the port is 0.</summary>
+    /// <summary>
+    /// An endpoint whose host may be a name. Without a port, the port is 0. A network stands for this machine's address in it, so that
+    /// replicas with several networks can share the setting.
+    /// </summary>
     public static bool Advertised(string text, [MaybeNullWhen(false)] out EndPoint value)
     {
+        if (Network(text, out IPNetwork network))
+        {
+            value = FindOwnAddress(network) is { } own ? new IPEndPoint(own, 0) : null;
+            return value is not null;
+        }
+
         value = TryParseEndPoint(text, 0, out IPEndPoint? address) ? address : null;
         string[] parts = text.Split(':');
         ushort port = 0;
@@ -113,4 +123,10 @@ internal static class Parsers
         value = hasPort ? parsed : new IPEndPoint(parsed.Address, defaultPort);
         return true;
     }
+
+    private static IPAddress? FindOwnAddress(IPNetwork network) => NetworkInterface.GetAllNetworkInterfaces()
+        .Where(adapter => adapter.OperationalStatus != OperationalStatus.Down)
+        .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
+        .Select(unicast => unicast.Address)
+        .FirstOrDefault(network.Contains);
 }

@@ -73,6 +73,7 @@ public sealed class FaultTests
     [TestCase("10.0.0.1:99999")]
     [TestCase("web-1:http")]
     [TestCase("two words")]
+    [TestCase("203.0.113.7/32")]
     public void An_invalid_advertised_endpoint_is_a_fault(string text) =>
         Assert.That(FaultsOf(_ => { }, ("Gossip:AdvertiseEndPoint", text)), Has.One.StartsWith($"Gossip:AdvertiseEndPoint is '{text}', allowed is "));
 

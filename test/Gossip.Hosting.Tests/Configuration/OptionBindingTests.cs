@@ -129,6 +129,11 @@ public sealed class OptionBindingTests
         Bound($$"""{ "Gossip": { "AdvertiseEndPoint": "{{text}}" } }""").AdvertiseEndPoint, Is.EqualTo(new DnsEndPoint(host, port)));
 
     [Test]
+    public void An_advertised_network_stands_for_the_own_address_in_it() => Assert.That(
+        Bound("""{ "Gossip": { "AdvertiseEndPoint": "127.0.0.0/24" } }""").AdvertiseEndPoint,
+        Is.EqualTo(new IPEndPoint(IPAddress.Loopback, 0)));
+
+    [Test]
     public void Limits_from_a_file_and_from_the_environment_are_merged()
     {
         const string Prefix = "GOSSIP_LIMITS_TEST_";
