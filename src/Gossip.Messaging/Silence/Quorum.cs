@@ -182,7 +182,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         unregistered ??= mayBeFirst ? leases.FindUnmetElders() : null;
         if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
         {
-            _absence = null; // that one knows of all newcomers
+            // That one knows of all newcomers. But it may not have loaded their snapshot yet, so this one looks for it too.
+            _gap = DescribeAbsence(_absence.Value);
+            _absence = null;
         }
 
         _lapses = leases.Lapses.Count;
@@ -242,14 +244,16 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         }
         else if (_absence is { } absence)
         {
-            long seconds = absence / TimeSpan.TicksPerSecond;
-            _gap = $"It was paused for {seconds} s, in which another instance may have started and served without it.";
+            _gap = DescribeAbsence(absence);
             _unwitnessedGap = _gap;
         }
 
         _rule.Outlived.Clear();
         _absence = null;
     }
+
+    private static string DescribeAbsence(long ticks) =>
+        $"It was paused for {ticks / TimeSpan.TicksPerSecond} s, in which another instance may have started and served without it.";
 
     /// <summary>A voter stops counting an ended instance only if that has not gone on without it, or if it has served since.</summary>
     private bool HasWritesOfOutlived(Voter voter) =>
