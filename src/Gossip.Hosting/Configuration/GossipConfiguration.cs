@@ -22,7 +22,7 @@ internal static class GossipConfiguration
         [nameof(GossipOptions.SparePorts)] = Number<int>((options, value) => options.SparePorts = value),
         [nameof(GossipOptions.AdvertiseEndPoint)] = (options, reader) => reader.Value<EndPoint>(
             Parsers.Advertised,
-            "an address or the name of a host, with or without a port, or a network such as 10.1.0.0/16 in which this machine has an address",
+            "an address or the name of a host, with or without a port, or a network of this machine, such as 10.1.0.0/16",
             value => options.AdvertiseEndPoint = value),
         [nameof(GossipOptions.AddressFamilyPreference)] = (options, reader) => reader.Value<AddressFamilyPreference>(
             Parsers.Name, string.Join(", ", Enum.GetNames<AddressFamilyPreference>()), value => options.AddressFamilyPreference = value),

@@ -15,7 +15,7 @@ internal sealed class RunningClock(TimeProvider time)
     /// <summary>The same without the pauses. Silence counts only while this process runs.</summary>
     public long Awake => Now - _paused;
 
-    /// <summary>A later <see cref="Advance"/> ends a pause. A short one is a stall, which no peer of this version takes for a pause.</summary>
+    /// <summary>If the next <see cref="Advance"/> is later, this process has stalled. A peer of 0.7 may take that for a pause.</summary>
     public long RunsUntil => Now + (Contact.Lease / 2);
 
     /// <summary>The number of pauses so far.</summary>

@@ -15,7 +15,7 @@ internal sealed class WaitReport(SilenceLog log, string what)
     /// <summary>Why it has not been served for a while; <see langword="null"/> if it is. Can be read from any thread.</summary>
     public string? Reason => _reason;
 
-    /// <summary>The <see cref="RunningClock.Awake"/> since which it is no longer served. Only for the caller of <see cref="Update"/>.</summary>
+    /// <summary>The <see cref="RunningClock.Awake"/> since which it is not served. Only for the caller of <see cref="Update"/>.</summary>
     public long? Since => _since;
 
     public void MayLackWrites(string reason) => log.MayLackWrites(what, reason);
