@@ -25,12 +25,19 @@ internal sealed class FillWatch(TimeProvider time, ILogger logger)
     private readonly Slot[] _slots = new Slot[Slots];
     private readonly LineThrottle _throttle = new(LogInterval, time);
 
-    /// <summary>
-    /// Notes the result of a read that was no hit, or that may not have been one. A miss shows as the type's default value.
-    /// </summary>
+    /// <summary>Notes the result of a read without a factory. A miss shows as the type's default value.</summary>
     public void Read<T>(string? key, T value)
     {
-        if (key is null || !IsDefault(value))
+        if (IsDefault(value))
+        {
+            Loaded(key, value, isKept: false);
+        }
+    }
+
+    /// <summary>Notes the result of a factory. If the cache keeps a value, only a set of that same value is a fill.</summary>
+    public void Loaded<T>(string? key, T value, bool isKept)
+    {
+        if (key is null)
         {
             return;
         }
@@ -44,20 +51,23 @@ internal sealed class FillWatch(TimeProvider time, ILogger logger)
                 slot = new Slot { Key = hash };
             }
 
-            slot.HasMissed = true;
+            slot.HasMissed = !isKept || IsDefault(value);
+            slot.Loaded = IdentityOf(value);
         }
     }
 
     /// <summary>Notes a set of this instance.</summary>
     /// <returns>Whether it is a fill.</returns>
-    public bool Set(string key, Type type)
+    public bool Set<T>(string key, T value)
     {
         ulong hash = HashOf(key);
+        ulong identity = IdentityOf(value);
         int refills;
         lock (_gate)
         {
             ref Slot slot = ref _slots[hash % Slots];
-            if (slot.Key != hash || !slot.HasMissed)
+            bool followsMiss = slot.HasMissed || slot.Loaded == identity;
+            if (slot.Key != hash || !followsMiss)
             {
                 return false;
             }
@@ -68,7 +78,7 @@ internal sealed class FillWatch(TimeProvider time, ILogger logger)
 
         if (refills == MostRefills && _throttle.Allows(out _))
         {
-            logger.FillsDropEachOther(type);
+            logger.FillsDropEachOther(typeof(T));
         }
 
         return true;
@@ -100,14 +110,21 @@ internal sealed class FillWatch(TimeProvider time, ILogger logger)
     }
 
     /// <summary>Not by <c>Equals</c>, which is code of the application, and may throw for a default value.</summary>
-    private static bool IsDefault<T>(T value) =>
-        !MemoryMarshal.CreateReadOnlySpan(ref Unsafe.As<T, byte>(ref value), Unsafe.SizeOf<T>()).ContainsAnyExcept((byte)0);
+    private static bool IsDefault<T>(T value) => !BytesOf(ref value).ContainsAnyExcept((byte)0);
+
+    /// <summary>The same for the same object, or an equal struct. The caller of a load gets a copy of a mutable object.</summary>
+    private static ulong IdentityOf<T>(T value) =>
+        typeof(T).IsValueType ? XxHash3.HashToUInt64(BytesOf(ref value)) : (ulong)RuntimeHelpers.GetHashCode(value);
+
+    private static ReadOnlySpan<byte> BytesOf<T>(ref T value) =>
+        MemoryMarshal.CreateReadOnlySpan(ref Unsafe.As<T, byte>(ref value), Unsafe.SizeOf<T>());
 
     private static ulong HashOf(string key) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan()));
 
     private struct Slot
     {
         public ulong Key;
+        public ulong? Loaded;
         public int Refills;
         public bool HasMissed;
         public bool WasDropped;

@@ -103,7 +103,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         // Invalid tags are refused before anything changes.
         var change = new WatchedLevel.Change();
         ValueTask setting = Start(change, () => _cache.SetAsync(key, value, options, tags, cancellationToken));
-        return AnnounceAfterAsync(() => setting, change, key, _fills.Set(key, typeof(T)) ? ChangeKind.Fill : ChangeKind.Key);
+        return AnnounceAfterAsync(() => setting, change, key, _fills.Set(key, value) ? ChangeKind.Fill : ChangeKind.Key);
     }
 
     /// <inheritdoc />

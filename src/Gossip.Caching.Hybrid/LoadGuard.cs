@@ -35,7 +35,8 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
     private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
     {
         T value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
-        fills.Read(read.Key, value);
+        bool isKept = read.Options?.Flags?.HasFlag(HybridCacheEntryFlags.DisableLocalCacheWrite) != true;
+        fills.Loaded(read.Key, value, isKept);
         return invalidations.AnySince(began, read.Key, read.Tags) ? throw new OutdatedException<T>(value, began) : value;
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -28,6 +29,22 @@ public sealed class FillTests
 
         Assert.That(apps.Warnings, Has.Length.EqualTo(2).And.All.Contains("SetAsync").And.All.Contains("GetOrCreateAsync"));
         Assert.That(apps.Warnings, Has.None.Contains("secret key"));
+    }
+
+    [TestCase(HybridCacheEntryFlags.None)]
+    [TestCase(HybridCacheEntryFlags.DisableLocalCacheWrite | HybridCacheEntryFlags.DisableDistributedCacheWrite)]
+    public async Task Setting_what_the_factory_has_just_loaded_warns_too(HybridCacheEntryFlags flags)
+    {
+        await using var apps = new Applications();
+
+        await TakeTurnsAsync(apps, hasLevel: false, builds: 1, async (app, _) =>
+        {
+            string token = await app.Cache().GetOrCreateAsync(
+                "token", _ => ValueTask.FromResult($"{Guid.NewGuid()}"), new HybridCacheEntryOptions { Flags = flags });
+            await app.Cache().SetAsync("token", token);
+        });
+
+        Assert.That(apps.Warnings, Has.Length.EqualTo(2).And.All.Contains("SetAsync"));
     }
 
     [Test]
