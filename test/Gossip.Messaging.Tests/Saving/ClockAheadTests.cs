@@ -1,30 +1,31 @@
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Tests.Maps;
 
 namespace Gossip.Messaging.Tests.Saving;
 
-/// <summary>The file of an instance whose clock was wrong.</summary>
+/// <summary>The snapshot of an instance whose clock was wrong.</summary>
 public sealed class ClockAheadTests
 {
+    /// <summary>Other instances would discard an earlier write as removed.</summary>
     [Test]
-    public void Writes_are_kept_after_a_file_that_has_forgotten_removals_of_the_future()
+    public async Task A_write_is_later_than_the_removals_that_the_snapshot_has_forgotten()
     {
         string path = Path.Combine(TemporaryFolder.Create("ahead"), "map");
-        var options = new ReplicatedMapOptions { ConfirmWrites = true };
-        using var maps = new MapCluster(1, options);
+        var format = new MapFormat("map", new MapClock(TimeProvider.System), null, path);
+        long forgotten = DateTime.UtcNow.AddDays(400).Ticks;
         using (FileStream file = File.Create(path))
         {
-            var image = new MapImage(DateTime.UtcNow.AddDays(400).Ticks, 0, []);
-            new MapFormat("map", new MapClock(TimeProvider.System), null, path).Write(file, image, goesOn: () => true);
+            format.Write(file, new MapImage(forgotten, 0, []), goesOn: () => true);
         }
 
-        maps.Add(options: new ReplicatedMapOptions { ConfirmWrites = true, File = path });
-
-        for (int i = 0; i < 3; i++)
+        await using (Messenger messenger = await Messenger.StartAloneAsync())
         {
-            maps.Set(1, $"login{i}", "in");
-            maps.Advance(6);
-            Assert.That((maps.Read(0, $"login{i}"), maps.Read(1, $"login{i}")), Is.EqualTo(("in", "in")));
+            var options = new ReplicatedMapOptions { ConfirmWrites = true, File = path };
+            ReplicatedMap<string> map = messenger.Map<string>("map", options);
+            await messenger.WaitUntilReadyAsync();
+            await map.SetAsync("login", "in");
         }
+
+        using FileStream saved = File.OpenRead(path);
+        Assert.That(format.Read(saved, _ => true).Entries.Single().Stamp.Time, Is.GreaterThan(forgotten));
     }
 }
