@@ -48,7 +48,7 @@ internal sealed class PrometheusTests : TelemetryTest
         Assert.That(scrape["gossip_probe_duration_seconds_bucket", Of(first), ("le", "0.0002")], Is.Not.Null);
         Assert.That(scrape["gossip_probe_duration_seconds_bucket", Of(first), ("le", "+Inf")], Is.EqualTo(scrape["gossip_probe_duration_seconds_count", Of(first)]));
         Assert.That(scrape["gossip_queue_length", Of(first), ("gossip_queue", "inbox")], Is.EqualTo(1), "the message has not been read");
-        Assert.That(scrape["gossip_queue_capacity", Of(first), ("gossip_queue", "inbox")], Is.EqualTo(1024));
+        Assert.That(scrape["gossip_queue_capacity", Of(first), ("gossip_queue", "inbox")], Is.EqualTo(1_048_576));
         Assert.That(scrape["gossip_health_score", Of(first)], Is.Not.Null);
         Assert.That(scrape.Names.Count(name => name.StartsWith("gossip_", StringComparison.Ordinal)), Is.GreaterThan(20));
     }
