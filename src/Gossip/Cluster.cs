@@ -284,7 +284,7 @@ public sealed partial class Cluster : IAsyncDisposable
         try
         {
             await transport.StartAsync(cancellationToken);
-            TransportCheck.ThrowIfUnusable(transport, options.AdvertiseEndPoint);
+            StartedTransport.ThrowIfUnusable(transport, options.AdvertiseEndPoint);
             if (options.AdvertiseEndPoint is DnsEndPoint host)
             {
                 options.ResolveAdvertised = cancelled => AdvertisedHost.ResolveAsync(host, options.ResolveSeed, transport.LocalEndPoints, cancelled);

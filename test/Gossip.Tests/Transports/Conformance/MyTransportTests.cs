@@ -2,7 +2,6 @@ using System.Net;
 using Gossip.Simulation.Network;
 using Gossip.TransportConformance;
 using Gossip.Transports;
-using TransportCheck = Gossip.TransportConformance.TransportCheck;
 
 namespace Gossip.Tests.Transports.Conformance;
 

@@ -3,7 +3,7 @@ using System.Net;
 namespace Gossip.Transports;
 
 /// <summary>Finds the mistakes of an application's own transport that show as soon as it has started.</summary>
-internal static class TransportCheck
+internal static class StartedTransport
 {
     /// <param name="transport">The transport, which has started.</param>
     /// <param name="advertise">The endpoint that the node is told to advertise, if any.</param>
