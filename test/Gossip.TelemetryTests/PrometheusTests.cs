@@ -66,6 +66,8 @@ internal sealed class PrometheusTests : TelemetryTest
 
         Assert.That(scrape["gossip_false_alarms_total", Of(node), ("gossip_alarm", "suspicion")], Is.Zero);
         Assert.That(scrape["gossip_messages_dropped_total", Of(node), ("gossip_reason", "overload"), ("gossip_kind", "alive")], Is.Zero);
+        Assert.That(scrape["gossip_broadcasts_missed_total", Of(node)], Is.Zero);
+        Assert.That(scrape["gossip_broadcasts_wait_time_seconds_total", Of(node)], Is.Zero);
         Assert.That(Dropped(scrape, node), Is.Zero);
     }
 

@@ -192,6 +192,8 @@ internal sealed class GossipMetrics : IDisposable
     {
         _falseAlarms.Add(0, FalseAlarms[(int)FalseAlarm.Suspicion]);
         _falseAlarms.Add(0, FalseAlarms[(int)FalseAlarm.Failure]);
+        _broadcastsMissed.Add(0);
+        _broadcastWaits.Add(TimeSpan.Zero);
         foreach (DropReason reason in Enum.GetValues<DropReason>())
         {
             foreach (TrafficKind kind in DroppedKinds.GetValueOrDefault(reason, [TrafficKind.Unread]))

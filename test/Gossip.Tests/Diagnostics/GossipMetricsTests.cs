@@ -180,7 +180,8 @@ public sealed class GossipMetricsTests : IDisposable
 
         _listener.RecordObservableInstruments();
 
-        string[] alerts = ["gossip.false_alarms 0 ", "gossip.messages.dropped 0 "];
+        string[] alerts =
+            ["gossip.false_alarms 0 ", "gossip.messages.dropped 0 ", "gossip.broadcasts.missed 0", "gossip.broadcasts.wait.time 0"];
         Assert.That(_measured.Where(line => !alerts.Any(zero => line.StartsWith(zero, StringComparison.Ordinal))), Is.EquivalentTo(
         [
             "gossip.members 2 gossip.state=alive", "gossip.members 1 gossip.state=suspect", "gossip.members 1 gossip.state=failed",
