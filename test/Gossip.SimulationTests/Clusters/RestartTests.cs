@@ -51,7 +51,8 @@ public sealed class RestartTests
     {
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode watcher = cluster.AddNode("watcher");
-        VirtualNode ahead = cluster.AddNode("node", options => options with { Run = new Wire.NodeRun(Id: 7, Order: 4_000_000_000) });
+        var tomorrow = Wire.NodeRun.Start(random: 7, cluster.Simulator.Time.GetUtcNow().AddDays(1));
+        VirtualNode ahead = cluster.AddNode("node", options => options with { Run = tomorrow });
         cluster.JoinAll();
         cluster.Advance(5.Seconds());
 

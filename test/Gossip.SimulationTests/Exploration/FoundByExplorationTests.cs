@@ -26,6 +26,17 @@ public sealed class FoundByExplorationTests
         """);
 
     [Test]
+    [Category("Medium")]
+    public void Three_runs_within_a_second_are_reported_in_their_order() => Run("""
+        seed 73000714, nodes 3, starters 3, seconds 300, local-preset False, compression True
+        stream-pings True, mixed-protocols False, reclaim 5, packet-size 1400, queue-depth 1024
+        rejoin True, changes 0, workers 0, broadcasts 3.1, filter False, datagram 0, readers False, inbox 0
+        at 60.04 restart 2
+        at 71.79 restart 2
+        at 76.96 restart 0,2
+        """);
+
+    [Test]
     public void A_transport_disposed_while_stalled_can_be_resumed() => Run("""
         seed 1, nodes 3, starters 3, seconds 60
         at 20 for 20 stall 1

@@ -100,6 +100,20 @@ public sealed class RunTests
     }
 
     [Test]
-    public void A_run_that_no_other_could_follow_counts_as_unknown() =>
-        Assert.That(NodeRun.FromWire(ulong.MaxValue).IsKnown, Is.False);
+    public void A_run_can_follow_the_one_with_the_highest_order()
+    {
+        var highest = NodeRun.FromWire(ulong.MaxValue);
+        NodeRun next = new NodeRun(Id: 1, Order: uint.MaxValue).After(highest);
+
+        Assert.That((highest.MayPrecede(next), next.MayPrecede(highest)), Is.EqualTo((true, false)));
+    }
+
+    [Test]
+    public void The_third_run_within_a_second_comes_after_the_second()
+    {
+        DateTimeOffset now = _a.Time.GetUtcNow();
+        NodeRun second = NodeRun.Start(2, now.AddSeconds(0.4)).After(NodeRun.Start(1, now));
+
+        Assert.That(second.MayPrecede(NodeRun.Start(3, now.AddSeconds(0.6))));
+    }
 }
