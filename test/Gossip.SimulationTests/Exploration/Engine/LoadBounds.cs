@@ -26,6 +26,11 @@ internal sealed class LoadBounds(VirtualCluster cluster, ExplorationPlan plan, F
     /// <summary>For each member: the push of a broadcast, an offer to each of four neighbours, and their answers.</summary>
     private const int PacketsOfBroadcast = 10;
 
+    /// <summary>
+    /// A guest reads nothing. Once its small inbox is full, each member repeats its offers to it, and gets answers, for two probe timeouts.
+    /// </summary>
+    private const int PacketsOfFullInbox = 200;
+
     private static readonly TimeSpan s_duration = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_step = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(1);
@@ -54,8 +59,11 @@ internal sealed class LoadBounds(VirtualCluster cluster, ExplorationPlan plan, F
             CheckChanges();
         }
 
-        long ofGuests = ConnectionsOfGuest * (cluster.Nodes.Count - started);
-        CheckTraffic(sent.PacketsSent - packets, sent.Connections - connections - ofGuests, nodeSeconds);
+        int guests = cluster.Nodes.Count - started;
+        long ofGuests = ConnectionsOfGuest * guests;
+        bool fillsInboxes = plan.Load is { Inbox: > 0, Broadcasts: > 0 };
+        long ofFullInboxes = fillsInboxes ? (long)(PacketsOfFullInbox * guests * nodeSeconds / s_duration.TotalSeconds) : 0;
+        CheckTraffic(sent.PacketsSent - packets - ofFullInboxes, sent.Connections - connections - ofGuests, nodeSeconds);
         load.End();
         cluster.Advance(s_lastBroadcasts);
         CheckChanges();

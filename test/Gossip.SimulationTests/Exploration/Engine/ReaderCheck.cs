@@ -105,7 +105,7 @@ internal sealed class ReaderCheck(VirtualCluster cluster, ExplorationPlan plan, 
         }
 
         string? warning = lines.FirstOrDefault(IsOfLoss);
-        if (lost.Count > 0 && warning is null)
+        if (lost.Count > 0 && warning is null && !lines.Any(CountsOmittedLosses))
         {
             monitor.Report(Reported, name, $"It lacks {lost[0]}, and has logged no loss.");
         }
@@ -121,6 +121,9 @@ internal sealed class ReaderCheck(VirtualCluster cluster, ExplorationPlan plan, 
     private static bool IsOfLoss(string line) =>
         line.Contains("are already waiting to be received", StringComparison.Ordinal)
         || line.Contains("has missed broadcasts", StringComparison.Ordinal);
+
+    /// <summary>Soon after a warning of the load during the faults, the log only counts further ones.</summary>
+    private static bool CountsOmittedLosses(string line) => line.EndsWith("more of the message InboxFull", StringComparison.Ordinal);
 
     /// <summary>A reliable message is refused if its turn comes too late. One broadcast may go before each message in its line.</summary>
     private bool MayLose(DrawnReader reader, SentItem item)
