@@ -60,7 +60,7 @@ internal sealed class BroadcastsAreLimited : Invariant
                 && string.Equals(message.From, node.Name, StringComparison.Ordinal)
                 && string.Equals(message.Subject, packet.Messages[ping].Subject, StringComparison.Ordinal);
             if (message.IsNews && !isGoodbye && !tellsTheSuspect && !IsToldWithAck(node, packet, i)
-                && !IsToldWithNack(node, packet, i) && !IsAnswer(node, packet))
+                && !IsToldWithNack(node, packet, i) && !IsAnswer(node, packet) && !TellsOfOtherRun(node, packet))
             {
                 Count(node, message);
             }
@@ -72,6 +72,13 @@ internal sealed class BroadcastsAreLimited : Invariant
         packet.Messages is [{ Type: MessageType.Suspect or MessageType.Dead } accusation]
         && ((node.Cluster is { } cluster && cluster.TryGetMember(accusation.Subject, out Member? accused) && accused.EndPoint.Equals(packet.Destination))
             || Monitor.LivesOf(accusation.Subject).Any(life => life.WasAt(packet.Destination)));
+
+    /// <summary>Whether the packet tells a member that has restarted which of its runs is known.</summary>
+    private bool TellsOfOtherRun(WatchedNode node, SentPacket packet) =>
+        packet.Messages is [{ Type: MessageType.Alive } alive]
+        && Monitor.LivesOf(alive.Subject) is { Count: > 1 } lives
+        && alive.Subject != node.Name
+        && lives.Any(life => life.WasAt(packet.Destination));
 
     private static bool IsToldWithAck(WatchedNode node, SentPacket packet, int place) =>
         place == 1
