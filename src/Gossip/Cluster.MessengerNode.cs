@@ -1,6 +1,7 @@
 using Gossip.Detection;
 using Gossip.Links;
 using Gossip.Scheduling;
+using Gossip.Transports;
 
 namespace Gossip;
 
@@ -55,9 +56,19 @@ public sealed partial class Cluster
             if (cluster.Context.Loop is { } loop)
             {
                 loop.Start(exception => PartFailed("the thread of the links", exception));
-                cluster._host.MoveTo(loop.Post);
-                messenger.MoveTo(loop.Post);
+                cluster._host.MoveTo(loop.Post, loop.IsTurnOver);
+                messenger.MoveTo(loop.Post, loop.IsTurnOver);
             }
+        }
+
+        public async Task RunBesideLinksAsync(Func<Task> run)
+        {
+            if (cluster.Context.Loop is { IsRunning: true } loop)
+            {
+                await SocketLoop.YieldTo(loop);
+            }
+
+            await run();
         }
 
         public Member? TakeDraining() => cluster.Context.Draining.Reader.TryRead(out Member? member) ? member : null;

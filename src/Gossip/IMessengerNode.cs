@@ -58,6 +58,9 @@ internal interface IMessengerNode
     /// <summary>Moves the links, the node's loops and those of a messenger to a thread of their own, if the transport has sockets.</summary>
     void LeaveThreadPool(ActorHost messenger);
 
+    /// <summary>Runs a loop on that thread, outside the strands, so that it does not queue behind their work.</summary>
+    Task RunBesideLinksAsync(Func<Task> run);
+
     /// <summary>Returns a node that has answered a push/pull after it had left; <see langword="null"/> if there are no more.</summary>
     Member? TakeDraining();
 

@@ -180,12 +180,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
 
         context.LeaveThreadPool();
-        var detector = new PauseDetector(context, mesh, this);
-        while (true)
-        {
-            Change(_ => Beat(detector));
-            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), cancellationToken);
-        }
+        await context.Node.RunBesideLinksAsync(() => BeatAsync(cancellationToken));
     }
 
     public void Linked(Connection connection) => Change(clock =>
@@ -328,6 +323,16 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Array.ForEach(_quorums, quorum => quorum.Update(_clock));
 
         return true;
+    }
+
+    private async Task BeatAsync(CancellationToken cancellationToken)
+    {
+        var detector = new PauseDetector(context, mesh, this);
+        while (true)
+        {
+            Change(_ => Beat(detector));
+            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), cancellationToken);
+        }
     }
 
     private bool Beat(PauseDetector detector)

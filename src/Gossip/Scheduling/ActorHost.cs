@@ -36,7 +36,7 @@ internal sealed class ActorHost
     public CancellationToken Stopping { get; }
 
     /// <inheritdoc cref="Strand.MoveTo"/>
-    public void MoveTo(Action<IThreadPoolWorkItem> post) => (_strand as Strand)?.MoveTo(post);
+    public void MoveTo(Action<IThreadPoolWorkItem> post, Func<bool> isTurnOver) => (_strand as Strand)?.MoveTo(post, isTurnOver);
 
     /// <summary>Starts a loop that runs until the node stops.</summary>
     /// <param name="name">The name of the loop, for reports.</param>

@@ -25,6 +25,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
 
     private readonly ConcurrentQueue<Task> _tasks = new();
     private volatile Action<IThreadPoolWorkItem> _queueToPool;
+    private volatile Func<bool>? _isTurnOver;
 
     /// <summary>1 while a thread runs tasks, and while an item of the thread pool waits to do so.</summary>
     private int _isRunning;
@@ -38,8 +39,11 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     public override int MaximumConcurrencyLevel => 1;
 
     /// <summary>From now on, passes to another thread what it would pass to the thread pool, also what waits there.</summary>
-    public void MoveTo(Action<IThreadPoolWorkItem> post)
+    /// <param name="post">Passes work to that thread.</param>
+    /// <param name="isTurnOver">Asked after each task there. If the thread has other work to do, the remaining tasks are posted again.</param>
+    public void MoveTo(Action<IThreadPoolWorkItem> post, Func<bool> isTurnOver)
     {
+        _isTurnOver = isTurnOver;
         _queueToPool = post;
         post(this);
     }
@@ -66,7 +70,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     public void Execute()
     {
         Interlocked.Exchange(ref _isQueued, 0);
-        Run(int.MaxValue);
+        Run(int.MaxValue, _isTurnOver);
     }
 
     /// <summary>
@@ -105,7 +109,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
         }
     }
 
-    private void Run(int most)
+    private void Run(int most, Func<bool>? isTurnOver = null)
     {
         while (!_tasks.IsEmpty && Interlocked.Exchange(ref _isRunning, 1) == 0)
         {
@@ -113,7 +117,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
             while (most > 0 && _tasks.TryDequeue(out Task? task))
             {
                 TryExecuteTask(task);
-                most--;
+                most = isTurnOver?.Invoke() == true ? 0 : most - 1;
             }
 
             t_current = null;

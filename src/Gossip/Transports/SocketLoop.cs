@@ -19,6 +19,9 @@ internal sealed class SocketLoop(TimeProvider time)
     /// <summary>Disposing a socket waits until this thread no longer waits for it. Not every system wakes the thread for that.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Work that consists of many steps gives way after this time, so that sockets and timers wait for one step at most.</summary>
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromMilliseconds(2);
+
     private readonly Lock _gate = new();
     private readonly ReceiverTimeProvider _timers = new(time);
     private readonly CancellationTokenSource _started = new();
@@ -28,6 +31,7 @@ internal sealed class SocketLoop(TimeProvider time)
     private Socket? _bell;
     private bool _isAsleep;
     private bool _hasStopped;
+    private long _turnBegan;
     private volatile bool _isRunning;
 
     public bool IsRunning => _isRunning;
@@ -80,6 +84,9 @@ internal sealed class SocketLoop(TimeProvider time)
             ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
         }
     }
+
+    /// <summary>Returns whether posted work should now post its remaining steps, and return.</summary>
+    public bool IsTurnOver() => _isRunning && time.GetElapsedTime(Volatile.Read(ref _turnBegan)) > LongestTurn;
 
     /// <summary>Ends a wait when its socket may be ready, or when it <see cref="SocketWait.IsInterrupted"/>.</summary>
     public void Add(SocketWait wait)
@@ -172,6 +179,8 @@ internal sealed class SocketLoop(TimeProvider time)
                     }
                 }
             }
+
+            Volatile.Write(ref _turnBegan, time.GetTimestamp());
 
             // Sockets come before timers, so that an answer that has arrived is not taken for a late one.
             foreach (object work in due)

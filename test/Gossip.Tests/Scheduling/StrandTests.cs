@@ -44,6 +44,23 @@ public sealed class StrandTests
     }
 
     [Test]
+    public void A_strand_gives_way_to_the_other_work_of_its_thread_when_its_turn_is_over()
+    {
+        Queue<IThreadPoolWorkItem> posted = new();
+        List<int> done = [];
+        var strand = new Strand(_ => { });
+        Task[] tasks = [.. Enumerable.Range(1, 5).Select(number => StartAsync(strand, () => done.Add(number)))];
+        strand.MoveTo(posted.Enqueue, isTurnOver: () => done.Count == 2);
+
+        posted.Dequeue().Execute();
+        Assert.That(done, Is.EqualTo([1, 2]));
+
+        posted.Dequeue().Execute();
+        Assert.That(done, Is.EqualTo([1, 2, 3, 4, 5]));
+        Assert.That(tasks, Has.All.Property(nameof(Task.IsCompletedSuccessfully)).True);
+    }
+
+    [Test]
     public async Task An_await_returns_to_the_strand()
     {
         var strand = new Strand();
