@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Gossip.Messaging.Maps;
 
@@ -31,6 +32,20 @@ internal sealed class EntryTable(ulong seed)
                 {
                     yield return entry;
                 }
+            }
+        }
+    }
+
+    /// <summary>Adds the versions that were written up to a time. A plain loop lets the processor fetch many of them together.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void CollectUpTo(long time, List<MapEntry> found)
+    {
+        MapEntry vacated = Vacated;
+        foreach (MapEntry? entry in _slots)
+        {
+            if (entry is not null && entry.Stamp.Time <= time && entry != vacated)
+            {
+                found.Add(entry);
             }
         }
     }

@@ -9,7 +9,7 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
     private const int SampleLength = 4096;
 
     /// <summary>About this many entries are sorted at most, because the map is locked meanwhile.</summary>
-    private const int MostChosen = 16_384;
+    private const int MostChosen = 8192;
 
     /// <summary>In ticks. A value can be written a moment after the record that invalidates it.</summary>
     private const long LateWrite = TimeSpan.TicksPerSecond;
@@ -70,11 +70,15 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
         List<MapEntry> found = [];
         for (int bucket = 0; bucket < SharedEntries.BucketCount; bucket++)
         {
-            // The stamp is cheap to look at, and no rank is earlier.
-            found.AddRange(entries.Bucket(bucket).Where(entry => entry.Stamp.Time <= rank && Includes(entry) && RankOf(entry) <= rank));
+            // The stamp is cheap to look at, unlike the kind. No rank is earlier.
+            bool hasValues = kinds.IsInBucket(EntryKind.Fixed, bucket) || kinds.IsInBucket(EntryKind.ReadFixed, bucket);
+            if (hasValues || kinds.IsInBucket(kind, bucket))
+            {
+                entries.CollectUpTo(bucket, hasValues ? rank : rank - LateWrite, found);
+            }
         }
 
-        return found;
+        return found.FindAll(entry => Includes(entry) && RankOf(entry) <= rank);
     }
 
     private List<MapEntry> Sample()

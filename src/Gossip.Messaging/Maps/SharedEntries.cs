@@ -52,6 +52,9 @@ internal sealed class SharedEntries(ulong seed)
 
     public IEnumerable<MapEntry> Bucket(int index) => _buckets[index]?.All.Where(entry => !entry.IsLapse) ?? [];
 
+    /// <summary>Adds the entries, removals and lapses of a bucket that were written up to a time.</summary>
+    public void CollectUpTo(int bucket, long time, List<MapEntry> found) => _buckets[bucket]?.CollectUpTo(time, found);
+
     /// <summary>Returns the number of entries, removals and lapses in a bucket.</summary>
     public int CountIn(int bucket) => _buckets[bucket]?.Count ?? 0;
 
