@@ -55,8 +55,8 @@ public sealed class GossipDistributedCacheOptions
     public bool OwnsStore { get; set; }
 
     /// <summary>
-    /// How long a call waits while this instance may lack writes of others, 1 ms to 1 minute. Default: 2 seconds. The call then throws a
+    /// How long a call waits while this instance may lack writes of others, 1 ms to 1 minute. Default: 5 seconds. The call then throws a
     /// <see cref="MapBehindException"/>.
     /// </summary>
-    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(2);
+    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(5);
 }

@@ -35,8 +35,8 @@ public sealed class ReplicatedMapOptions
     /// </summary>
     public bool ConfirmWrites { get; set; }
 
-    /// <summary>How long a read or write waits while <see cref="ReplicatedMap{T}.IsBehind"/>, above zero and at most an hour. Default: 2 seconds.</summary>
-    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(2);
+    /// <summary>How long a read or write waits while <see cref="ReplicatedMap{T}.IsBehind"/>, above zero and at most an hour. Default: 5 seconds.</summary>
+    public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// How long removals are remembered, 10 minutes to 365 days. Default: 30 days. About the latest 100,000 are kept, and those that a linked member
