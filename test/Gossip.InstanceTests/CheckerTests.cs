@@ -35,6 +35,14 @@ internal sealed class CheckerTests
         CatchesAsync("registry 1", "deaf", $"{Two} pause:a wait:5", Rule.ServiceGoesOn);
 
     [Test]
+    public Task A_new_instance_must_serve_once_it_is_ready() =>
+        CatchesAsync("registry 1", "cold", "start:a ready wait:6 start:b ready wait:2", Rule.ServiceGoesOn);
+
+    [Test]
+    public Task An_instance_must_serve_when_it_continues_after_a_pause() =>
+        CatchesAsync("registry 1", "dizzy", $"{Two} wait:4 pause:b wait:3 resume wait:2", Rule.ServiceGoesOn);
+
+    [Test]
     public Task The_last_instance_must_log_that_it_does_not_save() =>
         CatchesAsync("seeds-own 1", "mute", $"{Two} cut:a kill:a wait:2 term:b gone", Rule.LossIsLogged);
 

@@ -88,7 +88,7 @@ internal sealed class FoundByExplorationTests
         "SaveElsewhere")]
     [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
         + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
-    [TestCase("folder 13500 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
+    [TestCase("folder 13500 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
         + "cut:d kill:d wait:0.95 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll KilledWhileSaving NoMajorityAtStop")]
     [TestCase("own 2609 busy start:b ready term:b:5 start:a after:a:serve kill:a gone start:a", "SaveElsewhere")]
     [TestCase("own 1960 start:a wait:11 term:a after:a:save start:b after:b:file after:b:file term:b:2 start:a", "SaveElsewhere")]
@@ -100,7 +100,7 @@ internal sealed class FoundByExplorationTests
         + "after:a:file after:a:file wait:0.002 kill:a wait:0.5 start:a", "SaveElsewhere")]
     [TestCase("own 700833 stealth:abcde start:e start:a ready wait:0.039 term:e:2 term:ad:8 after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file sleep:a wait:1.117 kill:e", "SaveElsewhere")]
-    [TestCase("folder 701273 savetime:4 start:a ready start:d start:e wait:2.239 hang:abcde cut:a start:c ready kill:e term:c:8 "
+    [TestCase("folder 701273 catchup:2 savetime:4 start:a ready start:d start:e wait:2.239 hang:abcde cut:a start:c ready kill:e term:c:8 "
         + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "NoMajorityAtStop")]
     [TestCase("folder 715520 slow busy start:a ready start:b ready wait:1.2 cut:b wait:21 start:c after:c:join term:abc:0 gone",
         "NoMajorityAtStop")]

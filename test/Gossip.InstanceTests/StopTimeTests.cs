@@ -15,6 +15,17 @@ internal sealed class StopTimeTests
         Is.EqualTo(result));
 
     [Test]
+    public async Task An_instance_waits_for_its_majority_no_longer_than_the_host_allows() => Assert.That(
+        await ResultAsync($"registry 1 savetime:40 hosttime:5 {Two} cut:a wait:0.01 kill:a wait:1 term:b wait:25 gone heal start:c"),
+        Is.EqualTo("passed NoMajorityAtStop"));
+
+    [Test]
+    public async Task A_newcomer_that_stops_unready_finds_the_snapshot_that_was_completed_after_its_start() => Assert.That(
+        await ResultAsync("registry 75 start:a ready wait:2 term:a:0 start:b after:b:link start:c after:c:link term:c:0 wait:0.378 "
+            + "term:b:0 after:b:end start:d ready"),
+        Is.EqualTo("passed"));
+
+    [Test]
     public async Task An_instance_that_stays_behind_reports_the_loss_before_its_time_is_over() => Assert.That(
         await ResultAsync($"registry 1 savetime:12 {Two} cut:a wait:0.01 kill:a wait:1 term:b wait:11.9 kill:b heal start:c"),
         Is.EqualTo("passed NoMajorityAtStop"));

@@ -48,6 +48,7 @@ internal sealed class MapSaver
     private volatile bool _isEnding;
     private volatile bool _hasEnded;
     private volatile bool _isOverdue;
+    private volatile bool _isLoadWanted;
 
     /// <summary>Loads the save that is there. Without links yet, its entries are not sent to instances that load it too.</summary>
     public MapSaver(MapReplica replica, Disk disk, TimeProvider time, SaveLog log, RegistryStorage? registry)
@@ -132,7 +133,7 @@ internal sealed class MapSaver
         {
             // The instances that gave it the entries may be gone.
             bool isLast = save is { MayHaveOnlyCopy: true, IsAlone: true };
-            return !isLast || _loader.HasFoundSave || LeaveToOthers("It was stopped before it could serve.");
+            return !isLast || await FindsSaveAsync() || LeaveToOthers("It was stopped before it could serve.");
         }
 
         _isEnding = true;
@@ -140,6 +141,19 @@ internal sealed class MapSaver
         bool isSafe = await WaitForEndAsync();
         _hasEnded = true;
         return isSafe;
+    }
+
+    /// <summary>The save may have been completed after this instance had started.</summary>
+    private async Task<bool> FindsSaveAsync()
+    {
+        if (!_loader.HasFoundSave)
+        {
+            _isLoadWanted = true;
+            _due.Set();
+            await _changes.UntilAsync(() => !_isLoadWanted, TimeSpan.FromSeconds(BehindSeconds), _time, CancellationToken.None);
+        }
+
+        return _loader.HasFoundSave;
     }
 
     /// <summary>
@@ -228,6 +242,12 @@ internal sealed class MapSaver
         }
 
         _stopBegan ??= _steps.GetProgress().IsRunning ? null : _replica.Clock.Age;
+        if (_isLoadWanted)
+        {
+            _loader.TryLoad();
+            _isLoadWanted = false;
+        }
+
         _log.Try(() => _sharing?.Compare());
         if (_steps.GetProgress().ShouldLook)
         {

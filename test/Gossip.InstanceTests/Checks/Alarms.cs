@@ -11,33 +11,19 @@ internal sealed class Alarms(Site site, Observer observer)
     /// <summary>In seconds. By then the others have got over a kill, and a start has logged its doubts.</summary>
     private const double TimeToSettle = 2;
 
-    /// <summary>In seconds. How long a start tries an address that is silent.</summary>
-    private const double TimeToConnect = 10;
-
     /// <summary>Returns the first false alarm.</summary>
     /// <param name="firstLoss">From when on an instance may have lacked a write.</param>
     public LogLine? FindFalse(double firstLoss) =>
         site.Log.Find(line => line.Level >= LogLevel.Warning && line.Time < firstLoss && IsOrdinaryUntil(line.Time)
             && !HasComeTooLate(line) && !Foretells(line, firstLoss)
-            && (line.Level >= LogLevel.Error || (!IsOfSetup(line) && !TriesSilentEntry(line) && IsUndisturbed(line))));
+            && (line.Level >= LogLevel.Error || (!IsOfSetup(line) && IsUndisturbed(line))));
 
     /// <summary>Returns whether an instance says that it does not save, and the next start does lack the entries.</summary>
     private bool Foretells(LogLine line, double firstLoss) =>
         line.Id == 260 && site.Instances.Find(next => next.Started >= line.Time)?.Started >= firstLoss;
 
-    /// <summary>Separate folders and a proxy weaken the guarantees. A share that lists late delays a start.</summary>
-    private bool IsOfSetup(LogLine line) =>
-        line.Id is 234 or 240 or 251 || (line.Id == 213 && line.Instance.Machine.Folder.ListsLate)
-        || (line.Id == 239 && site.Layout.Saves == SavePlace.OwnFolder);
-
-    /// <summary>
-    /// A start that finds no other instance tries expired entries too, because the registry may have been away. A silent address delays it.
-    /// </summary>
-    private bool TriesSilentEntry(LogLine line) =>
-        line.Id == 213 && line.Text.EndsWith("its seeds", StringComparison.Ordinal) && site.Layout.HasRegistry
-        && line.Time - line.Instance.Started < TimeToConnect
-        && site.Instances.Exists(other => other is { WasKilled: true, Machine.Kind: not MachineKind.Process } && other.Ended < line.Time)
-        && !site.Instances.Exists(other => observer.Of(other).FirstServed < line.Instance.Started && !(other.Ended < line.Time));
+    /// <summary>Separate folders and a proxy weaken the guarantees.</summary>
+    private bool IsOfSetup(LogLine line) => line.Id is 234 or 240 or 251 || (line.Id == 239 && site.Layout.Saves == SavePlace.OwnFolder);
 
     private bool IsOrdinaryUntil(double time) =>
         !site.Interruptions.Concat(site.Blackouts).Any(began => began <= time)

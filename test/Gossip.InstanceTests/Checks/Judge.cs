@@ -177,10 +177,14 @@ internal sealed class Judge(Site site, Observer observer)
     {
         double from = instance.Started - Observer.TimeToConfirmEnd, end = instance.Ended ?? Now;
         return WasAnySeparated(from, end)
-            || site.Instances.Exists(other => other.WasKilled && other.Ended >= from && other.Ended <= end)
+            || site.Instances.Exists(other => other.WasKilled && other.Ended >= from && other.Ended <= end && MayHaveHeldUp(other, instance))
             || instance.Machine.Registry.Failures.Overlaps(from, end)
             || instance.Machine.Folder.Failures.Overlaps(from, end);
     }
+
+    /// <summary>A kill that an instance has seen while it served costs it no more than a moment.</summary>
+    private bool MayHaveHeldUp(Instance killed, Instance instance) =>
+        observer.MayLookLost(killed) || killed.Ended > instance.Signalled - Notice || !(observer.Of(instance).FirstServed < killed.Ended);
 
     /// <summary>A fault of a machine without an instance separates none.</summary>
     private bool WasAnySeparated(double from, double to) =>

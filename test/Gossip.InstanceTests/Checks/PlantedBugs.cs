@@ -1,4 +1,5 @@
 using Gossip.InstanceTests.World;
+using Gossip.Messaging;
 
 namespace Gossip.InstanceTests.Checks;
 
@@ -30,6 +31,20 @@ internal sealed class PlantedBugs(Site site)
                     site.Network.Divide([machine.Place]);
                     break;
             }
+        }
+    }
+
+    /// <summary>
+    /// Called before each request. With "cold" a later instance refuses those of its first second, and with "dizzy" an instance refuses
+    /// those of the second after a pause.
+    /// </summary>
+    public void ThrowIfRefused(Instance instance)
+    {
+        double now = site.Clock.Now;
+        bool isCold = site.Bug == "cold" && instance != site.Instances[0] && now - instance.Started < 1;
+        if (isCold || (site.Bug == "dizzy" && instance.Pauses.Overlaps(now - 1, now)))
+        {
+            throw new MapBehindException("A planted bug.");
         }
     }
 

@@ -41,6 +41,7 @@ internal sealed class Visitors(Site site, Checker checker)
             double began = site.Clock.Now;
             try
             {
+                checker.Bugs.ThrowIfRefused(instance);
                 await request(instance);
                 succeeded[instance] = began;
                 checker.JudgeRequest(instance, began, refusal: null);

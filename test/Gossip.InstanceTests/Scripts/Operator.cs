@@ -68,6 +68,12 @@ internal sealed class Operator(Site site, Checker checker)
             case "savetime": // in seconds
                 site.SaveTime = Number(value);
                 break;
+            case "catchup": // the CatchUpTimeout, in seconds
+                site.CatchUpTimeout = TimeSpan.FromSeconds(Number(value));
+                break;
+            case "hosttime": // the ShutdownTimeout, in seconds
+                site.ShutdownTimeout = TimeSpan.FromSeconds(Number(value));
+                break;
             case "container" or "stealth": // for the instances that start later
                 Array.ForEach(machines, machine => machine.Kind = step == "container" ? MachineKind.Container : MachineKind.Stealthy);
                 break;

@@ -182,7 +182,7 @@ internal sealed class Instance
         services.AddSingleton<ILoggerFactory>(new InstanceLoggers(Log)).AddSingleton<IHostLifetime>(Server)
             .AddSingleton<Disk>(CreateDisk());
 
-        // The host measures this in real time. The steps kill an instance that takes too long, as a platform does.
+        // The host measures this in real time, so TimedHost takes its place.
         services.Configure<HostOptions>(options => options.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         services.AddGossip(Configure)
             .ConfigureHosting(options => options.ClusterName = "Shop")
@@ -205,7 +205,7 @@ internal sealed class Instance
             Copy = messenger.Map<ReadOnlyMemory<byte>>("IDistributedCache");
         });
         services.AddSingleton<IHostedService>(Server);
-        return builder.Build();
+        return new TimedHost(builder.Build(), _site.ShutdownTimeout, Clock);
     }
 
     private void Configure(GossipOptions options)
@@ -225,6 +225,7 @@ internal sealed class Instance
         options.ListStore = (_, _) => _site.Store.Keys.ToArray().ToAsyncEnumerable();
         options.OwnsStore = true;
         options.SaveTime = TimeSpan.FromSeconds(_site.SaveTime);
+        options.CatchUpTimeout = _site.CatchUpTimeout ?? options.CatchUpTimeout;
         options.Folder = _site.Layout.Saves switch
         {
             SavePlace.None => GossipDistributedCacheOptions.NoFolder,

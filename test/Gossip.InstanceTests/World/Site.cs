@@ -73,6 +73,12 @@ internal sealed class Site : ISeedProvider, IDisposable
     /// <summary>In seconds. The <c>SaveTime</c> of new instances.</summary>
     public double SaveTime { get; set; } = 10;
 
+    /// <summary>Their <c>CatchUpTimeout</c>, unless they have the default.</summary>
+    public TimeSpan? CatchUpTimeout { get; set; }
+
+    /// <summary>The <c>ShutdownTimeout</c> of their hosts.</summary>
+    public TimeSpan ShutdownTimeout { get; set; } = Timeout.InfiniteTimeSpan;
+
     public bool IsBusy { get; set; }
 
     public bool HasSlowDisks { get; set; }
