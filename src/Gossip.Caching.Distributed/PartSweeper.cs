@@ -14,7 +14,7 @@ internal sealed class PartSweeper(Func<StoredValues> open, TimeProvider time)
     /// <summary>Twice as long as a write waits to be confirmed. By then the next part has come, and all have the write that replaced a value.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>For each write with loose parts: their number, and the timestamp at which it last rose.</summary>
     private Dictionary<Guid, (int Count, long Since)> _loose = [];

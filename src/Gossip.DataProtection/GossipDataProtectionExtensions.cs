@@ -56,7 +56,7 @@ public static class GossipDataProtectionExtensions
         services.AddSingleton(provider => new KeyLog(provider.GetRequiredService<ILoggerFactory>()));
         services.AddSingleton(provider => provider.GetService<IMessengerAccessor>() is null
             ? throw new InvalidOperationException("PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging().")
-            : new KeyRepository(KeyFolder.Open(folder(provider), provider.GetRequiredService<ILoggerFactory>()), provider.GetRequiredService<KeyLog>()));
+            : new KeyRepository(KeyFolder.Open(folder(provider), LoggersOfFolder(provider)), provider.GetRequiredService<KeyLog>()));
         services.AddSingleton(provider => new KeyExchange(
             provider.GetRequiredService<KeyRepository>(),
             provider.GetRequiredService<IKeyManager>(),
@@ -86,6 +86,13 @@ public static class GossipDataProtectionExtensions
                 IKeyRingProvider Create(IKeyManager manager) => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, manager);
             });
         }
+    }
+
+    private static ILoggerFactory LoggersOfFolder(IServiceProvider provider)
+    {
+        ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
+        bool hasRegistry = RegistryStorage.Create(provider, purpose: "data protection keys") is not null;
+        return hasRegistry ? new WithoutContainerWarning(loggers) : loggers;
     }
 
     private static RegistryArchive? OpenRegistry(IServiceProvider provider)

@@ -1,3 +1,5 @@
+using Gossip.Security;
+
 namespace Gossip.DataProtection;
 
 /// <summary>A place outside the instances that has a copy of the keys. Called by one loop.</summary>
@@ -5,6 +7,9 @@ internal interface IKeyArchive
 {
     /// <summary>For messages. Contains no secret.</summary>
     string Description { get; }
+
+    /// <summary>The keys that encrypt the archive, if any. A change of them makes a comparison due.</summary>
+    Keyring? Keyring { get; }
 
     /// <summary>Whether a comparison is due although the keys have not changed. Does no input or output.</summary>
     bool IsDue { get; }

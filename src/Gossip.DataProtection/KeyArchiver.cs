@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
@@ -12,13 +13,16 @@ namespace Gossip.DataProtection;
 internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys, IKeyManager Manager)?> open, TimeProvider time, KeyLog log)
     : IClusterReadiness
 {
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+    /// <summary>The least time between two comparisons.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AfterSuccess = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a stopping instance waits for the archive.</summary>
     private static readonly TimeSpan TimeToStop = TimeSpan.FromSeconds(2);
 
+    private readonly Channel<bool> _wakeUps = Channel.CreateBounded<bool>(1);
     private (IKeyArchive Archive, KeyRepository Keys, IKeyManager Manager)? _parts;
     private volatile string? _failure;
     private volatile bool _lacksKeys;
@@ -74,20 +78,47 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
         }
     }
 
-    private Task RunAsync(CancellationToken stoppingToken) => _parts is null ? Task.CompletedTask : CompareWhenDueAsync(stoppingToken);
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        if (_parts is not { } parts)
+        {
+            return;
+        }
 
+        EventHandler wake = (_, _) => Wake();
+        parts.Archive.Keyring?.Changed += wake;
+        parts.Keys.Changing += Wake;
+        try
+        {
+            await Task.Yield(); // an archive that blocks must not hold up the start
+            await CompareWhenDueAsync(stopping).ConfigureAwait(false);
+        }
+        finally
+        {
+            parts.Keys.Changing -= Wake;
+            parts.Archive.Keyring?.Changed -= wake;
+        }
+    }
+
+    private void Wake() => _wakeUps.Writer.TryWrite(true);
+
+    /// <summary>Sleeps between comparisons, because each look would wake the thread pool of an idle instance.</summary>
     private async Task CompareWhenDueAsync(CancellationToken stopping)
     {
-        await Task.Yield(); // an archive that blocks must not hold up the start
-        using var timer = new PeriodicTimer(Tick, time);
-        do
+        using ITimer timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        while (true)
         {
-            if (_failure is null ? HasChanged || time.GetElapsedTime(_compared) >= AfterSuccess : time.GetElapsedTime(_compared) >= AfterFailure)
+            TimeSpan interval = _failure is not null ? AfterFailure : HasChanged ? Pause : AfterSuccess;
+            TimeSpan wait = interval - time.GetElapsedTime(_compared);
+            if (wait <= TimeSpan.Zero)
             {
                 await CompareAsync(stopping).ConfigureAwait(false);
+                continue;
             }
+
+            timer.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+            await _wakeUps.Reader.ReadAsync(stopping).ConfigureAwait(false);
         }
-        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false));
     }
 
     /// <returns>Why it has failed, or <see langword="null"/>.</returns>

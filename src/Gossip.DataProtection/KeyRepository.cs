@@ -25,6 +25,9 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
     /// <summary>Raised after a change that was made on this instance.</summary>
     public event Action? Changed;
 
+    /// <summary>Raised under the lock whenever the <see cref="Version"/> grows, also for changes of other instances.</summary>
+    public event Action? Changing;
+
     /// <summary>Grows before each change. A reader that sees the new number waits for the change, because reading takes the lock.</summary>
     public long Version => Volatile.Read(ref _version);
 
@@ -53,7 +56,7 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
                 throw new InvalidOperationException($"{stored.Name} was deleted on all instances, and cannot be stored again. Make a new one.");
             }
 
-            Interlocked.Increment(ref _version);
+            BeginChange();
             folder.StoreElement(element, friendlyName);
             _known = stored is null ? _known : _known with { Elements = [.. _known.Elements, stored] };
         }
@@ -79,7 +82,7 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
         bool isComplete = !chosen.Any(choice => staying.Contains(choice.Shared?.Subject));
         lock (_gate)
         {
-            Interlocked.Increment(ref _version);
+            BeginChange();
             _deleted.UnionWith(subjects);
             _known = _known with { Deleted = [.. _known.Deleted, .. subjects] };
             isComplete &= Save() && folder.Delete(xml => chosen.Any(choice => choice.Shared is null && XNode.DeepEquals(choice.Element, xml)));
@@ -138,7 +141,7 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
             int count = Math.Max(missing.Count, unknown.Count);
             if (count > 0)
             {
-                Interlocked.Increment(ref _version);
+                BeginChange();
             }
 
             _deleted.UnionWith(missing.Deleted);
@@ -147,6 +150,12 @@ internal sealed class KeyRepository(KeyFolder folder, KeyLog log) : IDeletableXm
             Save();
             return count;
         }
+    }
+
+    private void BeginChange()
+    {
+        Interlocked.Increment(ref _version);
+        Changing?.Invoke();
     }
 
     /// <summary>Brings the folder up to date. What fails is tried again with the next message.</summary>

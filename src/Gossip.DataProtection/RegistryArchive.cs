@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Xml;
 using Gossip.Hosting;
+using Gossip.Security;
 
 namespace Gossip.DataProtection;
 
@@ -32,6 +33,9 @@ internal sealed class RegistryArchive(RegistryStorage storage, Func<byte[], Regi
 
     /// <inheritdoc />
     public string Description => storage.Description;
+
+    /// <inheritdoc />
+    public Keyring? Keyring => storage.Keyring;
 
     /// <summary>The keys of the cluster have changed.</summary>
     public bool IsDue => !storage.Keyring.GetKeys().Select(Fingerprint).SequenceEqual(_compared);

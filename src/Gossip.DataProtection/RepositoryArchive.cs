@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Xml.Linq;
 using Gossip.Messaging;
+using Gossip.Security;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 
 namespace Gossip.DataProtection;
@@ -27,6 +28,9 @@ internal sealed class RepositoryArchive : IKeyArchive
 
     /// <inheritdoc />
     public string Description => $"the application's {_store.GetType().Name}";
+
+    /// <inheritdoc />
+    public Keyring? Keyring => null;
 
     /// <summary>Whether this instance has given way to another, which may not have all its keys.</summary>
     public bool IsDue { get; private set; }

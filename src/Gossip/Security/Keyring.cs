@@ -36,6 +36,9 @@ public sealed class Keyring
         }
     }
 
+    /// <summary>Raised after a key was added, made the primary key, or removed, on the thread that made the change.</summary>
+    public event EventHandler? Changed;
+
     /// <summary>The number of keys, at least 1.</summary>
     public int Count => _keys.Length;
 
@@ -131,8 +134,10 @@ public sealed class Keyring
             }
 
             _keys = [.. _keys, new EncryptionKey(key)];
-            return true;
         }
+
+        Changed?.Invoke(this, EventArgs.Empty);
+        return true;
     }
 
     /// <summary>Makes a key the primary key. Everything sent from now on is encrypted with it.</summary>
@@ -150,6 +155,8 @@ public sealed class Keyring
 
             _keys = [_keys[index], .. _keys[..index], .. _keys[(index + 1)..]];
         }
+
+        Changed?.Invoke(this, EventArgs.Empty);
     }
 
     /// <summary>
@@ -177,8 +184,10 @@ public sealed class Keyring
             _keys = [.. _keys[..index], .. _keys[(index + 1)..]];
             Removal.Cancel();
             Removal = new CancellationTokenSource();
-            return true;
         }
+
+        Changed?.Invoke(this, EventArgs.Empty);
+        return true;
     }
 
     /// <summary>Returns whether a key is in the keyring.</summary>

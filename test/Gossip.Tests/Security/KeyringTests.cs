@@ -42,6 +42,22 @@ public sealed class KeyringTests
     }
 
     [Test]
+    public void Each_change_raises_an_event_that_sees_the_new_keys()
+    {
+        var ring = new Keyring(First);
+        List<byte[][]> seen = [];
+        ring.Changed += (_, _) => seen.Add([.. ring.GetKeys()]);
+
+        ring.Add(Second);
+        ring.Add(Second);
+        ring.Use(Second);
+        ring.Remove(First);
+        ring.Remove(Third);
+
+        Assert.That(seen, Is.EqualTo(new byte[][][] { [First, Second], [Second, First], [Second] }));
+    }
+
+    [Test]
     public void A_key_added_twice_is_there_once()
     {
         var ring = new Keyring(First, First, Second, Second);
