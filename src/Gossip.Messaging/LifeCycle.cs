@@ -1,6 +1,7 @@
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Silence;
 using Gossip.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging;
 
@@ -163,15 +164,20 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     {
         long since = loading.Since ?? _started;
         TimeSpan first = Timeout - context.Time.GetElapsedTime(since);
-        using ITimer reminder = context.Time.CreateTimer(
-            _ => context.Log.StillWaits(Math.Round(context.Time.GetElapsedTime(since).TotalSeconds), Describe(loading)),
-            null,
-            first > TimeSpan.Zero ? first : TimeSpan.Zero,
-            6 * Timeout);
+        TimeSpan due = first > TimeSpan.Zero ? first : TimeSpan.Zero;
+        using ITimer reminder = context.Time.CreateTimer(_ => Remind(loading, since), null, due, 6 * Timeout);
         await SearchAsync(stopping);
         loading.HasSearched = true;
         await mesh.WaitUntilMetAsync(stopping);
         await load(stopping);
+    }
+
+    /// <summary>A healthy start on a slow machine can take several timeouts, so the first reminder is no warning.</summary>
+    private void Remind(Loading loading, long since)
+    {
+        LogLevel level = loading.WasReminded ? LogLevel.Warning : LogLevel.Information;
+        loading.WasReminded = true;
+        context.Log.StillWaits(level, Math.Round(context.Time.GetElapsedTime(since).TotalSeconds), Describe(loading));
     }
 
     /// <summary>Many silent seeds can make the first attempt take minutes. The wait for them ends with the patience.</summary>
@@ -214,5 +220,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
         public long? Since { get; init; }
 
         public bool HasSearched { get; set; }
+
+        public bool WasReminded { get; set; }
     }
 }

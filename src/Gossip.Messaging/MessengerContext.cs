@@ -129,8 +129,8 @@ internal sealed partial class MessengerLog(ILogger logger)
     [LoggerMessage(210, LogLevel.Warning, "The messenger has waited {Seconds} s for {Missing}, and continues without")]
     public partial void StartedWithout(double seconds, string missing);
 
-    [LoggerMessage(213, LogLevel.Warning, "This instance is not ready after {Seconds} s, and is still waiting for {Missing}")]
-    public partial void StillWaits(double seconds, string missing);
+    [LoggerMessage(EventId = 213, Message = "This instance is not ready after {Seconds} s, and is still waiting for {Missing}")]
+    public partial void StillWaits(LogLevel level, double seconds, string missing);
 
     [LoggerMessage(211, LogLevel.Warning, "The messenger stops before it has delivered everything. {Reason}")]
     public partial void StoppedUndelivered(string reason);

@@ -97,13 +97,15 @@ internal sealed class ServerTests : HubClusterTests
         (HubServer first, HubServer second, HubServer third) = (await Servers.StartServerAsync(), await Servers.StartServerAsync(), await Servers.StartServerAsync());
         TestClient client = await first.ConnectAsync("ada");
         await client.Connection.InvokeAsync("Join", "chess");
+        await third.ConnectAsync("bob");
+        await Servers.StartServerAsync();
 
         Servers.Hosts.Kill(MessengerOf(second).Cluster);
 
         await Eventually.Async(() => Warnings() >= 2);
         await third.Hub.Clients.All.SendAsync("Say", "check");
         Assert.That(await client.UntilAsync("check"), Is.Empty);
-        Assert.That(Warnings(), Is.EqualTo(2), "one of each survivor");
+        Assert.That(Warnings(), Is.EqualTo(2), "one of each survivor that has clients");
         Assert.That(Servers.Hosts.Log.Entries.Select(entry => entry.Text), Has.None.Contains("could not be handled"));
 
         int Warnings() => Servers.Hosts.Log.Entries.Count(entry => entry.Text.Contains("server 1 for clients of ChatHub may have been missed", StringComparison.Ordinal));

@@ -90,7 +90,7 @@ internal sealed class Registration(
         {
             report.Located(store.Location, store.Doubt);
             report.Read(others);
-            report.Reach(wasCutOff && IsCutOff(cluster), view.Unreached(cluster), () => view.Explain(cluster));
+            report.Reach(wasCutOff && IsCutOff(cluster) && HasTried(cluster), view.Unreached(cluster), () => view.Explain(cluster));
         }
 
         report.Ended(failure ?? await RemoveExpiredAsync(sightings, stopping), isNeeded: !sightings.IsComplete);
@@ -116,6 +116,9 @@ internal sealed class Registration(
 
         return first;
     }
+
+    /// <summary>On a slow machine, the first attempt to join can outlast several rounds.</summary>
+    private static bool HasTried(Cluster cluster) => cluster.JoinFailures.Count > 0 || cluster.Members.Count > 1;
 
     private bool IsCutOff(Cluster cluster) => cluster.LocalMember.State != MemberState.Left && (cluster.Members.Count == 1 || !view.IsAdmitted(cluster));
 

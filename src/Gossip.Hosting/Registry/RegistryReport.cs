@@ -71,7 +71,7 @@ internal sealed partial class RegistryReport : IDisposable
     }
 
     /// <summary>Reports whether the node reaches the others.</summary>
-    /// <param name="isCutOff">Whether it was alone, or had only newcomers as members, both before and after the read.</param>
+    /// <param name="isCutOff">Whether it has tried in vain to join, or has found only newcomers, both before and after the read.</param>
     /// <param name="unreached">The live instances that are not its members.</param>
     /// <param name="explain">Says why.</param>
     public void Reach(bool isCutOff, Sighting[] unreached, Func<string> explain)

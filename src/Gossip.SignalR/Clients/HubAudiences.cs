@@ -12,6 +12,17 @@ internal sealed class HubAudiences(HubBus bus)
     private readonly Dictionary<string, HubClient> _clients = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Audience> _audiences = new(StringComparer.Ordinal);
 
+    public bool HasClients
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _clients.Count > 0;
+            }
+        }
+    }
+
     /// <summary>Adds a client with its first topics.</summary>
     /// <returns>A task that completes when messages of other servers reach it.</returns>
     public Task AddAsync(HubClient client, IEnumerable<string> topics)

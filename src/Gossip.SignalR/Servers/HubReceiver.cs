@@ -59,7 +59,7 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
             {
                 if (message.IsEstimate)
                 {
-                    if (!s_isBlazor)
+                    if (!s_isBlazor && _audiences.HasClients)
                     {
                         _log.MayHaveMissed(message.Publisher.Name, s_hub);
                     }

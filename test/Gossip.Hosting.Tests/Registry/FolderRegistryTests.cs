@@ -124,6 +124,26 @@ public sealed class FolderRegistryTests
     }
 
     [Test]
+    public async Task A_newcomer_logs_no_error_while_its_first_attempt_is_under_way()
+    {
+        Instance first = await StartAsync("a");
+        Instance newcomer = await StartAsync("b", options =>
+        {
+            Firewall(options);
+            options.StreamTimeout = 2 * Patience.Limit;
+        });
+
+        for (int round = 0; round < 4; round++)
+        {
+            await RenewAsync(first);
+            await newcomer.StepAsync();
+        }
+
+        Assert.That((await newcomer.HealthAsync()).Description, Does.Contain("No answer so far"));
+        Assert.That(newcomer.Logged(120), Is.Empty);
+    }
+
+    [Test]
     public async Task Newcomers_that_only_reach_each_other_are_not_ready()
     {
         Instance first = await StartAsync("a", Firewall);
@@ -189,10 +209,10 @@ public sealed class FolderRegistryTests
         await RenewAsync(newcomer);
         await first.StepAsync();
         Assert.That(first.Logged(120), Is.Empty, "it may have been killed after that renewal");
+        await Eventually.Async(() => first.Cluster.JoinFailures.Count == 1);
         await RenewAsync(newcomer);
         await first.StepAsync();
 
-        await Eventually.Async(() => first.Cluster.JoinFailures.Count == 1);
         Assert.That((await first.HealthAsync()).Status, Is.EqualTo(HealthStatus.Degraded));
         Assert.That(first.Logged(120), Has.Length.EqualTo(1));
     }

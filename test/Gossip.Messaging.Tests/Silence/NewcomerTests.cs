@@ -22,6 +22,7 @@ public sealed class NewcomerTests
         Assert.That(newcomer.State, Is.EqualTo(MessengerState.Starting));
         Assert.That(newcomer.NotReadyReason, Does.Contain("the map 'map'").And.Contain("a link with node-1"));
         Assert.That(maps.Logs.Of(newcomer, 213).Select(record => record.Message), Has.Exactly(2).Contains("a link with node-1"));
+        Assert.That(maps.Logs.Of(newcomer, 213).Select(record => $"{record.Level}"), Is.EqualTo(["Information", "Warning"]));
         Assert.That(maps.Logs.Of(newcomer, 210), Is.Empty);
         Assert.That(maps.Set(0, "other", "value"), Is.EqualTo(MapCluster.RoundTrip), "the others do not wait for it");
 
