@@ -40,6 +40,7 @@ internal sealed class ShopTests
 
         shop.Kill(server);
         await ada.WaitUntilAsync($"(document.getElementById('server')?.textContent ?? '{server}') !== '{server}'", Patience.Limit);
+        await WaitUntilConnectedAsync(bob); // his connection may have been forwarded by the killed instance
         await SayAsync(ada, "My server has gone, and I am still here");
         await HearAsync(bob, "My server has gone, and I am still here");
         await SayAsync(bob, "So am I");
@@ -126,6 +127,9 @@ internal sealed class ShopTests
         await connection.StartAsync();
         return connection;
     }
+
+    private static Task WaitUntilConnectedAsync(Chromium visitor) => visitor.WaitUntilAsync(
+        "(connection.invoke('Server').then(() => window.hasAnswer = true, () => {}), window.hasAnswer === true)", Patience.Limit);
 
     private static async Task LogInAsync(Chromium browser, ShopProcess shop, string name)
     {
