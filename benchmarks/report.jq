@@ -136,6 +136,11 @@ def start:
     | ["**\(if $result.who == "packages" then "from the packages" else "without their precompiled code" end):** a page is served", "first_request_ms"],
       ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
     | .[1] as $figure | [.[0], ($result | .development, .production | .[$figure] | .without, .added | short)] | line),
+  ($results[] | select(.who == "packages") | .rest
+    | "", "The mean of three such instances from the packages, which share a registry and get no requests. Measured for 10 s, after \(.settle_s) s.",
+      heading(["at rest", "without", "added"]),
+      (["processor time, ms a second", (.millicores | .without, .added | short)] | line),
+      (["resident memory, MB", (.megabytes | .without, .added | short)] | line)),
   source(empty);
 
 def waves: [$results[] | select(.who == "waves")] as $runs |

@@ -48,7 +48,7 @@ internal sealed record Start(double FirstRequest, double Ready, double FirstSess
         }
     }
 
-    private static ProcessStartInfo Command(string environment, bool hasLine, string home)
+    public static ProcessStartInfo Command(string environment, bool hasLine, string home)
     {
         var command = new ProcessStartInfo(Environment.ProcessPath!, ["application", hasLine ? "with" : "without"])
         {
