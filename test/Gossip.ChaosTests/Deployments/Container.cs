@@ -1,10 +1,8 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using Gossip.ChaosTests.Network;
 using Gossip.ChaosTests.Platforms;
-using Gossip.ChaosTests.Relay;
 
 namespace Gossip.ChaosTests.Deployments;
 
@@ -16,11 +14,9 @@ internal sealed class Container : IParticipant
 {
     public const string User = "1654";
 
-    private const int WebPort = 8080;
     private const int HostsFileLength = 2048;
 
     private readonly string _disk = TemporaryFolder.Create("container");
-    private readonly HttpClient _http;
     private volatile bool _getsRequests;
     private volatile bool _isStopping;
 
@@ -30,7 +26,7 @@ internal sealed class Container : IParticipant
     public Container(Host host, ContainerSettings settings, string shared)
     {
         (Host, Settings, Name) = (host, settings, settings.HostName ?? $"container-{host.Index}");
-        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false, ConnectCallback = (_, token) => ConnectAsync(token) });
+        Client = new SiteClient(Name, host.Namespace, IPAddress.Loopback);
         SetNames([]);
         string script = $"""
             umask 022
@@ -53,13 +49,15 @@ internal sealed class Container : IParticipant
         [
             "unshare", "--mount", "--uts", "sh", "-ec", script, "sh",
             "HOME=/mnt/home", "TMPDIR=/mnt/home", "RESOLV_MULTI=on", "DOTNET_RUNNING_IN_CONTAINER=true", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true",
-            $"ASPNETCORE_HTTP_PORTS={WebPort}",
+            $"ASPNETCORE_HTTP_PORTS={SiteClient.Port}",
             .. settings.Variables.Select(variable => $"{variable.Key}={(variable.Value.StartsWith('/') ? "/mnt" : "")}{variable.Value}"),
             "/mnt/dotnet/dotnet", "Site.dll", .. SiteProgram.Arguments,
         ]);
     }
 
     public Host Host { get; }
+
+    public SiteClient Client { get; }
 
     public ContainerSettings Settings { get; }
 
@@ -84,51 +82,12 @@ internal sealed class Container : IParticipant
         file.Write(Encoding.ASCII.GetBytes(string.Join('\n', ["127.0.0.1 localhost", $"{Address} {Name}", .. lines]).PadRight(HostsFileLength, '\n')));
     }
 
-    /// <summary>Returns whether a page answers with success.</summary>
-    public async Task<bool> AnswersAsync(string path) => (await GetAsync(path, new CookieContainer())).Text is not null;
-
-    /// <returns>The text of a page, or <see langword="null"/> if the request has failed; and whether the request may have arrived.</returns>
-    public async Task<(string? Text, bool WasSent)> GetAsync(string path, CookieContainer cookies)
-    {
-        var address = new Uri($"http://localhost{path}");
-
-        // HttpClient repeats a request whose connection breaks, unless it has a body.
-        using var request = new HttpRequestMessage(HttpMethod.Get, address) { Content = new ByteArrayContent([]) };
-        request.Headers.TryAddWithoutValidation("Cookie", cookies.GetCookieHeader(address));
-        try
-        {
-            using HttpResponseMessage response = await _http.SendAsync(request);
-            if (response.IsSuccessStatusCode && response.Headers.TryGetValues("Set-Cookie", out IEnumerable<string>? received))
-            {
-                cookies.SetCookies(address, string.Join(',', received));
-            }
-
-            return (response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync() : null, true);
-        }
-        catch (HttpRequestException exception)
-        {
-            return (null, exception.HttpRequestError != HttpRequestError.ConnectionError);
-        }
-    }
+    /// <inheritdoc cref="SiteClient.AnswersAsync"/>
+    public Task<bool> AnswersAsync(string path) => Client.AnswersAsync(path);
 
     public ValueTask DisposeAsync()
     {
-        _http.Dispose();
+        Client.Dispose();
         return Process.DisposeAsync();
-    }
-
-    private async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken)
-    {
-        Socket socket = NamespaceSockets.Create(Host.Namespace, 1, AddressFamily.InterNetwork, SocketType.Stream)[0];
-        try
-        {
-            await socket.ConnectAsync(IPAddress.Loopback, WebPort, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
     }
 }

@@ -9,14 +9,14 @@ internal sealed class Crowd
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentQueue<string> _complaints = new();
-    private readonly Platform _platform;
+    private readonly IDeployment _deployment;
     private readonly Visitor[] _visitors;
     private int _answered;
     private int _failed;
 
-    public Crowd(Platform platform)
+    public Crowd(IDeployment deployment)
     {
-        _platform = platform;
+        _deployment = deployment;
         _visitors = [.. Enumerable.Range(0, 2 * Active).Select(number => new Visitor($"visitor-{number}", _complaints.Enqueue))];
     }
 
@@ -30,7 +30,7 @@ internal sealed class Crowd
         (_answered, _failed) = (0, 0);
         Task running = RunAsync(step);
         await Task.WhenAll([running, .. _visitors[..Active].Select((visitor, turn) => BrowseAsync(visitor, turn, running))]);
-        foreach (Container container in _platform.Current)
+        foreach (SiteClient container in _deployment.Instances)
         {
             await Task.WhenAll(_visitors.Select(visitor => Eventually.Async(() => visitor.VisitAsync(container), $"{container.Name} answers")));
         }
@@ -41,7 +41,7 @@ internal sealed class Crowd
     private async Task RunAsync(Func<Task> step)
     {
         await step();
-        foreach (Container container in _platform.Current)
+        foreach (SiteClient container in _deployment.Instances)
         {
             await Eventually.Async(() => container.AnswersAsync("/health"), 2 * Patience.Limit, $"{container.Name} is healthy");
         }
@@ -51,7 +51,7 @@ internal sealed class Crowd
     {
         while (!step.IsCompleted)
         {
-            if (_platform.Balanced is [_, ..] containers)
+            if (_deployment.Entrances is [_, ..] containers)
             {
                 bool isAnswered = await visitor.VisitAsync(containers[turn++ % containers.Length]);
                 Interlocked.Increment(ref isAnswered ? ref _answered : ref _failed);

@@ -7,7 +7,7 @@ using Gossip.ChaosTests.Platforms;
 namespace Gossip.ChaosTests.Deployments;
 
 /// <summary>What all platforms do with containers. A subclass reads a recipe, and has its platform's defaults and order of steps. docs/operations/deploy.md links the sources.</summary>
-internal abstract class Platform
+internal abstract class Platform : IDeployment
 {
     /// <summary>Each new container gets a new address.</summary>
     public const int Hosts = 12;
@@ -30,8 +30,9 @@ internal abstract class Platform
     /// <summary>The containers that are meant to run, oldest first.</summary>
     public Container[] Current => [.. _containers.Where(container => !container.IsStopping)];
 
-    /// <summary>The containers to which the load balancer sends requests.</summary>
-    public Container[] Balanced => [.. _containers.Where(container => container.GetsRequests)];
+    public SiteClient[] Instances => [.. Current.Select(container => container.Client)];
+
+    public SiteClient[] Entrances => [.. _containers.Where(container => container.GetsRequests).Select(container => container.Client)];
 
     public abstract int Replicas { get; }
 

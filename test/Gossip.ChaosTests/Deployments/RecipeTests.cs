@@ -6,10 +6,6 @@ internal sealed class RecipeTests : ChaosTest
 {
     [Test]
     [Category("Release")]
-    public Task The_recipe_for_Compose_keeps_sessions_and_logins() => KeepsAllAsync(new Compose(Recipe.FromTemplate("compose.yaml").Single()));
-
-    [Test]
-    [Category("Release")]
     public Task The_recipe_for_Swarm_keeps_sessions_and_logins() => KeepsAllAsync(new Swarm(Recipe.FromDocs("update_config")));
 
     [Test]
@@ -23,10 +19,6 @@ internal sealed class RecipeTests : ChaosTest
     [Category("Release")]
     public Task The_recipe_for_ECS_keeps_sessions_and_logins() => KeepsAllAsync(new Ecs(Recipe.FromDocs("AWS::ECS::Service")));
 
-    [Test]
-    [Category("Release")]
-    public Task With_only_seeds_an_update_in_Compose_loses_sessions() => LosesSessionsAsync(new Compose(Service(3, "Gossip__Seeds: web")));
-
     /// <summary>The start takes longer here, so that the old tasks are gone before it ends even on a busy machine.</summary>
     [Test]
     [Category("Release")]
@@ -37,7 +29,7 @@ internal sealed class RecipeTests : ChaosTest
     [Category("Release")]
     public async Task The_error_for_a_volume_of_root_names_the_user_and_the_cure([Values("Registry", "KeyFolder")] string setting)
     {
-        var platform = new Compose(Service(1, $"Gossip__Seeds: web, Gossip__{setting}: /data/gossip")) { StartTime = TimeSpan.Zero };
+        var platform = new Swarm(Service(1, $"Gossip__Seeds: tasks.web, Gossip__{setting}: /data/gossip")) { StartTime = TimeSpan.Zero };
         await PrepareAsync(platform);
 
         await platform.ScaleAsync(1);

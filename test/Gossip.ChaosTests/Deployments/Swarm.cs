@@ -33,10 +33,10 @@ internal sealed class Swarm(Recipe file) : Platform
 
     protected override ContainerSettings SettingsFor(Host host, Container? former)
     {
-        ContainerSettings settings = Compose.Read(_web);
-        return settings with
+        var variables = _web["environment"].Fields.ToDictionary(pair => pair.Key, pair => Expand(pair.Value.Text!));
+        return new ContainerSettings(variables, _web["stop_grace_period"].Time ?? TimeSpan.FromSeconds(10))
         {
-            Variables = settings.Variables.ToDictionary(pair => pair.Key, pair => Expand(pair.Value)),
+            Volume = _web["volumes"].Words.SingleOrDefault()?.Split(':')[1],
             HostName = _web["hostname"].Text is { } name ? Expand(name) : null,
             Check = _web["healthcheck.test"].Words is ["CMD", .. var command] ? async _ => (await ChildProcess.RunAsync([.. host.Enter, .. command])).ExitCode == 0 : null,
             CheckInterval = _web["healthcheck.interval"].Time ?? TimeSpan.FromSeconds(30),

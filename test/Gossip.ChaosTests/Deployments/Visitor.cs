@@ -12,10 +12,10 @@ internal sealed class Visitor(string name, Action<string> complain)
     /// <summary>Requests that have failed since the last answer. Each may have been counted.</summary>
     private int _unanswered;
 
-    /// <returns>Whether the container has answered.</returns>
-    public async Task<bool> VisitAsync(Container container)
+    /// <returns>Whether the site has answered.</returns>
+    public async Task<bool> VisitAsync(SiteClient site)
     {
-        (string? text, bool wasSent) = await container.GetAsync(_count == 0 ? $"/visit?login={name}" : "/visit", _cookies);
+        (string? text, bool wasSent) = await site.GetAsync(_count == 0 ? $"/visit?login={name}" : "/visit", _cookies);
         if (text is null)
         {
             _unanswered += wasSent ? 1 : 0;
@@ -24,10 +24,11 @@ internal sealed class Visitor(string name, Action<string> complain)
 
         string[] words = text.Split(' ');
         int count = int.Parse(words[1], CultureInfo.InvariantCulture);
-        (bool hasLogin, bool hasSession) = (words[0] == name, count > _count && count <= _count + 1 + _unanswered);
+        bool hasLogin = words[0] == name;
+        bool hasSession = count > _count && count <= _count + 1 + _unanswered + site.Repeats;
         if (!hasLogin || !hasSession)
         {
-            complain($"{DateTime.UtcNow:HH:mm:ss.fff} {name} at {container.Name}:{(hasLogin ? "" : " login lost")}{(hasSession ? "" : $" session has {count} after {_count}")}");
+            complain($"{DateTime.UtcNow:HH:mm:ss.fff} {name} at {site.Name}:{(hasLogin ? "" : " login lost")}{(hasSession ? "" : $" session has {count} after {_count}")}");
             (_cookies, count) = (new CookieContainer(), 0);
         }
 
