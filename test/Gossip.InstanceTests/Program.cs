@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
 using Gossip.InstanceTests.Checks;
 using Gossip.InstanceTests.Scripts;
 using Gossip.InstanceTests.World;
@@ -12,6 +15,7 @@ internal static class Program
     private const string Usage = """
         explore FIRST COUNT [SHRUNK]   runs the scripts of these seeds, and shrinks so many of those that fail (default: 3)
         trace SEED | SCRIPT            prints all that happens in one run
+        digest FIRST COUNT             prints a hash of each seed's trace, to show that a change has altered no behaviour
         shrink SEED | SCRIPT           prints the few steps that break the same rule
         serve                          answers each script of the standard input with one line
         """;
@@ -30,6 +34,9 @@ internal static class Program
             case ["trace", _, ..]:
                 Console.WriteLine(ScriptOf(arguments[1..]));
                 Console.WriteLine(Run.Of(ScriptOf(arguments[1..]), Console.Out));
+                return 0;
+            case ["digest", var first, var count]:
+                Enumerable.Range(Number(first), Number(count)).ToList().ForEach(seed => Console.WriteLine($"{seed} {DigestOf(seed)}"));
                 return 0;
             case ["shrink", _, ..]:
                 Script script = ScriptOf(arguments[1..]);
@@ -73,6 +80,16 @@ internal static class Program
         }
 
         return failures == 0 ? 0 : 1;
+    }
+
+    private static string DigestOf(int seed)
+    {
+        using var trace = new StringWriter(CultureInfo.InvariantCulture);
+        trace.WriteLine(Run.Of(ScriptDrawer.Draw(seed), trace));
+
+        // The names of temporary and sealed files are random.
+        string text = Regex.Replace(trace.ToString(), @"\S+\.sealed\S*|\b\w{8}\.\w{3}\b", "file");
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
     }
 
     private static void Serve()
