@@ -104,6 +104,8 @@ internal sealed class FoundByExplorationTests
         + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "NoMajorityAtStop")]
     [TestCase("folder 715520 slow busy start:a ready start:b ready wait:1.2 cut:b wait:21 start:c after:c:join term:abc:0 gone",
         "NoMajorityAtStop")]
+    [TestCase("own 1200715 start:a start:c check reject:a wait:1.819 heal term:c:0 term:a:5 gone start:c",
+        "ForgedReset SaveElsewhere NoTrace")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 

@@ -54,7 +54,8 @@ internal sealed class Judge(Site site, Observer observer)
     public bool LeavesNoTrace(WrongAnswer answer) => answer.Excuse switch
     {
         Excuse.LastCopyEnded or Excuse.LongPartition or Excuse.Takeover => false,
-        Excuse.ForgedReset => HasOneSideEndedFirst(answer),
+        Excuse.ForgedReset => HasOneSideEndedFirst(answer) || HasOtherSideOfResetEnded(answer.Write),
+        Excuse.SaveElsewhere when HasOtherSideOfResetEnded(answer.Write) => true,
         _ when answer.IsOld && observer.Of(answer.Reader).Acquaintances.Contains(answer.Write.Writer) => false,
         Excuse.LoneStart when !site.Layout.HasRegistry && HasOneSideEndedFirst(answer) => true,
         Excuse.LoneStart when answer.Reader.WasKilled && answer.Reader.Ended - observer.Of(answer.Reader).FirstServed < 1 => true,
@@ -94,6 +95,21 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>Returns whether the writer or the reader has ended before a meeting or the registry could show the division.</summary>
     private bool HasOneSideEndedFirst(WrongAnswer answer) => observer.Divisions.Where(division => division.Excuse == answer.Excuse)
         .Select(LastWriteOf).Any(limit => answer.Write.Writer.Ended <= limit || answer.Reader.Ended <= limit);
+
+    /// <summary>Returns whether all that a forged reset has parted from a writer ended before anything could show the division.</summary>
+    private bool HasOtherSideOfResetEnded(Write write)
+    {
+        Division? reset = observer.Divisions.FindLast(division => division.Excuse == Excuse.ForgedReset);
+        if (reset is null || write.Writer.Started > reset.Began || write.Returned < reset.Began)
+        {
+            return false;
+        }
+
+        Instance[] otherSide = [.. site.Instances.Where(other => RanAt(other, reset.Began) && !write.Holders.Contains(other))];
+        return otherSide.Length > 0 && Array.TrueForAll(otherSide, other => other.Ended <= LastWriteOf(reset));
+    }
+
+    private static bool RanAt(Instance instance, double time) => instance.Started <= time && !(instance.Ended < time);
 
     private bool HasWorkingRegistry(double since) =>
         site.Layout.HasRegistry && !site.Machines.Exists(machine => machine.Registry.Failures.Overlaps(since, Now));
