@@ -146,8 +146,13 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
                 }
                 else if (messenger.State < MessengerState.Draining)
                 {
-                    log.NotAnswered(answer.Failure.Message);
                     isComplete = false;
+
+                    // A link that has just closed is the usual sign of a crash, which the membership reports.
+                    if (answer.Failure.Failure != RequestFailure.NotConnected)
+                    {
+                        log.NotAnswered(answer.Failure.Message);
+                    }
                 }
             }
 
