@@ -79,15 +79,16 @@ public class PushPullBenchmarks
         local.NextIncarnation();
         var node = new NodeContext(options, local, table, Samples.Diagnostics());
         // Nothing here is stale or claimed twice, so no node is told or asked anything.
-        var mailbox = new MembershipMailbox(options.Limits.HandoffQueueDepth);
+        var mailboxes = new Mailboxes(options);
         var errands = new Errands(node.Diagnostics.PartFailed);
-        var network = new NetworkParts(node, transport: null!, mailbox, errands);
+        var network = new NetworkParts(node, transport: null!, mailboxes, errands);
         var pusher = new NewsPusher(node, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1)), errands);
         var effects = new MembershipEffects(
             node,
             new Announcements(node, network.Queues.News, network.Sender, pusher),
-            new DetectionParts(node, network, mailbox, errands),
-            new EventHub(table, TimeProvider.System));
+            new DetectionParts(node, network, mailboxes, errands),
+            new EventHub(table, TimeProvider.System),
+            mailboxes);
         return new MembershipRules(table, local, effects, options).Merge;
     }
 }

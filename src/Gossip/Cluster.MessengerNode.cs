@@ -71,7 +71,7 @@ public sealed partial class Cluster
             await run();
         }
 
-        public Member? TakeDraining() => cluster.Context.Draining.Reader.TryRead(out Member? member) ? member : null;
+        public Member? TakeDraining() => cluster._node.Mailboxes.Draining.Reader.TryRead(out Member? member) ? member : null;
 
         public Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken) => cluster.RunAsync(
             async stopping =>

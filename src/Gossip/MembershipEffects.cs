@@ -10,10 +10,11 @@ namespace Gossip;
 /// <summary>
 /// Carries out the decisions of the membership rules with the broadcast queue, the timers, the health score, the prober and the watchers.
 /// </summary>
-internal sealed class MembershipEffects(NodeContext node, Announcements announcements, DetectionParts detection, EventHub events)
-    : IMembershipEffects
+internal sealed class MembershipEffects(
+    NodeContext node, Announcements announcements, DetectionParts detection, EventHub events, Mailboxes mailboxes) : IMembershipEffects
 {
-    private bool _isSyncWanted;
+    private bool _hasRefuted;
+    private bool _hasReturned;
     private bool _hasWithheld;
 
     public void BroadcastAlive(Member member, TaskCompletionSource? sent = null) => announcements.Alive(member, sent);
@@ -81,7 +82,7 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
 
     public void Refuted(bool isOfFormerLife)
     {
-        _isSyncWanted = true;
+        _hasRefuted = true;
         node.Diagnostics.Metrics.Refuted();
         if (isOfFormerLife)
         {
@@ -100,11 +101,13 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
         }
     }
 
+    public void Returned() => _hasReturned = true;
+
     public void Moved(IPEndPoint before, IPEndPoint endPoint) => node.Diagnostics.Log.HasMoved(before, endPoint);
 
     public void BecameLive(Member member)
     {
-        detection.Order.Add(member);
+        detection.Prober.Introduce(member);
         if (node.Table.LiveCount is > 2 and <= NewsFlood.Few)
         {
             node.Differences.Unsettle(); // in a small cluster, gossip sends each message only a few times
@@ -140,17 +143,23 @@ internal sealed class MembershipEffects(NodeContext node, Announcements announce
     public void Published()
     {
         events.Flush();
-        if (_isSyncWanted)
+        if (_hasRefuted)
         {
-            _isSyncWanted = false;
-            node.SyncWanted.Set();
+            _hasRefuted = false;
+            mailboxes.Syncer.Wake();
+        }
+
+        if (_hasReturned)
+        {
+            _hasReturned = false;
+            mailboxes.Syncer.Returned();
         }
 
         if (_hasWithheld)
         {
             _hasWithheld = false;
             node.Differences.Unsettle();
-            node.Differences.Found.Set();
+            mailboxes.Repair.Wake();
         }
 
         announcements.SendDirect();

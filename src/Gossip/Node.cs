@@ -43,25 +43,27 @@ internal sealed class Node
         };
         _metadata = options.MetadataWithTags;
         _errands = new Errands(Context.Diagnostics.PartFailed);
-        _mailbox = new MembershipMailbox(options.Limits.HandoffQueueDepth);
+        Mailboxes = new Mailboxes(options);
+        _mailbox = Mailboxes.Membership;
 
-        Network = new NetworkParts(Context, transport, _mailbox, _errands);
-        Detection = new DetectionParts(Context, Network, _mailbox, _errands);
-        Membership = new MembershipParts(Context, Network, Detection, _mailbox, _errands);
-        Joining = new JoiningParts(Context, Network, Detection, Membership, _mailbox, _errands);
+        Network = new NetworkParts(Context, transport, Mailboxes, _errands);
+        Detection = new DetectionParts(Context, Network, Mailboxes, _errands);
+        Membership = new MembershipParts(Context, Network, Detection, Mailboxes, _errands, ExpectsMembers);
+        Joining = new JoiningParts(Context, Network, Detection, Membership, Mailboxes, _errands);
         Messages = new MessageParts(Context, Network, Membership.Events, _errands);
         Messages.Receiver.BroadcastMissed += new StateCatchUp(Context, Joining.PushPull, _errands).Request;
-        _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages);
-        Detection.Crashes.Restarted += member => Joining.Syncer.ExchangeSoon(member);
-        Network.Detours.Blocked += member => Joining.Syncer.ExchangeSoon(member);
-        Membership.Gossiper.ExpectsMembers = () => Joining.Status.IsFirstSearchUnderWay;
-        Messages.Pusher.ExpectsMembers = Membership.Gossiper.ExpectsMembers;
+        _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages, Mailboxes.Repair);
+        Detection.Crashes.Restarted += member => Mailboxes.Syncer.ExchangeWith(member.Address);
+        Network.Detours.Blocked += member => Mailboxes.Syncer.ExchangeWith(member.Address);
+        Messages.Pusher.ExpectsMembers = ExpectsMembers;
         Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
 
         StartDiagnostics(Context.Diagnostics);
     }
 
     public NodeContext Context { get; }
+
+    public Mailboxes Mailboxes { get; }
 
     public NetworkParts Network { get; }
 
@@ -182,6 +184,8 @@ internal sealed class Node
         Context.Diagnostics.Log.HasLeft(Local.Name);
         return true;
     }
+
+    private bool ExpectsMembers() => Joining.Status.IsFirstSearchUnderWay;
 
     private async Task<bool> AnnounceLeaveAsync(CancellationToken cancellationToken)
     {
@@ -304,7 +308,7 @@ internal sealed class Node
                 new("relay", () => Messages.Receiver.UndecidedCount, limits.InboxDepth),
                 new("inbox", () => Messages.Inbox.Count, limits.InboxDepth),
                 new("ping_observations", () => Detection.Observations.WaitingCount, PingObservations.Capacity),
-                new("newcomers", () => Detection.Order.NewcomerCount, ProbeOrder.MaximumNewcomers),
+                new("newcomers", () => Detection.Prober.NewcomerCount, ProbeOrder.MaximumNewcomers),
                 new("push_pulls", () => _reception.PushPullTurns.WaitingCount),
                 new("packets", () => CountOf(Network.Transport.Packets)),
                 new("connections", () => CountOf(Network.Transport.Connections)),

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Threading.Channels;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
@@ -10,7 +9,7 @@ using Gossip.Wire;
 
 namespace Gossip;
 
-/// <summary>The objects that nearly every part of a node needs.</summary>
+/// <summary>The settings and facts that nearly every part of a node reads. No part can wake or instruct another through it.</summary>
 internal sealed record NodeContext(GossipOptions Options, LocalNode Local, MemberTable Table, NodeDiagnostics Diagnostics)
 {
     private readonly Random _seeds = Options.RandomSeed is { } seed ? new Random(seed) : new Random();
@@ -30,14 +29,10 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
     /// <summary>The local health (Lifeguard §IV-A).</summary>
     public LocalHealth Health { get; } = new(Options.Limits.AwarenessMaximumMultiplier);
 
-    public RecentLateness Lateness { get; } = new(Options);
-
     public NewsFlood Flood => Differences.Flood;
 
-    /// <summary>
-    /// Whether this node is short of processor time during a flood. It then leaves checks and others' accusations to other nodes.
-    /// </summary>
-    public bool IsOverloaded => Lateness.IsRecent && Flood.IsOn;
+    /// <summary>Decides what this node leaves out under load.</summary>
+    public LoadShedding Load => field ??= new LoadShedding(Options, Table, Flood);
 
     public ViewDifferences Differences { get; } = new(Table, Options);
 
@@ -55,21 +50,12 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
         EncryptionVersion = EncryptionLayer.VersionFor(Options.ProtocolVersion),
     };
 
-    /// <summary>Wakes the push/pull syncer when an exchange is wanted, or when the others must learn that this node is back.</summary>
-    public Signal SyncWanted { get; } = new();
-
-    /// <summary>The nodes that have answered a push/pull after they had left, until a messenger takes them. The table does not list them.</summary>
-    public Channel<Member> Draining { get; } = Channel.CreateBounded<Member>(new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropOldest });
-
     /// <summary>Notes that news of a member was not believed. Any thread may call it.</summary>
     public void Refuse(string name, RefusalReason reason)
     {
         Differences.UnderWay.AddRefused(name);
         Diagnostics.NewsRefused(name, reason);
     }
-
-    /// <summary>Notes the end of a wait on the thread pool. The prober's timers do not show that it is busy, which a large cluster's work can cause.</summary>
-    public void NoteWait(long due) => Lateness.Add(Table.Count > NewsFlood.Few ? Time.GetElapsedTime(due) : TimeSpan.Zero);
 
     /// <summary>
     /// Creates a random generator for one part of the node, so that its numbers do not depend on how often another part draws.

@@ -30,7 +30,7 @@ internal sealed class NetworkParts
     public readonly MemberStreams Streams;
     public readonly PacketDetours Detours;
 
-    public NetworkParts(NodeContext node, ITransport transport, MembershipMailbox mailbox, Errands errands)
+    public NetworkParts(NodeContext node, ITransport transport, Mailboxes mailboxes, Errands errands)
     {
         GossipOptions options = node.Options;
         var memory = new StreamMemoryBudget(options.Limits.MaximumStreamMemory);
@@ -38,15 +38,15 @@ internal sealed class NetworkParts
             options.RandomSeed is { } seed ? new Random(seed) : null,
             endPoint => node.Table.Snapshot.TryFind(endPoint, out Member? member) ? member.Name : null);
         Transport = transport;
-        Pause = new LongPause(node.Table, node.Local, node.SyncWanted, options);
+        Pause = new LongPause(node.Table, node.Local, mailboxes.Syncer.Returned, options);
         Addresses = new LiveAddresses(node.Table, node.Time);
-        AddressWatch = new AddressWatch(node, transport, mailbox, errands);
+        AddressWatch = new AddressWatch(node, transport, mailboxes.Membership, errands);
         Sender = new PacketSender(node, transport, Queues) { Pause = Pause };
         Codec = new StreamCodec(options.StreamTimeout, node.Time, node.Layers, memory, Addresses.Contains);
         Pinger = new Pinger(node, pending, Sender, new ProbeRelays(node, Sender, node.NewRandom()), new StreamPinger(node, transport, Codec));
         Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time) { NameHash = StreamSenders.HashOf(options.NodeName) };
         var handshake = new LinkHandshake(node, Pinger, Codec, Instances);
-        Links = new MemberLinks(node, handshake, mailbox);
+        Links = new MemberLinks(node, handshake, mailboxes.Membership);
         Streams = new MemberStreams(node, handshake, errands);
         Detours = new PacketDetours(node, Links, Pinger, errands);
         Sender.FindDetour = address => Links.Find(address) is { CarriesPackets: true } link ? link : null;
@@ -56,7 +56,6 @@ internal sealed class NetworkParts
 /// <summary>Finds out which members are alive.</summary>
 internal sealed class DetectionParts
 {
-    public readonly ProbeOrder Order;
     public readonly ProbeAnswers Answers;
     public readonly PingObservations Observations;
     public readonly SuspicionTimers SuspicionTimers;
@@ -68,29 +67,30 @@ internal sealed class DetectionParts
     public readonly IndirectPinger IndirectPinger;
     public readonly Prober Prober;
 
-    public DetectionParts(NodeContext node, NetworkParts network, MembershipMailbox mailbox, Errands errands)
+    public DetectionParts(NodeContext node, NetworkParts network, Mailboxes mailboxes, Errands errands)
     {
         var roundTrips = new RoundTrips(node.Options);
-        Order = new ProbeOrder(node.Table, node.Local.Name, node.NewRandom());
+        var order = new ProbeOrder(node.Table, node.Local.Name, node.NewRandom());
         Answers = new ProbeAnswers(node.Table);
         Observations = new PingObservations(node.Options, node.Diagnostics);
-        SuspicionTimers = new SuspicionTimers(mailbox, node.Time)
+        SuspicionTimers = new SuspicionTimers(mailboxes.Membership, node.Time)
         {
             // Nodes that were cut off together confirm each other's suspicions when they return, just before the refutations arrive.
             Grace = () => node.Options.Rules.YieldWhenLate && node.Health is { IsWorst: true, Score: > 0 } ? node.Options.ProbeInterval : TimeSpan.Zero,
         };
         Suspects = new SuspectCheck(node, network.Pinger, errands);
-        Claims = new ClaimVerifier(node, mailbox, network.Pinger, errands);
-        Returns = new ReturnCheck(node, mailbox, network.Pinger, errands);
-        Crashes = new CrashCheck(node, mailbox, network.Pinger, network.Links, errands);
+        Claims = new ClaimVerifier(node, mailboxes.Membership, network.Pinger, errands);
+        Returns = new ReturnCheck(node, mailboxes.Membership, mailboxes.Repair, network.Pinger, errands);
+        Crashes = new CrashCheck(node, mailboxes.Membership, network.Pinger, network.Links, errands);
         network.Links.Broken += Crashes.CheckBroken;
         Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);
         IndirectPinger = new IndirectPinger(node, network.Pinger, network.Sender, roundTrips, errands) { HasLostLink = Crashes.HasLostLink };
         var results = new ProbeResults(node, roundTrips, Observations, Answers) { Pause = network.Pause };
-        Prober = new Prober(node, Order, network.Pinger, results, network.AddressWatch, mailbox)
+        var fallback = new ProbeFallback(node, network.Pinger, results, network.AddressWatch) { Detours = network.Detours };
+        Prober = new Prober(node, order, network.Pinger, fallback, results, mailboxes.Membership)
         {
             Watches = Watches,
-            Detours = network.Detours,
+            Repair = mailboxes.Repair,
 
             // The thread of the sockets is awake for the answer anyway. It can only wait for the system's clock, not for another one.
             Timers = network.Transport is SocketTransport sockets && node.Time == TimeProvider.System ? sockets.ReceiverTime : node.Time,
@@ -109,7 +109,8 @@ internal sealed class MembershipParts
     public readonly Gossiper Gossiper;
     public readonly Neighbours Neighbours;
 
-    public MembershipParts(NodeContext node, NetworkParts network, DetectionParts detection, MembershipMailbox mailbox, Errands errands)
+    public MembershipParts(
+        NodeContext node, NetworkParts network, DetectionParts detection, Mailboxes mailboxes, Errands errands, Func<bool> expectsMembers)
     {
         Events = new EventHub(node.Table, node.Time) { ReportsSuspicions = node.Options.ReportSuspicions };
         Events.Changed += network.Links.Update;
@@ -117,13 +118,13 @@ internal sealed class MembershipParts
         Neighbours = new Neighbours(node, network.Links.IsForeign, node.NewRandom());
         var pusher = new NewsPusher(node, network.Sender, Neighbours, errands);
         var announcements = new Announcements(node, network.Queues.News, network.Sender, pusher);
-        var effects = new MembershipEffects(node, announcements, detection, Events);
+        var effects = new MembershipEffects(node, announcements, detection, Events, mailboxes);
         var rules = new MembershipRules(node.Table, node.Local, effects, node.Options);
         News = new NewsReader(node.Table, node.Local);
-        Admission = new MemberAdmission(node, mailbox, News);
+        Admission = new MemberAdmission(node, mailboxes.Membership, News);
         Absent = rules.Absent;
-        Actor = new MembershipActor(node, mailbox, rules, effects, network.Pause);
-        Gossiper = new Gossiper(node, network.Queues, network.Sender, node.NewRandom());
+        Actor = new MembershipActor(node, mailboxes.Membership, rules, effects, network.Pause);
+        Gossiper = new Gossiper(node, network.Queues, network.Sender, expectsMembers, node.NewRandom());
     }
 }
 
@@ -141,27 +142,32 @@ internal sealed class JoiningParts
     public readonly MemberFinder Finder;
 
     public JoiningParts(
-        NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, MembershipMailbox mailbox,
+        NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, Mailboxes mailboxes,
         Errands errands)
     {
         var seeds = new KnownSeeds(node);
         var introductions = new Introductions(node.Options.GossipToTheDeadTime, node.Time);
-        var members = new ExchangedMembers(node, network.Pause, membership.Absent, membership.News, membership.Admission, mailbox);
+        var members = new ExchangedMembers(node, network.Pause, membership.Absent, membership.News, membership.Admission, mailboxes.Membership)
+        {
+            Syncer = mailboxes.Syncer,
+            Draining = mailboxes.Draining.Writer,
+        };
         Status = new JoinStatus(node, seeds.IsSearchWanted, membership.Events);
         PushPull = new PushPullExchange(node, network.Transport, network.Codec, network.AddressWatch, introductions, members)
         {
-            SeedWait = new SeedWait(node, network.Queues.News, network.Pinger, mailbox, errands),
+            SeedWait = new SeedWait(node, network.Queues.News, network.Pinger, mailboxes.Membership, mailboxes.Repair, errands),
+            Repair = mailboxes.Repair,
             Acceptance = new AcceptanceCheck(node, network.Transport, network.Codec, errands),
         };
         membership.Events.Changed += PushPull.FirstMerge.MembersChanged;
-        var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailbox);
+        var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailboxes.Membership);
         Pull = new MemberPull(node, network.Transport, network.Codec, members, detection.Returns);
-        Syncer = new PushPullSyncer(node, PushPull, node.NewRandom());
+        Syncer = new PushPullSyncer(node, mailboxes.Syncer, PushPull, mailboxes.Repair, node.NewRandom());
         Joiner = new Joiner(node, PushPull, seeds, new OwnAddresses(node.Local, () => network.Transport.LocalEndPoints), network.Pinger);
         LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, network.Links, node.NewRandom());
         PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
         Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
-        Repair = new ViewRepair(node, network.Pinger, membership.Neighbours, Pull, doubted, Syncer);
+        Repair = new ViewRepair(node, mailboxes.Repair, network.Pinger, membership.Neighbours, Pull, doubted) { Syncer = mailboxes.Syncer };
     }
 }
 
@@ -213,12 +219,16 @@ internal sealed class ReceptionParts
     public readonly StreamListener StreamListener;
 
     public ReceptionParts(
-        NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, JoiningParts joining, MessageParts messages)
+        NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, JoiningParts joining,
+        MessageParts messages, RepairMailbox repair)
     {
         GossipLimits limits = node.Options.Limits;
         PushPullTurns = new Allowance(limits.MaximumPushPulls);
         Streams = new SourceAdmission(limits.MaximumStreams, limits.MaximumStreamsOfOneSource, network.Addresses.Contains);
-        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News);
+        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News)
+        {
+            Repair = repair,
+        };
         var conversation = new StreamConversation(node, joining.PushPull, PushPullTurns, messages.Receiver, network.Instances, network.Codec)
         {
             Links = network.Links,

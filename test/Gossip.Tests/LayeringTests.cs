@@ -1,4 +1,7 @@
 using System.Reflection;
+using System.Threading.Channels;
+using Gossip.Scheduling;
+using Gossip.TestSupport.Layering;
 using Gossip.Transports.Tls;
 
 namespace Gossip.Tests;
@@ -24,7 +27,7 @@ public sealed class LayeringTests
     private static readonly Assembly[] Library = [typeof(Cluster).Assembly, typeof(TlsTransport).Assembly];
 
     /// <summary>What the face is made of, apart from the values that everyone may use.</summary>
-    private static readonly string[] Face = ["Gossip.Cluster", "Gossip.Node", "Gossip.MembershipEffects"];
+    private static readonly string[] Face = ["Gossip.Cluster", "Gossip.Node", "Gossip.MembershipEffects", "Gossip.Mailboxes"];
 
     [Test]
     public void No_folder_depends_on_one_above_it()
@@ -38,7 +41,7 @@ public sealed class LayeringTests
             .. from type in Library.SelectMany(assembly => assembly.GetTypes())
                let own = floorOf.GetValueOrDefault(type.Namespace ?? "", int.MaxValue)
                where own < int.MaxValue
-               from used in TypesUsedBy(type)
+               from used in UsedTypes.Of(type)
                where Library.Contains(used.Assembly)
                where IsFace(used) || floorOf.GetValueOrDefault(used.Namespace ?? "", -1) > own
                select $"{type.FullName} uses {used.FullName}",
@@ -59,25 +62,24 @@ public sealed class LayeringTests
         Assert.That(folders, Is.SubsetOf(Floors.SelectMany(names => names)));
     }
 
-    private static bool IsFace(Type type) =>
-        Face.Contains((type.DeclaringType ?? type).FullName) || (type.Namespace == "Gossip" && type.Name.EndsWith("Parts", StringComparison.Ordinal));
-
-    private static IEnumerable<Type> TypesUsedBy(Type type)
+    [Test]
+    public void The_context_of_a_node_holds_no_signal_or_channel()
     {
-        const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
-        IEnumerable<Type> used = type.GetInterfaces()
-            .Append(type.BaseType ?? typeof(object))
-            .Concat(type.GetFields(All).Select(field => field.FieldType))
-            .Concat(type.GetMembers(All).OfType<MethodBase>().SelectMany(TypesUsedBy));
-        return used.SelectMany(Unwrapped);
+        HashSet<Type> held = [];
+        Collect(typeof(NodeContext));
+
+        Assert.That(held, Has.Some.Property("Name").EqualTo("NewsFlood"), "the search follows the members of members");
+        Assert.That(held.Where(type => type == typeof(Signal) || type.Namespace == typeof(Channel).Namespace), Is.Empty);
+
+        void Collect(Type type)
+        {
+            if (held.Add(type) && Library.Contains(type.Assembly))
+            {
+                type.GetFields(UsedTypes.Declared).SelectMany(field => UsedTypes.Unwrapped(field.FieldType)).ToList().ForEach(Collect);
+            }
+        }
     }
 
-    private static IEnumerable<Type> TypesUsedBy(MethodBase method) =>
-        method.GetParameters().Select(parameter => parameter.ParameterType)
-            .Append(method is MethodInfo info ? info.ReturnType : typeof(void))
-            .Concat(method.GetMethodBody()?.LocalVariables.Select(local => local.LocalType) ?? []);
-
-    private static IEnumerable<Type> Unwrapped(Type type) => type.IsGenericType
-        ? type.GetGenericArguments().SelectMany(Unwrapped).Append(type.GetGenericTypeDefinition())
-        : type.HasElementType ? Unwrapped(type.GetElementType()!) : [type];
+    private static bool IsFace(Type type) =>
+        Face.Contains((type.DeclaringType ?? type).FullName) || (type.Namespace == "Gossip" && type.Name.EndsWith("Parts", StringComparison.Ordinal));
 }

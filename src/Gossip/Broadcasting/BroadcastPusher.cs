@@ -18,7 +18,7 @@ internal sealed class BroadcastPusher(
 
     public required ReplacementCheck Replacements { get; init; }
 
-    /// <inheritdoc cref="Gossiper.ExpectsMembers"/>
+    /// <summary>Whether this node has just started and is still asking its seeds. Broadcasts wait for the result.</summary>
     public Func<bool> ExpectsMembers { get; set; } = static () => false;
 
     public async Task RunAsync(CancellationToken cancellationToken)

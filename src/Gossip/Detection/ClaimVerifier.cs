@@ -25,7 +25,7 @@ internal sealed class ClaimVerifier(NodeContext node, MembershipMailbox mailbox,
         node.Flood.Add(together: _open); // members that restart together are a flood before the first of them has moved
 
         // After a mass restart there is a claim to every name. Beyond its checks, a late node spends one ping on new ones, and none on stale ones.
-        bool thoroughly = node.Local.Is(holder.Name) || (!node.IsOverloaded && node.Lateness.TryCheck());
+        bool thoroughly = node.Local.Is(holder.Name) || node.Load.TryCheckClaim();
         if (_open == Maximum || (!thoroughly && claimant.Incarnation <= holder.Incarnation))
         {
             return false;
@@ -61,7 +61,8 @@ internal sealed class ClaimVerifier(NodeContext node, MembershipMailbox mailbox,
         if (!isLocal && !await AnswersAsync(holder, thoroughly, cancellationToken))
         {
             // A late node may have missed the answer, and stale news is no reason to suspect the holder.
-            return node.Lateness.IsRecent && claimant.Incarnation <= holder.Incarnation ? ClaimOutcome.ClaimantSilent : ClaimOutcome.HolderSilent;
+            bool isStale = claimant.Incarnation <= holder.Incarnation;
+            return node.Load.MayMissAnswers && isStale ? ClaimOutcome.ClaimantSilent : ClaimOutcome.HolderSilent;
         }
 
         return await AnswersAsync(claimant, thoroughly: isLocal, cancellationToken) ? ClaimOutcome.BothAnswer : ClaimOutcome.ClaimantSilent;

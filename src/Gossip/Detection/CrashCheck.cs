@@ -40,8 +40,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// <summary>Raised for a member that has refused a connection, and then answered on another one.</summary>
     public event Action<Member>? Restarted;
 
-    /// <summary>If several of this node's few links break together in a large cluster, hundreds have. A late node then leaves the members to the probes.</summary>
-    private bool Yields => node.IsOverloaded || (node.Lateness.IsRecent && _broken.Count > 2 && node.Table.Count > NewsFlood.Few);
+    private bool Yields => node.Load.LeavesCrashesToProbes(_broken.Count);
 
     /// <summary>Checks a member whose process seems to have ended, and declares it failed if other members do not reach it either.</summary>
     /// <param name="member">The member.</param>
@@ -68,7 +67,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// <summary>Checks a member that another node has declared failed, and believes that if its machine refuses this node too.</summary>
     public void Confirm(Member member)
     {
-        if (node.DetectsCrashes && !_underWay.Contains((member.Name, null)) && node.Lateness.TryCheck())
+        if (node.DetectsCrashes && !_underWay.Contains((member.Name, null)) && node.Load.TryCheck())
         {
             Start(member, patience: null);
         }
@@ -189,7 +188,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
             TimeSpan restart = node.Options.Limits.RestartTime, timeout = node.Health.Stretch(node.Options.ProbeTimeout);
             long due = node.Time.After(node.Time.GetTimestamp(), restart > timeout ? restart : timeout);
             await node.Time.DelayAsync(restart > timeout ? restart : timeout, cancellationToken);
-            node.NoteWait(due);
+            node.Load.NoteWait(due);
             member = WithLastMetadata(member);
             if (IsMissing(link) && !Yields && await pinger.Streams.MayPingAsync(member)
                 && await pinger.ExpectAsync(member.Address, probe => IsGoneAsync(member, link, probe, cancellationToken), cancellationToken))
@@ -220,7 +219,7 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
             pinger.SendProbe(member, probe);
             pinger.Relays.Ask(member, probe, neighbours);
             StreamAnswer answer = await pinger.Streams.PingAsync(member.Address, probe.SequenceNumber, time, cancellationToken);
-            node.NoteWait(node.Time.After(started, time));
+            node.Load.NoteWait(node.Time.After(started, time));
             if (!answer.IsUnreachable || await probe.WaitAsync(time - node.Time.GetElapsedTime(started)) || !IsMissing(link))
             {
                 return false;

@@ -26,11 +26,11 @@ internal sealed class ProbeOrder(MemberTable table, string localName, Random ran
     public int NewcomerCount => _newcomers.Count;
 
     /// <summary>Adds a member that became live. One that finds no room is added with all others in the next round.</summary>
-    public void Add(Member member)
+    public void Add(string name)
     {
         if (_newcomers.Count < MaximumNewcomers)
         {
-            _newcomers.Enqueue(member.Name);
+            _newcomers.Enqueue(name);
         }
     }
 

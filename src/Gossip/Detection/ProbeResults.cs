@@ -15,8 +15,8 @@ internal sealed class ProbeResults(NodeContext node, RoundTrips roundTrips, Ping
     /// <summary>Whether members have answered the latest probes only over streams.</summary>
     public bool GetsNoPackets => answers.Reachability == PacketReachability.Blocked;
 
-    /// <summary>Stretches a time by this node's health (Lifeguard §IV-A).</summary>
-    public TimeSpan Stretch(TimeSpan time) => node.Health.Stretch(time);
+    /// <summary>Stretches a time of the prober by this node's health (Lifeguard §IV-A), unless that rule is off.</summary>
+    public TimeSpan Scale(TimeSpan time) => node.Options.Rules.ScaleProbing ? node.Health.Stretch(time) : time;
 
     /// <summary>Returns how long to wait for a member's direct answer, before health stretches it.</summary>
     public TimeSpan TimeoutFor(MemberRecord? record) => roundTrips.TimeoutFor(record);
@@ -67,8 +67,9 @@ internal sealed class ProbeResults(NodeContext node, RoundTrips roundTrips, Ping
     /// <returns>Whether this node was too late to judge a member.</returns>
     public bool RanLate(TimeSpan lateness)
     {
-        node.Lateness.Add(lateness);
-        bool isLate = node.Options.Rules.YieldWhenLate && !node.Health.IsWorst && lateness > Stretch(node.Options.ProbeTimeout) / 2;
+        node.Load.NoteLateness(lateness);
+        bool mayYield = node.Options.Rules.YieldWhenLate && !node.Health.IsWorst;
+        bool isLate = mayYield && lateness > node.Health.Stretch(node.Options.ProbeTimeout) / 2;
         node.Health.Add(isLate ? 1 : 0);
         return isLate;
     }

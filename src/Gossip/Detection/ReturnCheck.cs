@@ -9,7 +9,7 @@ namespace Gossip.Detection;
 /// Keeps dead members from coming back out of an old table. If news comes of a member that has failed and is forgotten, the member
 /// itself is asked. It joins if it answers. Otherwise the node that lists it is told. The membership loop does not wait for the result.
 /// </summary>
-internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, Pinger pinger, Errands errands)
+internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, RepairMailbox repair, Pinger pinger, Errands errands)
 {
     private const int AskedConcurrently = 256;
 
@@ -113,7 +113,7 @@ internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, P
         if (origin.Together > NewsFlood.Few && !node.Flood.IsFetching)
         {
             node.Flood.AddJoin(TimeSpan.Zero);
-            node.Differences.Found.Set();
+            repair.Wake();
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, Errands erra
         }
     }
 
-    private bool HasRoomFor(int more) => _underWay.Count + more <= MostConcurrent || !node.Lateness.IsRecent;
+    private bool HasRoomFor(int more) => _underWay.Count + more <= MostConcurrent || !node.Load.AsksFewSuspects;
 
     private async Task RunAsync(string name, TimeSpan round, CancellationToken cancellationToken)
     {
@@ -64,7 +64,7 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, Errands erra
         await _turns.TakeAsync(s_turn, cancellationToken);
         try
         {
-            if (record.Suspicion != suspicion || !node.Lateness.TryCheck() || !await pinger.AnswersAccusationAsync(record.Current, cancellationToken))
+            if (record.Suspicion != suspicion || !node.Load.TryCheck() || !await pinger.AnswersAccusationAsync(record.Current, cancellationToken))
             {
                 return false;
             }

@@ -11,8 +11,6 @@ namespace Gossip.Dissemination;
 /// </summary>
 internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue, PacketSender sender, NewsPusher pusher)
 {
-    private const int CostOfAccusation = 4;
-
     private readonly ArrayBufferWriter<byte> _message = new();
 
     /// <summary>The messages for single nodes, which are sent when the change behind them has been published.</summary>
@@ -37,13 +35,8 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
 
     public void Accused(in Accusation accusation, bool dead)
     {
-        if (node.Lateness.IsRecent && node.Table.Count > NewsFlood.Few)
-        {
-            // For a late node, an accusation costs as much as several other changes.
-            node.Flood.Add(CostOfAccusation * queue.AccusationCount);
-        }
-
-        if (!node.IsOverloaded || node.Local.Is(accusation.Accuser))
+        node.Load.NoteAccusations(queue.AccusationCount);
+        if (node.Load.RelaysAccusations || node.Local.Is(accusation.Accuser))
         {
             Announce(accusation.Name, Write(accusation, dead), pushes: dead || accusation.Reason == SuspicionReason.ProcessEnded);
         }
@@ -77,10 +70,7 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
     private void Announce(string subject, ReadOnlySpan<byte> message, bool pushes, TaskCompletionSource? sent = null)
     {
         bool isOwn = node.Local.Is(subject);
-
-        // In a wave of restarts, each verdict would make every node check a member that is about to return.
-        bool isRestartWave = queue.AccusationCount > NewsFlood.Few && node.Flood.IsOn;
-        bool mayPassOn = !isRestartWave && sender.Pause?.HasJustEnded() != true;
+        bool mayPassOn = !node.Load.LeavesUpdatesToGossip(queue.AccusationCount) && sender.Pause?.HasJustEnded() != true;
         bool isPushed = pushes && node.Options.Rules.PushNews && (isOwn || mayPassOn);
 
         // In a busy cluster, gossip cannot carry everything. It first takes what is not pushed, and what a caller waits for.

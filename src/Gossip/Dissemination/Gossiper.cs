@@ -4,28 +4,23 @@ using Gossip.Scheduling;
 namespace Gossip.Dissemination;
 
 /// <summary>
-/// Sends news and the application's messages to a few random members at each tick. Members that died recently get them too, so that they can
-/// refute.
+/// Sends membership updates and the application's messages to a few random members at each tick, as the <see cref="GossipRule"/> says.
+/// It shares the queues with the probes, which piggyback from them. Its channel is <see cref="OutgoingQueues.Filled"/>.
 /// </summary>
-internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSender sender, Random random)
+/// <param name="node">The node.</param>
+/// <param name="queues">What there is to send.</param>
+/// <param name="sender">Fills the packets from the queues.</param>
+/// <param name="expectsMembers">Whether this node has just started and is still asking its seeds. Broadcasts wait for the result.</param>
+/// <param name="random">Chooses the members and the first tick.</param>
+internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSender sender, Func<bool> expectsMembers, Random random)
 {
     /// <summary>
     /// How often a node that does not gossip checks whether there are other members, to which its probes can carry the queued messages.
     /// </summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
 
-    private readonly bool _gossips = node.Options.GossipInterval > TimeSpan.Zero;
     private readonly TimeSpan _interval = node.Options.GossipInterval > TimeSpan.Zero ? node.Options.GossipInterval : IdleInterval;
     private readonly HashSet<string> _hadTurn = new(StringComparer.Ordinal);
-
-    /// <summary>
-    /// A node that is short of processor time leaves a backlog of news to its probes. Otherwise it would starve its streams, and spend its time on news that
-    /// is about to be replaced.
-    /// </summary>
-    private bool Yields => node.Lateness.IsRecent && queues.News.Count > NewsFlood.Few;
-
-    /// <summary>Whether this node has just started and is still asking its seeds. Broadcasts wait for the result.</summary>
-    public Func<bool> ExpectsMembers { get; set; } = static () => false;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -35,28 +30,28 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         {
             // Nothing to send, no ticks: most nodes are in this state most of the time.
             timer.Period = Timeout.InfiniteTimeSpan;
-            if (queues.News.Count == 0 && queues.Messages.Count == 0)
+            if (queues.AreEmpty)
             {
                 await queues.Filled.WaitAsync(cancellationToken);
             }
 
-            // Starts at a random moment, so that nodes that heard the same news do not all send at the same time.
-            timer.Period = TimeSpan.FromMilliseconds(1 + Math.Floor((_interval * random.NextDouble()).TotalMilliseconds));
+            timer.Period = GossipRule.FirstTick(_interval, random.NextDouble());
             await timer.WaitForNextTickAsync(cancellationToken);
             timer.Period = _interval;
-            while (queues.News.Count > 0 || queues.Messages.Count > 0)
+            while (!queues.AreEmpty)
             {
-                PassOn();
+                Tick();
                 long due = node.Time.After(node.Time.GetTimestamp(), _interval);
                 await timer.WaitForNextTickAsync(cancellationToken);
-                node.NoteWait(due);
+                node.Load.NoteWait(due);
             }
         }
     }
 
-    private void PassOn()
+    private void Tick()
     {
-        Member[] receivers = ChooseReceivers(Yields ? 1 : node.Options.GossipNodes);
+        bool yields = node.Load.LeavesUpdatesToProbes(queues.News.Count);
+        Member[] receivers = ChooseReceivers(GossipRule.Fanout(node.Options, yields));
         if (receivers.Length == 0)
         {
             queues.News.ReleaseWaiters();
@@ -68,11 +63,14 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             queues.Messages.Prune(0, BroadcastOutcome.NoMembers);
         }
 
-        if (!_gossips || (Yields && queues.Messages.Count == 0))
+        if (GossipRule.Sends(node.Options, yields, hasMessages: queues.Messages.Count > 0))
         {
-            return;
+            SendTo(receivers);
         }
+    }
 
+    private void SendTo(Member[] receivers)
+    {
         foreach (Member receiver in receivers)
         {
             sender.Begin();
@@ -88,7 +86,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         }
     }
 
-    private bool IsAlone() => !ExpectsMembers() && !node.Table.Snapshot.Any(member => !node.Local.IsHere(member));
+    private bool IsAlone() => !expectsMembers() && !node.Table.Snapshot.Any(member => !node.Local.IsHere(member));
 
     /// <summary>
     /// While application messages wait, the members take turns. Nothing repairs a broadcast at a memberlist peer, so none of its
@@ -96,8 +94,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
     /// </summary>
     private Member[] ChooseReceivers(int count)
     {
-        IEnumerable<Member> candidates = node.Table.Snapshot.All.InRandomOrder(random).Where(member => !node.Local.IsHere(member)
-            && (member.IsLive || node.Time.GetElapsedTime(member.StateChangedTimestamp) <= node.Options.GossipToTheDeadTime));
+        IEnumerable<Member> candidates = node.Table.Snapshot.All.InRandomOrder(random).Where(Hears);
         if (queues.Messages.Count == 0)
         {
             _hadTurn.Clear();
@@ -114,4 +111,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         _hadTurn.UnionWith(receivers.Select(member => member.Name));
         return receivers;
     }
+
+    private bool Hears(Member member) =>
+        !node.Local.IsHere(member) && GossipRule.Hears(node.Options, member.IsLive, node.Time.GetElapsedTime(member.StateChangedTimestamp));
 }

@@ -227,4 +227,6 @@ internal sealed class OutgoingQueues
     public TransmitLimitedQueue News { get; }
 
     public TransmitLimitedQueue Messages { get; }
+
+    public bool AreEmpty => News.Count == 0 && Messages.Count == 0;
 }

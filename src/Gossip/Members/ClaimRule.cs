@@ -115,7 +115,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
     {
         if (node.Local.Is(claim.Name) && !node.Local.IsLeaving && claim.Incarnation >= record.Current.Incarnation)
         {
-            node.Local.Returns++;
+            node.Effects.Returned();
             refute.Outbid(record, claim);
         }
     }

@@ -73,6 +73,9 @@ internal interface IMembershipEffects
     /// </param>
     void Refuted(bool isOfFormerLife);
 
+    /// <summary>Called when this node learns that others remember its former life, and have to hear that it is back.</summary>
+    void Returned();
+
     void Moved(IPEndPoint before, IPEndPoint endPoint);
 
     /// <summary>Called when a member becomes live, so that it is probed.</summary>

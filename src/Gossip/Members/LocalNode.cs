@@ -59,9 +59,6 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
         set => _hasNamesake = value;
     }
 
-    /// <summary>How often this node has learned that others remember its former life, and have to hear that it is back.</summary>
-    public int Returns { get; set; }
-
     /// <summary>
     /// How often others have suspected this node, or declared it dead, while it ran. They may not reach it at its advertised address.
     /// </summary>

@@ -8,7 +8,7 @@ namespace Gossip.Members;
 /// as alive that have died and that the others have forgotten. The others would take them for new members. So this node
 /// reports only members that it has heard of since (protocol section 10).
 /// </summary>
-internal sealed class LongPause(MemberTable table, LocalNode local, Signal synchronization, GossipOptions options)
+internal sealed class LongPause(MemberTable table, LocalNode local, Action returned, GossipOptions options)
 {
     /// <summary>What arrives this soon after the pause may have waited during the whole pause.</summary>
     private static readonly TimeSpan Backlog = TimeSpan.FromSeconds(1);
@@ -49,8 +49,7 @@ internal sealed class LongPause(MemberTable table, LocalNode local, Signal synch
 
         _ended = now;
         _heard.Clear();
-        local.Returns++;
-        synchronization.Set();
+        returned();
     }
 
     /// <summary>Whether the queued news may be from before the pause.</summary>

@@ -59,7 +59,7 @@ internal sealed class RefuteRule(RuleContext node)
         bool isHigher = accusedIncarnation > record.Current.Incarnation;
         if (isHigher)
         {
-            node.Local.Returns++;
+            node.Effects.Returned();
         }
         else if (accuser is not null && !isOfEarlierRun)
         {

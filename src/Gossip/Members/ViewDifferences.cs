@@ -4,7 +4,7 @@ using Gossip.Wire;
 namespace Gossip.Members;
 
 /// <summary>
-/// Compares the digests in pings and acks with this node's own, and keeps the latest node whose view differs (protocol section 10). A digest is a
+/// Compares the digests in pings and acks with this node's own (protocol section 10). A digest is a
 /// sum, so a lasting disagreement about some members gives the same difference with every node, whatever else changes. It is given up after a few tries.
 /// </summary>
 internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
@@ -33,21 +33,14 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
     /// <summary>The differences that a fetch has not changed, the least recently tried first.</summary>
     private readonly OrderedDictionary<uint, (int Tries, long Next)> _lasting = [];
 
-    /// <summary>The latest batches that this node has fetched or offered. Each is offered by several neighbours.</summary>
-    private readonly Queue<uint> _batches = [];
-
     /// <summary>The nodes with which the whole state has been exchanged since the latest change. That state can have megabytes.</summary>
     private readonly HashSet<NodeAddress> _settled = [];
 
     private long _unsettledUntil = long.MinValue;
-    private (NodeAddress Partner, uint? Batch)? _next;
 
     public NewsFlood Flood { get; } = new(table, options);
 
     public NewsUnderWay UnderWay { get; } = new(options);
-
-    /// <summary>Set when there is a node to ask, or news for the neighbours.</summary>
-    public Signal Found { get; } = new();
 
     /// <summary>The digest for this node's probes.</summary>
     public uint? Own => !options.Rules.RepairViews ? null : Flood.IsCollecting ? Collecting : table.Digest;
@@ -107,34 +100,6 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options)
 
         UnderWay.Mark(mask);
         return (Own, new MaskedDigest(mask, mask.DigestOfRest(table.Snapshot)));
-    }
-
-    /// <summary>Notes the node to ask next. One that offers a new batch comes first.</summary>
-    public void Ask(NodeAddress partner, uint? batch = null)
-    {
-        if (batch is { } offered ? !_batches.Contains(offered) : _next?.Batch is null)
-        {
-            _next = (partner, batch);
-            Found.Set();
-        }
-    }
-
-    public (NodeAddress Partner, uint? Batch)? TakeNext()
-    {
-        (NodeAddress, uint?)? next = _next;
-        _next = null;
-        return next;
-    }
-
-    /// <summary>Notes a batch that this node has.</summary>
-    public void AddBatch(uint batch)
-    {
-        _next = _next?.Batch == batch ? null : _next;
-        _batches.Enqueue(batch);
-        if (_batches.Count > MostRemembered)
-        {
-            _batches.Dequeue();
-        }
     }
 
     /// <summary>Notes that a fetch has not changed a difference. One that was not answered does not count as a try.</summary>

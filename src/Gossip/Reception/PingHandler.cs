@@ -16,6 +16,9 @@ namespace Gossip.Reception;
 internal sealed class PingHandler(
     NodeContext node, PacketSender sender, IndirectPinger indirectPinger, PendingProbes pendingProbes, Instances instances, NewsReader news)
 {
+    /// <summary>Gets the nodes whose view differs, and those that offer a batch.</summary>
+    public required RepairMailbox Repair { get; init; }
+
     /// <summary>
     /// Answers a ping. If the packet contained a goodbye before it, the ack means that the goodbye was received. A datagram is answered with a datagram,
     /// so that the asker learns whether they pass.
@@ -57,7 +60,7 @@ internal sealed class PingHandler(
         sender.Send(asker, member?.Versions.ProtocolMaximum ?? 0, asDatagram: isDatagram);
         if (!ping.SourceNode.IsEmpty && !node.Local.Is(ping.SourceNode) && ShowsDifference(ping, member))
         {
-            node.Differences.Ask(new NodeAddress(news.Name(ping.SourceNode), asker.EndPoint));
+            Repair.Ask(new NodeAddress(news.Name(ping.SourceNode), asker.EndPoint));
         }
 
         if (member is not null && IsSeenElsewhere(member, source) && node.Diagnostics.Throttle.Allows(LogCause.SeenElsewhere, out LeftOut leftOut))
@@ -91,7 +94,7 @@ internal sealed class PingHandler(
 
         if (!ack.OfferedBy.IsEmpty && !node.Local.Is(ack.OfferedBy))
         {
-            node.Differences.Ask(new NodeAddress(news.Name(ack.OfferedBy), source), ack.Digest);
+            Repair.Ask(new NodeAddress(news.Name(ack.OfferedBy), source), ack.Digest);
             return null;
         }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Threading.Channels;
 using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Scheduling;
@@ -13,6 +14,12 @@ namespace Gossip.Synchronization;
 internal sealed class ExchangedMembers(
     NodeContext node, LongPause pause, AbsentMembers absent, NewsReader news, MemberAdmission admission, MembershipMailbox mailbox)
 {
+    /// <summary>Learns who has this node's name.</summary>
+    public required SyncMailbox Syncer { get; init; }
+
+    /// <summary>Gets the nodes that have left and still run.</summary>
+    public required ChannelWriter<Member> Draining { get; init; }
+
     /// <inheritdoc cref="LongPause.ToTell"/>
     public MemberSnapshot ToTell() => pause.ToTell();
 
@@ -85,7 +92,7 @@ internal sealed class ExchangedMembers(
             if (state == MemberState.Alive && node.Local.Is(other.Name))
             {
                 node.Local.HasNamesake = !IsAt(other, node.Local.EndPoint);
-                node.SyncWanted.Set();
+                Syncer.Wake();
                 if (node.Local.HasNamesake && node.Diagnostics.Throttle.Allows(LogCause.NameTaken, out LeftOut leftOut))
                 {
                     node.Diagnostics.Log.NameTaken(node.Local.Name, other.EndPoint, leftOut);
@@ -114,7 +121,7 @@ internal sealed class ExchangedMembers(
         {
             foreach (RemoteMember left in members.Where(member => member.State == MemberState.Left && IsAt(member.News, destination.EndPoint)))
             {
-                node.Draining.Writer.TryWrite(new Member(left.News.Name, destination.EndPoint, state: MemberState.Left));
+                Draining.TryWrite(new Member(left.News.Name, destination.EndPoint, state: MemberState.Left));
             }
         }
     }

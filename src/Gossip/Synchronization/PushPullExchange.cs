@@ -20,6 +20,8 @@ internal sealed class PushPullExchange(
 
     public required AcceptanceCheck Acceptance { get; init; }
 
+    public required RepairMailbox Repair { get; init; }
+
     public FirstMerge FirstMerge { get; } = new(node);
 
     /// <summary>The node that last answered an exchange started by this node.</summary>
@@ -104,7 +106,7 @@ internal sealed class PushPullExchange(
         if (join)
         {
             node.Flood.AddJoin(node.Time.GetElapsedTime(started));
-            node.Differences.Found.Set();
+            Repair.Wake();
         }
     }
 

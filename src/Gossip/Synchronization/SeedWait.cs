@@ -9,7 +9,8 @@ namespace Gossip.Synchronization;
 /// Lets a node that joins a large cluster leave its announcement to the seed, which may be collecting hundreds of them into one batch. The node
 /// waits for as long as the seed says that it collects (protocol section 10).
 /// </summary>
-internal sealed class SeedWait(NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, Errands errands)
+internal sealed class SeedWait(
+    NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, RepairMailbox repair, Errands errands)
 {
     /// <summary>The wait ends after this many questions in any case: after about 30 s on a local network.</summary>
     private const int MostQuestions = 20;
@@ -57,7 +58,7 @@ internal sealed class SeedWait(NodeContext node, TransmitLimitedQueue news, Ping
             ?? await pinger.CompareAsync(seed.Address, cancellationToken);
         if (comparison is not null && comparison.FindDifference() != 0)
         {
-            node.Differences.Ask(seed.Address, batch: comparison.Digest); // its offer has not come through
+            repair.Ask(seed.Address, batch: comparison.Digest); // its offer has not come through
         }
 
         return comparison?.Digest == ViewDifferences.Collecting;

@@ -9,11 +9,15 @@ namespace Gossip.Synchronization;
 /// Fetches what this node has missed from a node whose digest differs. That node sees the same difference, and fetches what it has missed. The loop
 /// asks one node at a time and pauses in between, so a node that is slow does less (protocol section 10).
 /// </summary>
-internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours neighbours, MemberPull pull, DoubtedMembers doubted, PushPullSyncer syncer)
+internal sealed class ViewRepair(
+    NodeContext node, RepairMailbox mailbox, Pinger pinger, Neighbours neighbours, MemberPull pull, DoubtedMembers doubted)
 {
     private const int StepsForClaim = 5;
 
     private uint _requests;
+
+    /// <summary>Gets the nodes that can only exchange everything.</summary>
+    public required SyncMailbox Syncer { get; init; }
 
     private NewsFlood Flood => node.Flood;
 
@@ -21,16 +25,16 @@ internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours nei
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new DeadlineTimer(node.Time, Differences.Found.Set);
+        using var timer = new DeadlineTimer(node.Time, mailbox.Wake);
         while (node.Options.Rules.RepairViews)
         {
-            await Differences.Found.WaitAsync(cancellationToken);
+            await mailbox.WaitAsync(cancellationToken);
             if (Flood.OfferDue <= node.Time.GetTimestamp())
             {
                 Offer(node.Table.Digest);
             }
 
-            if (Differences.TakeNext() is var (partner, batch))
+            if (mailbox.Take() is var (partner, batch))
             {
                 await (batch is { } offered ? FetchBatchAsync(partner, offered, cancellationToken) : CompareAsync(partner, cancellationToken));
             }
@@ -79,7 +83,7 @@ internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours nei
         }
         else if (Differences.NeedsExchange(partner) && Differences.TryGuess())
         {
-            syncer.ExchangeSoon(partner);
+            Syncer.ExchangeWith(partner);
         }
     }
 
@@ -133,7 +137,7 @@ internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours nei
             }
             else
             {
-                Differences.AddBatch(batch);
+                mailbox.Ignore(batch);
             }
         }
 
@@ -165,7 +169,7 @@ internal sealed class ViewRepair(NodeContext node, Pinger pinger, Neighbours nei
     private void Offer(uint batch)
     {
         Flood.EndBatch();
-        Differences.AddBatch(batch);
+        mailbox.Ignore(batch);
         foreach (Member neighbour in neighbours.For(node.Local.Name))
         {
             pinger.SendOffer(neighbour, batch);

@@ -14,7 +14,7 @@ public sealed class ProbeOrderTests
         var node = new RuleFixture();
         var order = new ProbeOrder(node.Table, "a", new Random(1));
 
-        order.Add(node["a"]);
+        order.Add("a");
 
         Assert.That(order.Next(), Is.Null);
     }
@@ -94,7 +94,7 @@ public sealed class ProbeOrderTests
         Round(order, Nine.Length + 4);
 
         node.Hear(RuleFixture.Alive("x"));
-        order.Add(node["x"]);
+        order.Add("x");
 
         Assert.That(Round(order, Nine.Length - 4 + 1), Does.Contain("x"), $"seed {seed}");
     }
@@ -107,7 +107,7 @@ public sealed class ProbeOrderTests
             ProbeOrder order = OrderOf(["b", "c", "d"], seed, out RuleFixture node);
             Round(order, 4);
             node.Hear(RuleFixture.Alive("x"));
-            order.Add(node["x"]);
+            order.Add("x");
             return Array.IndexOf(Round(order, 3), "x");
         })];
 
@@ -123,7 +123,7 @@ public sealed class ProbeOrderTests
         for (int i = 0; i < Many; i++)
         {
             node.Hear(RuleFixture.Alive($"{i}", at: "10.0.0.9:1"));
-            order.Add(node[$"{i}"]);
+            order.Add($"{i}");
         }
 
         node.Table.Publish();
@@ -144,7 +144,7 @@ public sealed class ProbeOrderTests
             {
                 jobs.Enqueue($"job-{probe}-{i}");
                 node.Hear(RuleFixture.Alive(jobs.Last()));
-                order.Add(node[jobs.Last()]);
+                order.Add(jobs.Last());
             }
 
             while (jobs.Count > 10)
@@ -173,7 +173,7 @@ public sealed class ProbeOrderTests
         foreach (string name in names)
         {
             node.Hear(RuleFixture.Alive(name, at: "10.0.0.9:1"));
-            order.Add(node[name]);
+            order.Add(name);
         }
 
         node.Table.Publish();

@@ -23,7 +23,7 @@ public sealed class LongPauseTests
 
         _table.Publish();
         var local = new LocalNode("me", new IPEndPoint(IPAddress.Loopback, 1), [], default, _clock);
-        _pause = new LongPause(_table, local, new Signal(), GossipOptions.Lan() with { TimeProvider = _clock });
+        _pause = new LongPause(_table, local, returned: () => { }, GossipOptions.Lan() with { TimeProvider = _clock });
     }
 
     [TestCase(14, 14, true)]

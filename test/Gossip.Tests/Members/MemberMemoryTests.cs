@@ -23,7 +23,7 @@ public sealed class MemberMemoryTests
     private readonly GossipOptions _options = GossipOptions.Lan();
     private readonly TransmitLimitedQueue _news = new();
     private readonly MemberTable _table = new(2 * Members);
-    private readonly ProbeOrder _probeOrder;
+    private readonly Prober _prober;
     private readonly MembershipRules _rules;
     private readonly MembershipEffects _effects;
 
@@ -32,13 +32,13 @@ public sealed class MemberMemoryTests
         var local = new LocalNode("local", RuleFixture.At("a"), [], RuleFixture.Versions);
         var events = new EventHub(_table, TimeProvider.System);
         var node = new NodeContext(_options, local, _table, new NodeDiagnostics(_options));
-        var mailbox = new MembershipMailbox(_options.Limits.HandoffQueueDepth);
+        var mailboxes = new Mailboxes(_options);
         var errands = new Errands(node.Diagnostics.PartFailed);
-        var network = new NetworkParts(node, transport: null!, mailbox, errands);
-        var detection = new DetectionParts(node, network, mailbox, errands);
-        _probeOrder = detection.Order;
+        var network = new NetworkParts(node, transport: null!, mailboxes, errands);
+        var detection = new DetectionParts(node, network, mailboxes, errands);
+        _prober = detection.Prober;
         var pusher = new NewsPusher(node, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1)), errands);
-        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, pusher), detection, events);
+        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, pusher), detection, events, mailboxes);
         _rules = new MembershipRules(_table, local, _effects, _options);
     }
 
@@ -73,7 +73,7 @@ public sealed class MemberMemoryTests
             {
                 _table.Publish();
                 _effects.Published();
-                _probeOrder.Next();
+                _prober.NextInRound();
             }
         }
 
@@ -81,7 +81,7 @@ public sealed class MemberMemoryTests
         // Once round, so that the order of the probes holds everyone.
         for (int i = 0; i <= _table.Count; i++)
         {
-            _probeOrder.Next();
+            _prober.NextInRound();
         }
     }
 

@@ -45,7 +45,7 @@ public sealed class MembershipActorTests
         using var stop = new CancellationTokenSource();
         var done = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         var context = new NodeContext(node.Options, node.Local, node.Table, diagnostics);
-        var pause = new LongPause(node.Table, node.Local, new Signal(), node.Options);
+        var pause = new LongPause(node.Table, node.Local, returned: () => { }, node.Options);
         Task running = new MembershipActor(context, mailbox, node.Rules, node.Effects, pause).RunAsync(stop.Token);
         while (mailbox.CountNews() > 0)
         {

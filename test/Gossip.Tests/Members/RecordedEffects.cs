@@ -86,6 +86,10 @@ internal sealed class RecordedEffects : IMembershipEffects
         _lines.Add("refuted");
     }
 
+    public void Returned()
+    {
+    }
+
     public void Moved(IPEndPoint before, IPEndPoint endPoint) => _lines.Add($"moved from {before} to {endPoint}");
 
     public void BecameLive(Member member) => _lines.Add($"{member.Name} to be probed");

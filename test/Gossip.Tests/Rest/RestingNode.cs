@@ -51,15 +51,18 @@ internal sealed class RestingNode : IAsyncDisposable
         var errands = new Errands(_diagnostics.PartFailed);
         var pinger = new Pinger(node, PendingProbes, pings, new ProbeRelays(node, pings, new Random(number)), new StreamPinger(node, Transport, codec));
         var links = new MemberLinks(node, new LinkHandshake(node, pinger, codec, instances), _mailbox);
-        _gossiper = new Gossiper(node, queues, NewSender(), new Random(number));
+        _gossiper = new Gossiper(node, queues, NewSender(), expectsMembers: () => false, new Random(number));
+        var repair = new RepairMailbox();
+        var results = new ProbeResults(node, roundTrips, new PingObservations(options, _diagnostics), new ProbeAnswers(_table));
         _prober = new Prober(
             node,
             new ProbeOrder(_table, Local.Name, new Random(number)),
             pinger,
-            new ProbeResults(node, roundTrips, new PingObservations(options, _diagnostics), new ProbeAnswers(_table)),
-            new AddressWatch(node, Transport, _mailbox, errands),
+            new ProbeFallback(node, pinger, results, new AddressWatch(node, Transport, _mailbox, errands)),
+            results,
             _mailbox)
         {
+            Repair = repair,
             Watches = new MemberWatches(node, links, pinger.Streams, new CrashCheck(node, _mailbox, pinger, links, errands), errands),
         };
         var relays = new IndirectPinger(node, pinger, NewSender(), roundTrips, errands);
@@ -72,7 +75,7 @@ internal sealed class RestingNode : IAsyncDisposable
         _receiver = new PacketReceiver(
             node,
             Transport.Packets,
-            new PingHandler(node, NewSender(), relays, PendingProbes, instances, reader),
+            new PingHandler(node, NewSender(), relays, PendingProbes, instances, reader) { Repair = repair },
             new MemberAdmission(node, _mailbox, reader),
             messages,
             instances);

@@ -1,8 +1,7 @@
-using Gossip.Detection;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Members;
 
 public sealed class RecentLatenessTests
 {

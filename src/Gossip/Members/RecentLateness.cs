@@ -1,6 +1,6 @@
 using Gossip.Scheduling;
 
-namespace Gossip.Detection;
+namespace Gossip.Members;
 
 /// <summary>
 /// Remembers that this node was short of processor time, and limits its checks of other nodes' news meanwhile. Such a node is often on time for a

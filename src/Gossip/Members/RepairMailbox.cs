@@ -1,0 +1,58 @@
+using Gossip.Scheduling;
+
+namespace Gossip.Members;
+
+/// <summary>
+/// The channel of the loop that repairs the view. It holds one node to ask: a later request replaces an earlier one, because any node
+/// whose view differs will do. A node that offers a new batch comes first.
+/// </summary>
+internal sealed class RepairMailbox
+{
+    private const int MostRemembered = 32;
+
+    private readonly Signal _filled = new();
+
+    /// <summary>The latest batches that this node has fetched or offered. Each is offered by several neighbours.</summary>
+    private readonly Queue<uint> _batches = [];
+
+    private (NodeAddress Partner, uint? Batch)? _next;
+
+    /// <summary>Posts a node to ask, and the batch that it offers, if any.</summary>
+    public void Ask(NodeAddress partner, uint? batch = null)
+    {
+        bool comesFirst = batch is { } offered ? !_batches.Contains(offered) : _next?.Batch is null;
+        if (comesFirst)
+        {
+            _next = (partner, batch);
+            _filled.Set();
+        }
+    }
+
+    /// <summary>Makes the loop look whether a batch is to be offered.</summary>
+    public void Wake() => _filled.Set();
+
+    /// <summary>Waits until something has been posted since the last wait.</summary>
+    public ValueTask WaitAsync(CancellationToken cancellationToken) => _filled.WaitAsync(cancellationToken);
+
+    public (NodeAddress Partner, uint? Batch)? Take()
+    {
+        (NodeAddress, uint?)? next = _next;
+        _next = null;
+        return next;
+    }
+
+    /// <summary>Ignores the offers of a batch that this node has.</summary>
+    public void Ignore(uint batch)
+    {
+        if (_next?.Batch == batch)
+        {
+            _next = null;
+        }
+
+        _batches.Enqueue(batch);
+        if (_batches.Count > MostRemembered)
+        {
+            _batches.Dequeue();
+        }
+    }
+}
