@@ -71,7 +71,7 @@ internal sealed class ComposeProject(Engine engine) : IDeployment, IParticipant
 
     private async Task ChangeAsync(string command)
     {
-        const string Format = "{{.State.StartedAt.UnixNano}} {{slice .Id 0 12}} {{.NetworkSettings.Networks.shop_default.IPAddress}}";
+        const string Format = "{{.State.StartedAt.UnixNano}} {{.ID}} {{.NetworkSettings.Networks.shop_default.IPAddress}}";
         await ReadLogsAsync();
         Array.ForEach(Instances, client => client.Dispose());
         Instances = [];
@@ -82,7 +82,7 @@ internal sealed class ComposeProject(Engine engine) : IDeployment, IParticipant
         [
             .. from line in running.Split('\n', StringSplitOptions.RemoveEmptyEntries)
                let words = line.Split(' ')
-               select new SiteClient(words[1], engine.Namespace, IPAddress.Parse(words[2])),
+               select new SiteClient(words[1][..12], engine.Namespace, IPAddress.Parse(words[2])),
         ];
     }
 }
