@@ -1,5 +1,5 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 using Microsoft.Extensions.Logging;
 

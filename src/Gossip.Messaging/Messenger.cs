@@ -51,7 +51,7 @@ public sealed partial class Messenger : IAsyncDisposable
     public string? NotReadyReason => _parts.NotReadyReason;
 
     /// <inheritdoc cref="Gossip.Hosting.Health.IHealthWarning.Warning"/>
-    internal string? Warning => _parts.Context.Failures.Warning ?? _parts.Savers.Assumption;
+    internal string? Warning => _parts.Context.Failures.Warning ?? _parts.Snapshots.Assumption;
 
     /// <summary>Starts a messenger. Calls that need other members wait until it is linked with them.</summary>
     /// <param name="cluster">The cluster. It must run as long as the messenger does.</param>
@@ -197,10 +197,10 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <inheritdoc cref="Maps.MapExchange.WaitForRoomAsync"/>
     internal Task WaitForRoomAsync(CancellationToken cancellationToken) => _parts.Maps.WaitForRoomAsync(cancellationToken);
 
-    /// <inheritdoc cref="Saving.MapSaver.Hurry"/>
-    internal void Hurry() => _parts.Savers.Hurry();
+    /// <inheritdoc cref="Snapshots.SnapshotLoop.Hurry"/>
+    internal void Hurry() => _parts.Snapshots.Hurry();
 
-    internal Task LoadSavesAsync(CancellationToken cancellationToken) => _parts.Savers.LoadEarlyAsync(cancellationToken);
+    internal Task LoadSnapshotsAsync(CancellationToken cancellationToken) => _parts.Snapshots.LoadEarlyAsync(cancellationToken);
 
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());
 

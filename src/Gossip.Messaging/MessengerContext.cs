@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Gossip.Hosting.Running;
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Microsoft.Extensions.Logging;
@@ -19,7 +19,7 @@ internal sealed class MessengerContext
         (NodeOptions, Options) = (node, options);
         ILogger logger = node.LoggerFactory.CreateLogger("Gossip");
         Logger = new GuardedLogger(options.IsDevelopment ? new DevelopmentLogger(logger) : logger);
-        (Log, SilenceLog) = (new MessengerLog(Logger), new SilenceLog(Logger));
+        (Log, QuorumLog) = (new MessengerLog(Logger), new QuorumLog(Logger));
         Failures = new LoopFailures(Time);
         Host = new ActorHost(scheduler, Time, (part, exception, _) =>
         {
@@ -48,7 +48,7 @@ internal sealed class MessengerContext
 
     public MessengerLog Log { get; }
 
-    public SilenceLog SilenceLog { get; }
+    public QuorumLog QuorumLog { get; }
 
     /// <summary>Runs the loops, from the start of the node on.</summary>
     public ActorHost Host { get; }
@@ -114,11 +114,11 @@ internal sealed class MessengerContext
     {
         if (without.Count > 0 && Options.Registry is null)
         {
-            SilenceLog.Guessed(what, string.Join(", ", without), Contact.Patience / TimeSpan.TicksPerSecond);
+            QuorumLog.Guessed(what, string.Join(", ", without), Contact.Patience / TimeSpan.TicksPerSecond);
         }
         else if (without.Count > 0)
         {
-            SilenceLog.FoundGone(what, string.Join(", ", without));
+            QuorumLog.FoundGone(what, string.Join(", ", without));
         }
     }
 }

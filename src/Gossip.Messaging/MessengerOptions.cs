@@ -78,7 +78,7 @@ public sealed record MessengerOptions
     /// <summary>The registry of the host, if it has one.</summary>
     internal IRunningInstances? Registry { get; init; }
 
-    /// <summary>Returns the place in that registry for the <see cref="Saving.Epochs"/> of a map.</summary>
+    /// <summary>Returns the place in that registry for the <see cref="Snapshots.Epochs"/> of a map.</summary>
     internal Func<Maps.MapReplica, Gossip.Hosting.RegistryStorage?>? FindEpochStorage { get; init; }
 
     /// <summary>Makes a hosted messenger repeat its random numbers, in a simulation.</summary>

@@ -3,10 +3,10 @@ using System.Diagnostics.Metrics;
 using Gossip.Messaging.Keys;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Quorums;
 using Gossip.Messaging.Requests;
-using Gossip.Messaging.Saving;
 using Gossip.Messaging.Sharding;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Snapshots;
 using Gossip.Messaging.Streams;
 using Gossip.Messaging.Topics;
 using Gossip.Scheduling;
@@ -40,7 +40,7 @@ internal sealed class MessengerParts
             IsStarting = () => Life!.State == MessengerState.Starting || _leases!.HasNewCopy,
         };
         Life = new LifeCycle(context, Mesh);
-        Savers = new MapSavers(context);
+        Snapshots = new MapSnapshots(context);
         Peers.Exchanges[ExchangeKind.Leases] = _leases = new Leases(context, Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
@@ -49,11 +49,11 @@ internal sealed class MessengerParts
         {
             Changes = Peers.Changes,
             Leases = _leases,
-            Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.Doubt),
+            Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.BehindReason),
             WaitUntilLinkedAsync = LinkedAsync,
             Disk = Context.Options.Disk,
             UsesFiles = Context.Options.UsesFiles,
-            Keep = Savers.Add,
+            Keep = Snapshots.Add,
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)
@@ -86,7 +86,7 @@ internal sealed class MessengerParts
 
     public MapExchange Maps { get; }
 
-    public MapSavers Savers { get; }
+    public MapSnapshots Snapshots { get; }
 
     public ShardExchange Shards { get; }
 
@@ -172,7 +172,7 @@ internal sealed class MessengerParts
             Context.Log.StoppedUndelivered(failure.Message);
         }
 
-        HasFailedToSave = !await Savers.FinishAsync();
+        HasFailedToSave = !await Snapshots.FinishAsync();
         await Context.Host.RunAsync(() => Mesh.CloseAsync(TimeToClose));
         End();
         TimeSpan timeout = Context.NodeOptions.Limits.LeaveTimeout;
@@ -229,7 +229,7 @@ internal sealed class MessengerParts
         Life.MoveTo(MessengerState.Draining);
         _leases.Drain();
         Shards.Retire();
-        Savers.Drain();
+        Snapshots.Drain();
     }
 
     /// <summary>Ends all subscriptions, watches and requests.</summary>

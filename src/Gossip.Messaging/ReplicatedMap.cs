@@ -401,7 +401,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         {
             throw new MapBehindException(
                 $"This copy of the map '{Name}' may lack writes of other members, and has not caught up within {_replica.Options.CatchUpTimeout.TotalSeconds} s "
-                + $"({nameof(ReplicatedMapOptions.CatchUpTimeout)}). {_replica.Doubt}");
+                + $"({nameof(ReplicatedMapOptions.CatchUpTimeout)}). {_replica.BehindReason}");
         }
     }
 

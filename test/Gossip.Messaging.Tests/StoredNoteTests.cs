@@ -1,4 +1,4 @@
-using Gossip.Messaging.Saving;
+using Gossip.Messaging.Snapshots;
 
 namespace Gossip.Messaging.Tests;
 
@@ -10,6 +10,6 @@ public sealed class StoredNoteTests
     {
         string folder = Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures/note-1/saved");
 
-        Assert.That(File.ReadAllText(Directory.GetFiles(folder, "*.note").Single()).Trim(), Is.EqualTo(SaveNotes.Saved));
+        Assert.That(File.ReadAllText(Directory.GetFiles(folder, "*.note").Single()).Trim(), Is.EqualTo(SnapshotNotes.Saved));
     }
 }

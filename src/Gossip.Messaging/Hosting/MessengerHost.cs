@@ -151,7 +151,7 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
 
             // The container disposes in the reverse order of creation. So this stops the messenger before the node, even if it was injected earlier.
             _ = _services.GetRequiredClusterService<EarlyDisposal>(_name);
-            await Messenger.LoadSavesAsync(cancellationToken);
+            await Messenger.LoadSnapshotsAsync(cancellationToken);
             Messenger.Attach(cluster);
             _started.TrySetResult(Messenger);
         }

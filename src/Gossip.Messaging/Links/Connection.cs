@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Gossip.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Links;
 

@@ -1,5 +1,5 @@
 using Gossip.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;

@@ -1,4 +1,4 @@
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Links;
 

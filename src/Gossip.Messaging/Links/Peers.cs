@@ -1,4 +1,4 @@
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;

@@ -1,5 +1,5 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Maps;
 
@@ -14,12 +14,12 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     /// <summary>The instances that each member's writes wait for. A later version names only those of f2e1d58.</summary>
     private readonly Dictionary<Connection, ulong[]> _named = [];
     private (ulong[] Instances, MapLink[] Links) _told = ([], []);
-    private volatile string? _doubt;
+    private volatile string? _behindReason;
     private bool _isNew = true;
     private int _pauses;
 
     /// <summary>Why this copy may lack their writes; <see langword="null"/> if it has all. Can be read from any thread.</summary>
-    public string? Doubt => _doubt;
+    public string? BehindReason => _behindReason;
 
     /// <summary>Whether this copy is new, and has entries of members that do not tell how much they can hold.</summary>
     public bool AreLoadedFrom => _isNew && _all.Count > 0;
@@ -78,7 +78,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     {
         if (_all.Count == 0 && !_isNew && _told.Instances.Length == 0)
         {
-            (_doubt, _pauses) = (null, verdict.Pauses);
+            (_behindReason, _pauses) = (null, verdict.Pauses);
             return false;
         }
 
@@ -93,11 +93,11 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
         }
 
         TellNames();
-        _doubt = _all.Find(partner => partner.IsNeeded) is { } needed ? $"This instance waits for the entries of {needed.Peer.Member.Name}."
+        _behindReason = _all.Find(partner => partner.IsNeeded) is { } needed ? $"This instance waits for the entries of {needed.Peer.Member.Name}."
             : _isNew && _named.Values.SelectMany(names => names).Any(name => name != map.Self && !Array.Exists(links.All, link => link.Connection.Instance == name))
                 ? "This instance waits for one of an earlier version that it has no link with. If that one drains, it has to end first."
                 : null;
-        _isNew &= (_doubt ?? verdict.Doubt) is not null;
+        _isNew &= (_behindReason ?? verdict.BehindReason) is not null;
         return _all.Count > 0;
     }
 
@@ -128,7 +128,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     private void Talk(Partner partner, MapLink link, Verdict verdict, MapLoading loading)
     {
         MapDialogue dialogue = link.Dialogue;
-        partner.IsAwaited |= dialogue.Answer(isSure: verdict.Doubt is null && _doubt is null);
+        partner.IsAwaited |= dialogue.Answer(isCurrent: verdict.BehindReason is null && _behindReason is null);
         partner.IsNeeded &= dialogue.AnsweredTerm != partner.Term;
         if (verdict.Awake - partner.Asked > Contact.Beat && (partner.IsAwaited || !loading.Holds(link)))
         {

@@ -12,7 +12,7 @@ internal interface IMapKeeper
     bool MustLook { get; }
 
     /// <summary>Says why, if nothing else holds up the map.</summary>
-    string? Doubt { get; }
+    string? BehindReason { get; }
 
     /// <inheritdoc cref="MapStatistics.SaveWarning"/>
     string? Warning { get; }
@@ -24,7 +24,7 @@ internal interface IMapKeeper
     TaskCompletionSource? Await(TaskCompletionSource? confirmed);
 
     /// <summary>Must come before a new verdict lets readers in again.</summary>
-    void NoteDoubt();
+    void NoteIfBehind();
 
     /// <summary>Ends every operation on the map.</summary>
     void Pump();

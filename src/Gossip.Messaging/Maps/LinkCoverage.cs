@@ -53,8 +53,8 @@ internal sealed class LinkCoverage(MapState map, MapLink link, Coverage own)
 
     /// <summary>The member has sent all that it had written when it was asked. Its later stamps follow the question's time.</summary>
     /// <param name="asked">The time for stamps in the question.</param>
-    /// <param name="isSure">Whether the member has every confirmed write.</param>
-    public void Answered(long asked, bool isSure)
+    /// <param name="isCurrent">Whether the member has every confirmed write.</param>
+    public void Answered(long asked, bool isCurrent)
     {
         if (_isRestarted && !HasRefused)
         {
@@ -69,7 +69,7 @@ internal sealed class LinkCoverage(MapState map, MapLink link, Coverage own)
 
         own.Cover(link.Connection.Instance, asked - 1);
         _hasAnswered = true;
-        if (Theirs is null && isSure && !map.HasServed && !_hasAdopted)
+        if (Theirs is null && isCurrent && !map.HasServed && !_hasAdopted)
         {
             // An earlier release does not name the writers before it, so its entries have to.
             _hasAdopted = true;

@@ -80,7 +80,7 @@ internal sealed class MapDialogue(MapState map, MapLink link)
         (_awaitsAnswer, AnsweredTerm) = (false, _askedTerm);
         if (AnsweredTerm is not null)
         {
-            link.Coverage!.Answered(_askedAt, isSure: reader.Rest is [not 0, ..]);
+            link.Coverage!.Answered(_askedAt, isCurrent: reader.Rest is [not 0, ..]);
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class MapDialogue(MapState map, MapLink link)
 
     /// <summary>Answers, if that is due.</summary>
     /// <returns>Whether it has just become due.</returns>
-    public bool Answer(bool isSure)
+    public bool Answer(bool isCurrent)
     {
         bool isDue = _owesAnswer && _answerFollows is null && (!_isComparing || link.HasSentAll);
         if (isDue)
@@ -110,7 +110,7 @@ internal sealed class MapDialogue(MapState map, MapLink link)
             (_owesAnswer, _answerFollows) = (false, null);
             MapWriter answer = MapWriter.Start(MapMessage.Answer, map.Name, 64);
             answer.Write(map.Now);
-            answer.Write(isSure);
+            answer.Write(isCurrent);
             link.Send(answer.Written);
         }
 

@@ -123,11 +123,11 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
 
     /// <summary>
     /// Discards what the member's stamps lack although its coverage, which came before them, includes it. A copy that is behind must do so
-    /// before it serves. One that is sure offers the entries instead, because its renewal may outdo a lapse of the member.
+    /// before it serves. One that is current offers the entries instead, because its renewal may outdo a lapse of the member.
     /// </summary>
     private void DiscardEnded(MapLink link, List<MapEntry> missing)
     {
-        if (link.Coverage?.Theirs is { } coverage && !map.IsSure)
+        if (link.Coverage?.Theirs is { } coverage && !map.IsCurrent)
         {
             missing.RemoveAll(entry => changes.Discards(link, entry, coverage));
         }

@@ -202,13 +202,13 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <summary>Between members that are in touch, a discard has only overtaken the removal or the lapse, and is no news.</summary>
     private void ReportDiscard(MapLink link, MapEntry? discarded)
     {
-        if (discarded is not { IsRemoval: false } || !map.HasServed || (map.IsSure && link.Dialogue.HasCompared))
+        if (discarded is not { IsRemoval: false } || !map.HasServed || (map.IsCurrent && link.Dialogue.HasCompared))
         {
             return;
         }
 
         map.Diagnostics.Discarded(map.Name, link.Connection.Member.Name);
-        if (discarded.Stamp.Writer == map.Self && !map.IsSure)
+        if (discarded.Stamp.Writer == map.Self && !map.IsCurrent)
         {
             DiscardedOwn();
         }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Hosting.Storage;
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Maps;

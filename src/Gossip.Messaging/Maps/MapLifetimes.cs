@@ -127,7 +127,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     private void Renew(ExpiringEntry entry, long now)
     {
         // A copy that is behind may renew an entry that was removed. That must not pass for a sign that the entry still lived.
-        now = map.IsSure ? now : entry.Stamp.Time;
+        now = map.IsCurrent ? now : entry.Stamp.Time;
         bool isUnread = map.Options.IsCache && !entry.WasRead && !entry.WasReadHere;
         long renewed = isUnread ? now - entry.Stamp.Time : Math.Max(now, entry.Stamp.Time);
         _shared.Renew(entry, Math.Max(renewed, entry.Renewed + 1));

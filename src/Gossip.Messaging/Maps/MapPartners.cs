@@ -1,4 +1,4 @@
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Maps;
 
@@ -13,12 +13,12 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     /// <summary>The link of each of the verdict's seats.</summary>
     private MapLink?[] _seated = [];
     private long _verdictUntil;
-    private long _sureUntil;
+    private long _currentUntil;
     private bool _isStarted;
     private string? _settledGap;
     private string? _settledUnwitnessedGap;
 
-    /// <summary>The latest verdict under which this copy was sure.</summary>
+    /// <summary>The latest verdict under which this copy was current.</summary>
     private Verdict? _served;
 
     public Quorum Quorum => quorum;
@@ -31,10 +31,10 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     public bool MayStart { get; set; }
 
     /// <summary>A <see cref="MapClock.Age"/>. Can be read from any thread.</summary>
-    public long SureUntil => Volatile.Read(ref _sureUntil);
+    public long CurrentUntil => Volatile.Read(ref _currentUntil);
 
     /// <summary>Why this copy is behind, if it is. Can be read from any thread.</summary>
-    public string Doubt => quorum.Verdict.Doubt ?? Former.Doubt ?? "This instance was paused, and compares its copy with the others.";
+    public string BehindReason => quorum.Verdict.BehindReason ?? Former.BehindReason ?? "This instance was paused, and compares its copy with the others.";
 
     /// <summary>Whether the verdict has a <see cref="Verdict.Gap"/> that is neither closed nor reported.</summary>
     public bool HasGap => !ReferenceEquals(Verdict.Gap, _settledGap);
@@ -90,7 +90,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
             has[i] = _seated[i]?.Dialogue.Has(offer) ?? false;
         }
 
-        return Verdict.Confirms(has) && Former.Have(offer) && map.Clock.Age < _sureUntil;
+        return Verdict.Confirms(has) && Former.Have(offer) && map.Clock.Age < _currentUntil;
     }
 
     /// <summary>Asks and answers what is due, and follows the verdict.</summary>
@@ -105,16 +105,16 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
 
         Follow();
         TalkWithAll();
-        if (Verdict.Doubt is not null)
+        if (Verdict.BehindReason is not null)
         {
             TalkWithAll(); // an answer may have given this copy its majority, which calls for another comparison
         }
 
         long until = Math.Min(_verdictUntil, Former.Pump(Verdict, _isStarted, loading) ? ToAge(Verdict.RunsUntil) : long.MaxValue);
-        until = Former.Doubt is null ? until : 0;
-        long former = Interlocked.Exchange(ref _sureUntil, until);
-        map.SureUntil = until;
-        if (!ReferenceEquals(Verdict, _served) && map.IsSure)
+        until = Former.BehindReason is null ? until : 0;
+        long former = Interlocked.Exchange(ref _currentUntil, until);
+        map.CurrentUntil = until;
+        if (!ReferenceEquals(Verdict, _served) && map.IsCurrent)
         {
             _served = Verdict;
             map.FirstServed ??= map.Now;
@@ -126,7 +126,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
             caughtUp.Announce();
         }
 
-        quorum.Report.Update(Verdict.Doubt ?? Former.Doubt, Verdict.Awake);
+        quorum.Report.Update(Verdict.BehindReason ?? Former.BehindReason, Verdict.Awake);
     }
 
     private void TalkWithAll()
@@ -145,7 +145,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     private void Talk(in Seat seat, MapLink link)
     {
         MapDialogue dialogue = link.Dialogue;
-        dialogue.Answer(Verdict.Doubt is null);
+        dialogue.Answer(Verdict.BehindReason is null);
         if (seat.IsStarted && (dialogue.AnsweredTerm is not null || !loading.Holds(link)))
         {
             dialogue.Ask(seat.Term, links);
@@ -169,7 +169,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
         {
             (Verdict, _links) = (quorum.Verdict, links.All);
             _seated = Array.ConvertAll(Verdict.Seats, seat => seat.Peer.Connection is { } connection ? links.Find(connection) : null);
-            _verdictUntil = Verdict.SureUntil is 0 or long.MaxValue ? Verdict.SureUntil : ToAge(Verdict.SureUntil);
+            _verdictUntil = Verdict.CurrentUntil is 0 or long.MaxValue ? Verdict.CurrentUntil : ToAge(Verdict.CurrentUntil);
         }
     }
 

@@ -1,5 +1,5 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
@@ -68,11 +68,11 @@ internal sealed partial class MapReplica
     /// <summary>Whether this copy may lack a confirmed write. Can be called from any thread, and does not wait.</summary>
     public bool IsBehind => IsBehindAt(Clock.Age);
 
-    /// <inheritdoc cref="MapPartners.Doubt"/>
-    public string? Doubt => Keeper?.Doubt ?? _partners?.Doubt;
+    /// <inheritdoc cref="MapPartners.BehindReason"/>
+    public string? BehindReason => Keeper?.BehindReason ?? _partners?.BehindReason;
 
     /// <inheritdoc cref="WaitReport.Reason"/>
-    public string? WaitReason => Options.AffectsReadiness ? _partners?.Quorum.Report.Reason ?? Keeper?.Doubt : null;
+    public string? WaitReason => Options.AffectsReadiness ? _partners?.Quorum.Report.Reason ?? Keeper?.BehindReason : null;
 
     /// <inheritdoc cref="MapState.Discards"/>
     public int Discards => _map.Discards;
@@ -94,7 +94,7 @@ internal sealed partial class MapReplica
         Capacity = _room?.Capacity ?? Options.MaximumMemory,
         Usage = _map.Contents.Shared.Kinds?.Usage,
         IsBehind = IsBehind,
-        BehindReason = IsBehind ? Doubt : null,
+        BehindReason = IsBehind ? BehindReason : null,
         Evicted = _map.Contents.Lapses.Evicted,
         Expired = _map.Contents.Lapses.Expired,
         RefusedWrites = Interlocked.Read(ref _refusedWrites),
@@ -127,7 +127,7 @@ internal sealed partial class MapReplica
 
     public void CountRefusedWrite() => Interlocked.Increment(ref _refusedWrites);
 
-    public bool IsBehindAt(long age) => age >= _partners?.SureUntil || Keeper?.MustLook == true;
+    public bool IsBehindAt(long age) => age >= _partners?.CurrentUntil || Keeper?.MustLook == true;
 
     public bool HasExpired(MapEntry entry) => entry is ExpiringEntry && entry.Deadline <= Clock.Age;
 
@@ -406,7 +406,7 @@ internal sealed partial class MapReplica
 
         _room?.Check();
         _links.Pump(flushes);
-        Keeper?.NoteDoubt();
+        Keeper?.NoteIfBehind();
         _partners?.Pump();
         _confirmations?.Pump();
         Keeper?.Pump();

@@ -1,4 +1,4 @@
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Maps;
 
@@ -58,7 +58,7 @@ internal sealed class MapRoom(MapState map, MapPartners partners, MapLifetimes l
     private void MakeRoom(long limit, long largest)
     {
         // A copy that catches up does not know yet what was read or removed, so it would choose badly.
-        long slack = map.IsSure ? 0 : Math.Max(limit / 8, LeastSlack);
+        long slack = map.IsCurrent ? 0 : Math.Max(limit / 8, LeastSlack);
         if (largest <= limit && !partners.Former.AreLoadedFrom)
         {
             lifetimes.EvictTo(Math.Max(limit + slack, _floor));

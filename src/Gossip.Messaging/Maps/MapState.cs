@@ -33,11 +33,11 @@ internal sealed record MapState(string Name, ulong Self, MapClock Clock, MapDiag
     public long LatestAccepted => Options.ConfirmWrites ? Lifetime.LatestStamp : Clock.Now + MapClock.MaximumLead;
 
     /// <summary>The <see cref="MapClock.Age"/> until which this copy has every confirmed write.</summary>
-    public long SureUntil { get; set; } = Options.ConfirmWrites ? 0 : long.MaxValue;
+    public long CurrentUntil { get; set; } = Options.ConfirmWrites ? 0 : long.MaxValue;
 
-    public bool IsSure => Clock.Age < SureUntil;
+    public bool IsCurrent => Clock.Age < CurrentUntil;
 
-    /// <summary>The time for stamps at which a copy with confirmed writes was first sure.</summary>
+    /// <summary>The time for stamps at which a copy with confirmed writes was first current.</summary>
     public long? FirstServed { get; set; }
 
     public bool HasServed => FirstServed is not null;

@@ -128,7 +128,7 @@ internal enum MapMessage : byte
     /// <summary>The sender accepts no more writes, so others must not leave the saving to it. Goes only to members with Abilities.Leases.</summary>
     Closed = 14,
 
-    /// <summary>A <see cref="Messaging.Saving.SaveStatus"/>. Goes only to members with Abilities.Saving.</summary>
+    /// <summary>A <see cref="Messaging.Snapshots.SnapshotStatus"/>. Goes only to members with Abilities.Saving.</summary>
     Saving = 15,
 
     /// <summary>The sender's <see cref="Maps.Coverage"/>. Begins a comparison with a member whose buckets have asked for it.</summary>

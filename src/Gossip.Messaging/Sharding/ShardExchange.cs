@@ -1,6 +1,6 @@
 using System.Text;
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging;
 

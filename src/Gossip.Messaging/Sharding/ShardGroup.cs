@@ -1,6 +1,6 @@
 using System.Collections;
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Silence;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Sharding;
@@ -36,7 +36,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
 
     /// <summary>Whether the application watches, and the node has not left.</summary>
     private bool _isAvailable;
-    private bool _isSure = true;
+    private bool _isCurrent = true;
 
     public string Name => name;
 
@@ -111,14 +111,14 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public void Follow()
     {
         Verdict? verdict = Quorum?.Verdict;
-        Quorum?.Report.Update(_isAvailable ? verdict!.Doubt : null, verdict!.Awake);
-        bool takesPart = _isAvailable && !(verdict?.UnsureFor > pause.Ticks * 4 / 5);
-        if (takesPart == _self.TakesPart && _isSure == (verdict?.Doubt is null))
+        Quorum?.Report.Update(_isAvailable ? verdict!.BehindReason : null, verdict!.Awake);
+        bool takesPart = _isAvailable && !(verdict?.BehindFor > pause.Ticks * 4 / 5);
+        if (takesPart == _self.TakesPart && _isCurrent == (verdict?.BehindReason is null))
         {
             return;
         }
 
-        _isSure = verdict?.Doubt is null;
+        _isCurrent = verdict?.BehindReason is null;
         if (takesPart != _self.TakesPart)
         {
             Reserve(_ => takesPart);
@@ -214,7 +214,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
             }
         }
 
-        if (!_isSure)
+        if (!_isCurrent)
         {
             return null;
         }

@@ -1,0 +1,307 @@
+using Gossip.Links;
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>
+/// What a peer's silence means, judged once for the process. Each side asks the other for a lease again and again, and a peer that no longer answers is
+/// paused, ended, given up, or just out of touch. Times are ticks of a <see cref="RunningClock"/>. Guarded by <see cref="Leases"/>.
+/// </summary>
+internal sealed class Contact
+{
+    /// <summary>How often a process checks that it runs. Every second beat asks for leases.</summary>
+    public const long Beat = 100 * TimeSpan.TicksPerMillisecond;
+
+    /// <summary>How long an answer holds, from its question on. A process that has not run for half of this has stalled.</summary>
+    public const long Lease = 750 * TimeSpan.TicksPerMillisecond;
+
+    /// <summary>
+    /// A stall of this length is a pause, and costs the vote. It is a second, and the beat before it. Without
+    /// <see cref="Abilities.Stalls"/>, every stall is a pause.
+    /// </summary>
+    public const long Stall = 1250 * TimeSpan.TicksPerMillisecond;
+
+    /// <summary>After this silence a peer is given up, unless a registry says that it may be running.</summary>
+    public const long Patience = 15 * TimeSpan.TicksPerSecond;
+
+    /// <summary>After this silence, a peer is about to give this process up if the registry no longer lists it. The rest is for leases to end.</summary>
+    public const long Overdue = Patience - (2 * Lease);
+
+    /// <summary>In a longer pause, this process's entry in the registry may have expired.</summary>
+    public const long LongPause = Patience / 2;
+
+    /// <summary>The membership keeps a silent member for longer than this, and no newcomer becomes ready without a link with each member.</summary>
+    private const long Sight = 4 * Lease;
+
+    private volatile bool _isSilent;
+    private volatile bool _isNew;
+    private bool _hasVoted;
+    private Route _link;
+    private LinkEnd _linkEnd;
+    private bool _hadLease;
+    private bool _hasYielded;
+
+    /// <summary>The <see cref="RunningClock.Awake"/> at which it was last granted a lease.</summary>
+    private long _granted;
+
+    /// <summary>When its last connection ended. Once its end is found: from when on it has not served.</summary>
+    private long _stopped;
+
+    /// <summary>The time in which it has ignored one knock after the other, since it was last heard.</summary>
+    private (long From, long To)? _ignored;
+
+    /// <summary>The same beginning, if its link has ended during those knocks.</summary>
+    private long? _ignoredBeforeEnd;
+
+    /// <summary>The <see cref="RunningClock.Awake"/> until which this process may yet find that the link has ended in a stall.</summary>
+    private long _uncheckedUntil;
+
+    /// <summary>An answer to an earlier question is no lease, because it may have excused this process since.</summary>
+    private long _resumed;
+
+    /// <summary>Equals <see cref="Heard"/> while the last sign came from another instance.</summary>
+    private long _heardOf;
+
+    /// <summary>What it has last said of each group.</summary>
+    public Dictionary<ulong, Status> Statuses { get; } = [];
+
+    /// <summary>Whether it shares something, and has never served. Can be read from any thread.</summary>
+    public bool IsNew => _isNew;
+
+    /// <summary>When this process asked last.</summary>
+    public long Asked { get; set; }
+
+    /// <summary>The end of its lease to this process.</summary>
+    public long HeldUntil { get; private set; }
+
+    /// <summary>The end of this process's lease to it, which is never earlier than the end that it knows.</summary>
+    public long GrantedUntil { get; private set; }
+
+    /// <summary>The <see cref="RunningClock.Awake"/> of the last sign that it runs.</summary>
+    public long Heard { get; private set; }
+
+    /// <summary>The <see cref="RunningClock.Now"/> of the same.</summary>
+    public long HeardAt { get; private set; }
+
+    /// <summary>Whether it has sent nothing for a lease. Can be read from any thread.</summary>
+    public bool IsSilent { get => _isSilent; set => _isSilent = value; }
+
+    /// <summary>The <see cref="Connection.LastHeard"/> that was seen last.</summary>
+    public long LastArrival { get; set; }
+
+    /// <summary>How far its clock is ahead, by its latest question.</summary>
+    public long Lead { get; private set; }
+
+    /// <summary>Counts its connections, so that a sign from before the latest is not used.</summary>
+    public int Links { get; private set; }
+
+    /// <inheritdoc cref="Evidence.Outgoing"/>
+    public Route? Outgoing { get; set; }
+
+    /// <summary>Whether either side has <see cref="MessengerOptions.BehindProxy"/>.</summary>
+    public bool IsProxyDeclared { get; private set; }
+
+    /// <summary>When the <see cref="RouteFinder"/> may try next.</summary>
+    public long RouteDue { get; set; }
+
+    /// <inheritdoc cref="Evidence.IsVoter"/>
+    public bool IsVoter { get; set; }
+
+    public Evidence Evidence => new(Outgoing, _link, _linkEnd, _hadLease, IsVoter);
+
+    /// <summary>When its machine first refused a connection since the last one was lost. The verdict takes a moment longer.</summary>
+    public long? FirstRefusal { get; set; }
+
+    /// <summary>What is known of its end.</summary>
+    public Finding End { get; private set; }
+
+    /// <summary>When it was found ended or paused, until a registry has confirmed or refuted that. Without one, for a beat.</summary>
+    public long? Presumed { get; set; }
+
+    /// <summary>Whether the signs have been wrong since its last connection began.</summary>
+    public bool IsRefuted { get; private set; }
+
+    /// <summary>When the last round of knocks began, if it is known to be paused.</summary>
+    public long? Paused { get; set; }
+
+    /// <summary>Whether the wait for it is over, although its end is not known.</summary>
+    public bool IsGivenUp { get; set; }
+
+    /// <summary>Whether the <see cref="PauseDetector"/> looks into its silence.</summary>
+    public bool IsProbed { get; set; }
+
+    /// <summary>Whether it has <see cref="Abilities.Stalls"/>.</summary>
+    public bool ToleratesStalls { get; private set; }
+
+    /// <summary>For this long after its lease, the closing of its link is still evidence. That covers a stall of either side.</summary>
+    private long Grace => ToleratesStalls ? Lease : 0;
+
+    public void Link(Connection connection, bool isBehindProxy)
+    {
+        IsProxyDeclared = isBehindProxy || connection.Abilities.HasFlag(Abilities.BehindProxy);
+        ToleratesStalls = connection.Abilities.HasFlag(Abilities.Stalls);
+        Links++;
+        _link = connection.Route;
+        _linkEnd = LinkEnd.None;
+        Outgoing = IsProxyDeclared ? Route.Proxied : connection.IsDialled || _link == Route.Untold ? _link : null;
+        RouteDue = 0;
+        Asked = 0;
+        End = Finding.None;
+        Presumed = null;
+        IsRefuted = false;
+    }
+
+    /// <summary>It has asked for a lease, at a time of its own clock.</summary>
+    public void Grant(RunningClock clock, long asked)
+    {
+        GrantedUntil = clock.Now + Lease;
+        _granted = clock.Awake;
+        Lead = asked - clock.Now;
+    }
+
+    /// <summary>It has answered a question of that time.</summary>
+    public void Hold(RunningClock clock, long asked)
+    {
+        if (asked < _resumed || asked > clock.Now)
+        {
+            return;
+        }
+
+        HeldUntil = Math.Max(HeldUntil, asked + Lease);
+        if (asked >= clock.Resumed)
+        {
+            _uncheckedUntil = 0;
+        }
+    }
+
+    /// <summary>This process has not run since a time.</summary>
+    public void Resume(RunningClock clock, long since)
+    {
+        if (ToleratesStalls && GrantedUntil + Grace > since)
+        {
+            _uncheckedUntil = clock.Awake + Lease;
+        }
+
+        if (!ToleratesStalls || clock.Now - since >= Stall)
+        {
+            HeldUntil = Math.Min(HeldUntil, since);
+            _resumed = clock.Now;
+        }
+    }
+
+    /// <inheritdoc cref="Observation.MayHaveLostLink"/>
+    public bool MayHaveLostLink(RunningClock clock) => clock.Awake < _uncheckedUntil;
+
+    /// <summary>
+    /// Whether it could take the end of the link for this process's end. The machine may have ended the link before a stall of this
+    /// process, or half a lease before the process noticed.
+    /// </summary>
+    public bool MayFindVanished(RunningClock clock) => clock.Awake - _granted < (3 * Lease / 2) + Grace;
+
+    /// <summary>It has ignored all knocks since a time, the last one until now.</summary>
+    public void Ignore(long since, long now) => _ignored = (since, now);
+
+    /// <summary>Its connection has ended.</summary>
+    /// <returns>Whether this process has to give up its vote.</returns>
+    public bool Lose(LinkEnd end, RunningClock clock)
+    {
+        _stopped = clock.Now;
+        _linkEnd = IsProxyDeclared && end == LinkEnd.There ? LinkEnd.Unknown : end;
+        FirstRefusal = null;
+        _uncheckedUntil = 0;
+
+        // After the last knock, it may have run again. But it has not had its vote back yet: see MayHaveLostLink.
+        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignored?.To + PauseDetector.Round;
+        _ignoredBeforeEnd = wasStalled ? _ignored?.From : null;
+        _hadLease = wasStalled || HeldUntil + Grace > clock.Now;
+        _hasYielded = Evidence.MustYield && MayFindVanished(clock);
+        if (_hasYielded)
+        {
+            HeldUntil = Math.Min(HeldUntil, clock.Now);
+        }
+
+        return _hasYielded;
+    }
+
+    /// <summary>Returns what a sign of its end proves, and keeps that.</summary>
+    public Finding Judge(Sign sign, long now)
+    {
+        Finding finding = IsRefuted && sign != Sign.Replaced ? Finding.None : Evidence.Judge(sign);
+        if (finding > End)
+        {
+            // Otherwise it may have served after its link had ended.
+            bool hasStoppedWithLink = !IsRefuted && (Evidence.HasPeerYielded || (Evidence.IsClosedByPeer && _link == Route.Untold));
+            _stopped = hasStoppedWithLink ? _stopped : FirstRefusal is { } refused && now - refused < Sight ? refused : now;
+            _ignoredBeforeEnd = hasStoppedWithLink ? _ignoredBeforeEnd : null;
+            End = finding;
+            Presumed = IsVoter ? now : null;
+        }
+
+        return finding;
+    }
+
+    /// <summary>It is, or may be, running after all.</summary>
+    public void Refute()
+    {
+        End = Finding.None;
+        Paused = null;
+        Presumed = null;
+        IsRefuted = true;
+    }
+
+    public void Hear(RunningClock clock)
+    {
+        NoteRunning(clock);
+        IsSilent = false;
+    }
+
+    public void Hear(ulong group, Status status)
+    {
+        Statuses[group] = status;
+        _hasVoted |= status.Is(OwnState.Voting);
+        _isNew = !_hasVoted;
+    }
+
+    /// <summary>Another instance says that it reaches this peer. Just after the peer has stopped, that may be old news.</summary>
+    public void HearOf(RunningClock clock)
+    {
+        if (clock.Awake - Heard > Sight || _heardOf == Heard)
+        {
+            NoteRunning(clock);
+            _heardOf = Heard;
+        }
+    }
+
+    public Observation Observe(PeerEnd? end, RunningClock clock)
+    {
+        // The membership soon drops an instance that looks like an ended container.
+        long sight = _hasYielded ? Lease : Sight;
+        Presence presence = end switch
+        {
+            PeerEnd.Goodbye => Presence.EndedInSight,
+            PeerEnd.Crashed when End == Finding.Vanished => Presence.Ended, // [VanishedIsOutOfSight]
+            PeerEnd.Crashed when End == Finding.Ended => _stopped < HeldUntil + sight ? Presence.EndedInSight : Presence.Ended,
+            _ => Paused is null ? Presence.MayBeRunning : Presence.Paused,
+        };
+        return new Observation(HeldUntil, GrantedUntil, presence, Paused ?? _stopped, clock.Now - HeardAt, IsGivenUp)
+        {
+            StalledAt = presence == Presence.Paused ? _ignored?.From : _ignoredBeforeEnd,
+            HasSaidGoodbye = end == PeerEnd.Goodbye,
+            IsUnlinked = _linkEnd != LinkEnd.None,
+            ToleratesStalls = ToleratesStalls,
+            MayHaveLostLink = MayHaveLostLink(clock),
+        };
+    }
+
+    public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Paused is null;
+
+    private void NoteRunning(RunningClock clock)
+    {
+        Heard = clock.Awake;
+        HeardAt = clock.Now;
+        Paused = null;
+        IsGivenUp = false;
+        _ignored = null;
+        _ignoredBeforeEnd = null;
+    }
+}

@@ -1,0 +1,400 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using Gossip.Hosting.Registry;
+using Gossip.Hosting.Running;
+using Gossip.Messaging.Links;
+using Gossip.Scheduling;
+using Gossip.Wire;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>
+/// Keeps the <see cref="Contact"/> of each peer that shares a <see cref="Quorum"/> with this process: asks for leases, grants them, and decides which are
+/// paused or given up. Costs nothing before the first quorum. Holds the lock of all of them, under which no user is called.
+/// </summary>
+internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) : IExchange
+{
+    private const int HeaderLength = 1 + sizeof(long);
+
+    /// <summary>The most groups that a peer may tell of.</summary>
+    private const int MostGroups = 4096;
+
+    private readonly Lock _gate = new();
+    private readonly RunningClock _clock = new(BootClock.For(context.Time));
+    private readonly RegistryWitness _witness = new(context, peers);
+    private readonly Signal _isNeeded = new();
+    private readonly List<Connection> _connections = [];
+
+    /// <summary>Replaced, never changed.</summary>
+    private volatile Quorum[] _quorums = [];
+
+    private enum Operation : byte
+    {
+        Question = 1,
+        Answer = 2,
+        Status = 3,
+        Service = 4,
+    }
+
+    public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
+
+    public FirstContact FirstContact { get; } = new(context, peers);
+
+    public QuorumLog Log => context.QuorumLog;
+
+    /// <inheritdoc cref="MessengerOptions.ServeWhenCutOff"/>
+    public bool GoesOnAlone => context.Options.ServeWhenCutOff;
+
+    /// <inheritdoc cref="IRunningInstances.IsListed"/>
+    public bool IsListed => Registry?.IsListed ?? true;
+
+    /// <summary>
+    /// Whether new instances look for this one, and start as the first if they find none. In Development, a pause is a debugger's.
+    /// </summary>
+    public bool CanBeReplaced => !GoesOnAlone && !context.Options.IsDevelopment
+        && (Registry is not null || context.NodeOptions is not { Seeds.Count: 0, SeedProvider: null, PeerStore: null });
+
+    /// <inheritdoc cref="IRunningInstances.Lapses"/>
+    public (int Count, bool IsExpired) Lapses => Registry?.Lapses ?? (0, true);
+
+    /// <summary>Whether this process has never served some shared data. Can be read from any thread.</summary>
+    public bool HasNewCopy => Array.Exists(_quorums, quorum => quorum.Verdict.IsNewCopy);
+
+    /// <summary>The connections whose peers read statuses.</summary>
+    public IReadOnlyList<Connection> Connections => _connections;
+
+    private IRunningInstances? Registry => context.Options.Registry;
+
+    private EndDetector Ends => field ??= new EndDetector(context, peers, mesh, this);
+
+    private RouteFinder Routes => field ??= new RouteFinder(context, this);
+
+    public static byte[] WriteService(ulong group, byte[] periods) => [.. Write(Operation.Service, (long)group), .. periods];
+
+    public static byte[] Write(ulong group, Status status)
+    {
+        byte[] message = Write(Operation.Status, (long)group, status.Length);
+        status.Write(message.AsSpan(HeaderLength));
+        return message;
+    }
+
+    /// <inheritdoc cref="RunningClock.Read"/>
+    public long Read() => _clock.Read();
+
+    /// <summary>Says which members a new instance has to meet before it knows which may be running.</summary>
+    public string? FindUnmet() => !mesh.IsOpen ? "This instance has stopped before it first served."
+        : context.HasNode && mesh.FindUnmet() is [_, ..] names
+            ? $"This instance is new, and waits for a link with {string.Join(", ", names)}."
+            : null;
+
+    /// <inheritdoc cref="IRunningInstances.NotReadyReason"/>
+    public string? FindUnregistered() => GoesOnAlone ? null : Registry?.NotReadyReason;
+
+    /// <summary>
+    /// Says which earlier instances of the registry may have the entries, for a new one that has met only new ones. The registry admits it
+    /// as soon as one of those has joined the others, although that one may never have got their entries.
+    /// </summary>
+    public string? FindUnmetElders()
+    {
+        if (GoesOnAlone || Registry is not { } registry)
+        {
+            return null;
+        }
+
+        string[] unmet = [.. registry.Elders.Where(name => IsUnlinked(name) && !peers.All.Any(peer => peer.Member.Name == name))];
+        return unmet is [] ? null
+            : $"This instance has met only new ones. It waits for a link with {string.Join(", ", unmet)}, which the registry lists.";
+    }
+
+    /// <summary>Says that an instance which was paused for long has to meet those that the registry lists.</summary>
+    public string? FindStandIn() => Registry is { } registry && (!registry.IsListed || registry.Names.Any(IsUnlinked))
+        ? "This instance was paused for long. It waits until it has renewed its entry in the registry, "
+            + "and reaches the instances that are listed there."
+        : null;
+
+    /// <inheritdoc cref="MessengerContext.TellGoneOn"/>
+    public void TellGoneOn(string what, List<string> without) => context.TellGoneOn(what, without);
+
+    public void Open(Quorum quorum)
+    {
+        Change(quorum, () =>
+        {
+            _quorums = [.. _quorums.Append(quorum).Distinct()];
+            foreach (Peer peer in _connections.Select(connection => connection.Peer).Where(peer => peer.Contact.Statuses.ContainsKey(quorum.Key) && !quorum.Includes(peer)))
+            {
+                peer.Contact.Hear(_clock);
+                quorum.Hear(peer, peer.Contact.Statuses[quorum.Key]);
+                Ask(peer);
+            }
+        });
+        _isNeeded.Set();
+    }
+
+    /// <summary>Makes a change for the user of a quorum, who looks at the verdict afterwards.</summary>
+    public void Change(Quorum quorum, Action change)
+    {
+        lock (_gate)
+        {
+            Advance();
+            change();
+            quorum.Update(_clock);
+        }
+    }
+
+    /// <summary>Makes a change that may concern all quorums.</summary>
+    /// <param name="change">Gets the clock, and returns whether they have to look again.</param>
+    /// <param name="group">The only one that it concerns, if that is so.</param>
+    public void Change(Func<RunningClock, bool> change, ulong? group = null)
+    {
+        Quorum[] concerned;
+        lock (_gate)
+        {
+            bool wasPaused = Advance();
+            if (!change(_clock) && !wasPaused)
+            {
+                return;
+            }
+
+            concerned = group is null || wasPaused ? _quorums : Array.FindAll(_quorums, quorum => quorum.Key == group);
+            Array.ForEach(concerned, quorum => quorum.Update(_clock));
+        }
+
+        Array.ForEach(concerned, quorum => quorum.Changed());
+    }
+
+    /// <summary>
+    /// This node has left the cluster. It is about to end, so those that hear of it count it as the youngest, and do not need it for a tie.
+    /// </summary>
+    public void Drain() => Change(_ =>
+    {
+        Self = (Self.Birth | Status.Draining, Self.Instance);
+        return true;
+    });
+
+    /// <summary>Beats, from the first quorum on.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (_quorums.Length == 0)
+        {
+            await _isNeeded.WaitAsync(cancellationToken);
+        }
+
+        context.LeaveThreadPool();
+        await context.Node.RunBesideLinksAsync(() => BeatAsync(cancellationToken));
+    }
+
+    public void Linked(Connection connection) => Change(clock =>
+    {
+        connection.Peer.Contact.Link(connection, context.Options.BehindProxy);
+        if (connection.Abilities.HasFlag(Abilities.Leases))
+        {
+            _connections.Add(connection);
+            connection.Peer.Contact.Hear(clock);
+            Array.ForEach(_quorums, quorum => quorum.Linked(connection));
+        }
+
+        return true;
+    });
+
+    public void Lost(Connection connection)
+    {
+        Peer peer = connection.Peer;
+        LinkEnd end = connection.End != LinkEnd.There ? connection.End
+            : ClosingErrors.Judge(context.Platform, connection.HangUpError, connection.Abilities.HasFlag(Abilities.DoubtsResets));
+        Change(clock =>
+        {
+            if (peer is { Connection: null } && peer.Contact.Lose(end, clock))
+            {
+                Array.ForEach(_quorums, quorum => quorum.YieldTo(peer));
+            }
+
+            return _connections.Remove(connection);
+        });
+        if (end != LinkEnd.None && mesh.IsOpen)
+        {
+            Ends.Watch(connection);
+        }
+    }
+
+    public void Suspected(Peer peer, Sign sign) => Ends.Check(peer, sign);
+
+    public void Ended(Peer peer) => Change(_ => true);
+
+    public void Receive(Connection connection, ReadOnlySpan<byte> message)
+    {
+        if (message.Length < HeaderLength)
+        {
+            throw new WireException("A message about leases is too short.");
+        }
+
+        var operation = (Operation)message[0];
+        long number = BinaryPrimitives.ReadInt64LittleEndian(message[1..]);
+        if (operation == Operation.Service)
+        {
+            ReceiveService(connection.Peer, (ulong)number, message[HeaderLength..]);
+            return;
+        }
+
+        Status? status = operation == Operation.Status ? Status.Read(message[HeaderLength..]) : null;
+        Change(_ => connection.Peer.Connection == connection && Receive(connection, operation, number, status), status is null ? null : (ulong)number);
+    }
+
+    private static byte[] Write(Operation operation, long number, int more = 0)
+    {
+        byte[] message = new byte[HeaderLength + more];
+        message[0] = (byte)operation;
+        BinaryPrimitives.WriteInt64LittleEndian(message.AsSpan(1), number);
+        return message;
+    }
+
+    private void ReceiveService(Peer peer, ulong group, ReadOnlySpan<byte> periods)
+    {
+        if (!context.Options.IsDevelopment)
+        {
+            lock (_gate)
+            {
+                Array.Find(_quorums, quorum => quorum.Key == group)?.HearOfService(peer, periods);
+            }
+        }
+    }
+
+    /// <returns>Whether more has changed than the end of a lease, which the next beat takes in.</returns>
+    private bool Receive(Connection connection, Operation operation, long number, Status? status)
+    {
+        (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
+        bool wasLasting = contact.IsInTouch(_clock.RunsUntil) && !contact.MayHaveLostLink(_clock);
+        contact.Hear(_clock);
+        if (operation == Operation.Question)
+        {
+            contact.Grant(_clock, number);
+            connection.Reply(ExchangeKind.Leases, Write(Operation.Answer, number));
+        }
+        else if (operation == Operation.Answer)
+        {
+            contact.Hold(_clock, number);
+        }
+        else if (status is not null)
+        {
+            if (contact.Statuses.Count >= MostGroups)
+            {
+                throw new WireException("A member tells of too many groups.");
+            }
+
+            contact.Hear((ulong)number, status);
+            Array.Find(_quorums, quorum => quorum.Key == (ulong)number)?.Hear(peer, status);
+        }
+
+        if (contact.HeldUntil <= now && IsShared(peer))
+        {
+            Ask(peer);
+        }
+
+        return status is not null || !wasLasting;
+    }
+
+    /// <summary>After a pause, anything can run before the next beat. So every call begins with this.</summary>
+    /// <returns>Whether this process was paused.</returns>
+    private bool Advance()
+    {
+        Debug.Assert(_gate.IsHeldByCurrentThread, "The clock and the contacts are guarded by the lock.");
+        long? paused = _clock.Advance();
+        if (Registry is not null && !GoesOnAlone && (!IsListed || _clock.Now - paused > Contact.LongPause))
+        {
+            // A peer that was given up may reach the registry again, and give up this process in turn. [UnlistedCountsAgain]
+            foreach (Peer peer in peers.All.Where(peer => peer.End is null or PeerEnd.OutOfReach))
+            {
+                peer.Contact.IsGivenUp &= _clock.Now - peer.Contact.HeardAt > Sightings.Expiry.Ticks;
+            }
+        }
+
+        if (paused is not { } since)
+        {
+            return false;
+        }
+
+        _witness.Check(_quorums, _clock.Now, wasLongPaused: _clock.Now - since > Contact.LongPause);
+        Array.ForEach(_quorums, quorum => quorum.Resume(since, _clock.Now));
+        foreach (Peer peer in peers.All)
+        {
+            peer.Contact.Resume(_clock, since);
+        }
+
+        // Questions have waited meanwhile. They must not renew the backing of a peer that is no longer in touch.
+        Array.ForEach(_quorums, quorum => quorum.Update(_clock));
+
+        return true;
+    }
+
+    private async Task BeatAsync(CancellationToken cancellationToken)
+    {
+        var detector = new PauseDetector(context, mesh, this);
+        while (true)
+        {
+            Change(_ => Beat(detector));
+            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Contact.Beat), cancellationToken);
+        }
+    }
+
+    private bool Beat(PauseDetector detector)
+    {
+        _witness.Check(_quorums, _clock.Now, wasLongPaused: false);
+        foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().Where(peer => !peer.Contact.IsGivenUp).ToArray())
+        {
+            Contact contact = peer.Contact;
+            if (peer.Connection is { } connection && connection.LastHeard != contact.LastArrival)
+            {
+                contact.LastArrival = connection.LastHeard;
+                contact.Hear(_clock);
+            }
+
+            Ask(peer);
+            long silence = _clock.Awake - contact.Heard;
+            contact.IsSilent |= silence >= Contact.Lease;
+            if (silence >= Contact.Patience && !MayBeRunning(peer) && !AwaitsHeir())
+            {
+                if (peer.End is null or PeerEnd.OutOfReach)
+                {
+                    Log.GivesUp(peer.Member.Name, silence / TimeSpan.TicksPerSecond);
+                }
+
+                Array.ForEach(_quorums, quorum => quorum.GiveUp(peer));
+                contact.IsGivenUp = true;
+            }
+            else if ((silence >= Contact.Beat || contact.IsSilent) && contact.HeldUntil < _clock.RunsUntil && !contact.IsProbed && peer.End is null or PeerEnd.OutOfReach)
+            {
+                detector.Start(peer, _clock);
+            }
+        }
+
+        Array.ForEach(_quorums, quorum => quorum.Forget(peers.All));
+        return true;
+    }
+
+    /// <summary>
+    /// Whether a listed instance may have the writes of those that are gone, and has not passed them on. When a partition heals, it is a
+    /// member before it is linked, and linked before the copies are compared. [GiveUpNeedsAllListed]
+    /// </summary>
+    private bool AwaitsHeir() =>
+        !GoesOnAlone && Registry is { } registry
+        && (registry.Heirs.Any(IsUnlinked) || Array.Exists(_quorums, quorum => quorum.AwaitsSupport(_clock.Now)));
+
+    private bool IsUnlinked(string name) =>
+        name != context.Name && peers.FindConnection(name) is not { IsSettled: true } && !mesh.HasNoMessenger(name);
+
+    private bool IsShared(Peer peer) => Array.Exists(_quorums, quorum => quorum.Includes(peer));
+
+    private void Ask(Peer peer)
+    {
+        // A beat may come a little early.
+        if (peer.Connection is { } connection && _clock.Now - peer.Contact.Asked > 3 * Contact.Beat / 2 && _connections.Contains(connection))
+        {
+            peer.Contact.Asked = _clock.Now;
+            connection.Send(ExchangeKind.Leases, Write(Operation.Question, _clock.Now));
+            Routes.Follow(peer, _clock.Now);
+        }
+    }
+
+    /// <summary>The entry with a peer's name may be that of a later process. [GiveUpNeedsOwnEntry] [GiveUpNeedsExpiredEntry] [GiveUpNeedsAllListed]</summary>
+    private bool MayBeRunning(Peer peer) =>
+        !GoesOnAlone && Registry is { } registry && (peers.FindConnection(peer.Member.Name)?.Peer ?? peer) == peer && registry.MayBeRunning(peer.Member.Name);
+}

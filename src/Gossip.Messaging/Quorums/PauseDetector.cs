@@ -1,0 +1,130 @@
+using Gossip.Messaging.Links;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>
+/// Pings a silent peer on new connections. If its machine accepts them and nothing answers, its process is paused. If it answers, a fault of the network
+/// is over, and the two need not wait until TCP or the membership try again.
+/// </summary>
+internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases leases)
+{
+    /// <summary>How long one round of knocks takes. A process that ignores it knows afterwards that it has stalled.</summary>
+    public const long Round = 3 * Contact.Lease / 4;
+
+    /// <summary>A process that ignores so many has stalled for longer than <see cref="Contact.Stall"/>. [StallIsNoPause]</summary>
+    private const int RoundsOfPause = 3;
+
+    /// <summary>Knocks until it knows whether the peer is paused. Called under the lock of <see cref="Leases"/>.</summary>
+    public void Start(Peer peer, RunningClock clock)
+    {
+        peer.Contact.IsProbed = true;
+        var probe = new Probe(peer, MayBeExcused: peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses);
+        context.Errands.Start("looking into the silence of a peer", async stopping =>
+        {
+            try
+            {
+                await ProbeAsync(probe, stopping);
+            }
+            catch (ObjectDisposedException)
+            {
+                return; // the node has shut down
+            }
+            finally
+            {
+                leases.Change(_ => peer.Contact.IsProbed = false);
+            }
+        });
+    }
+
+    private async Task ProbeAsync(Probe probe, CancellationToken stopping)
+    {
+        Contact contact = probe.Peer.Contact;
+        int rounds = contact.ToleratesStalls ? RoundsOfPause : 1;
+        long? since = null;
+        for (bool isIgnoring = true; isIgnoring && rounds > 0; rounds--)
+        {
+            Task rest = context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Round), stopping);
+            if (!await KnockAsync(probe.Peer, probe.MayBeExcused, rest, stopping))
+            {
+                await rest;
+                return;
+            }
+
+            leases.Change(clock =>
+            {
+                isIgnoring = probe.IsUndisturbed(clock) && contact.Evidence.Judge(Sign.Ignored) == Finding.Paused;
+                if (!isIgnoring || contact.Paused is not null)
+                {
+                    return false;
+                }
+
+                contact.Ignore(since ??= clock.Now - Round, clock.Now);
+                if (rounds == 1)
+                {
+                    contact.Paused = clock.Now - Round;
+                    contact.Presumed = clock.Now;
+                }
+
+                return rounds == 1;
+            });
+        }
+    }
+
+    /// <returns>Whether the process has ignored the round.</returns>
+    private async Task<bool> KnockAsync(Peer peer, bool mayBeExcused, Task rest, CancellationToken stopping)
+    {
+        (Connection? connection, long? arrival) = (peer.Connection, peer.Connection?.LastHeard);
+        Task<Knock> first = context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Round), stopping);
+        Knock? last = null;
+        if (mayBeExcused)
+        {
+            // The network may fail just after the first connection. The second shows that it has not.
+            await context.Node.Timers.DelayAsync(TimeSpan.FromTicks(2 * Round / 3), stopping);
+            last = first.IsCompleted ? null : await context.Node.KnockAsync(peer.Member, TimeSpan.FromTicks(Round / 3), stopping);
+        }
+
+        if (await first == Knock.Answered && !mayBeExcused && !mesh.HasNoMessenger(peer.Member.Name))
+        {
+            await ReconnectAsync(peer, connection, arrival, rest, stopping);
+        }
+
+        return await first == Knock.Ignored && last == Knock.Ignored;
+    }
+
+    private async Task ReconnectAsync(Peer peer, Connection? connection, long? arrival, Task rest, CancellationToken stopping)
+    {
+        leases.Change(clock =>
+        {
+            peer.Contact.Hear(clock);
+            return false;
+        });
+        if (connection is null)
+        {
+            await context.Node.RejoinAsync(peer.Member, stopping);
+            return;
+        }
+
+        await rest;
+
+        // An earlier abort would cost this instance its vote. The next round is late enough.
+        bool isTooEarly = false;
+        leases.Change(clock =>
+        {
+            isTooEarly = peer.Contact.ToleratesStalls && peer.Contact.MayFindVanished(clock);
+            return false;
+        });
+        if (connection.LastHeard == arrival && !isTooEarly)
+        {
+            connection.Abort();
+        }
+    }
+
+    /// <summary>What was so when the knocks began.</summary>
+    private sealed record Probe(Peer Peer, bool MayBeExcused, long Heard, int Pauses)
+    {
+        /// <summary>Whether nothing has arrived from the peer since, and this process has run all along.</summary>
+        public bool IsUndisturbed(RunningClock clock) =>
+            Peer.Contact.Heard == Heard && clock.Pauses == Pauses && (Peer.Connection?.LastHeard ?? 0) == Peer.Contact.LastArrival;
+    }
+}

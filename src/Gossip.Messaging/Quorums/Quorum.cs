@@ -1,0 +1,394 @@
+using System.IO.Hashing;
+using System.Text;
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>
+/// The instances that share one thing, such as a map or a job. Feeds the <see cref="MajorityRule"/>, tells the others
+/// its <see cref="Status"/>, and its user the <see cref="Verdict"/>. Guarded by <see cref="Leases"/>, whose lock the calls of its user take.
+/// </summary>
+/// <param name="leases">The judge of silence.</param>
+/// <param name="what">What is shared, such as "the map 'sessions'". Identifies the group.</param>
+/// <param name="scope">The members that may take part.</param>
+/// <param name="sharesData">Whether <see cref="CatchUp"/> and <see cref="Offer"/> are needed.</param>
+internal sealed class Quorum(Leases leases, string what, MessageScope scope, bool sharesData)
+{
+    private readonly MajorityRule _rule = new(leases.GoesOnAlone)
+    {
+        LongestService = sharesData && leases.CanBeReplaced ? Contact.LongPause : long.MaxValue,
+    };
+
+    private readonly Dictionary<Voter, Peer> _peers = [];
+    private readonly Dictionary<Voter, Separation> _separations = [];
+    private readonly ServiceRecord _service = new();
+
+    /// <summary>The instances that were given up while this one was not current.</summary>
+    private readonly HashSet<Peer> _givenUp = [];
+    private volatile Verdict _verdict = new() { BehindReason = "This instance has not started." };
+    private ReadOnlyMemory<byte> _told;
+    private long? _wasCurrent;
+    private bool _isStarted;
+    private string? _withdrawal;
+    private string? _gap;
+    private string? _unwitnessedGap;
+
+    /// <summary>The length of a pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
+    private long? _absence;
+    private int _lapses;
+
+    public ulong Key { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(what));
+
+    /// <inheritdoc cref="Status.Capacity"/>
+    public long Capacity { get; init; }
+
+    /// <summary>Called after each beat and each change, without a lock, unless the user has made the change.</summary>
+    public Action Changed { get; set; } = () => { };
+
+    /// <summary>Tells people how long this instance has not been serving.</summary>
+    public WaitReport Report { get; } = new(leases.Log, what);
+
+    /// <summary>Can be read from any thread.</summary>
+    public Verdict Verdict => _verdict;
+
+    /// <summary>The time by the clock of the verdicts.</summary>
+    public long Now => leases.Read();
+
+    /// <summary>Sends this instance's status, and takes in those that have arrived.</summary>
+    public void Open() => leases.Open(this);
+
+    /// <summary>This instance has loaded what it found, and takes part from now on.</summary>
+    public void Start() => leases.Change(this, () => _isStarted = true);
+
+    /// <summary>This instance has never served and has no copy, so the others need not count it.</summary>
+    public void Withdraw(string reason) => leases.Change(this, () => _withdrawal = reason);
+
+    /// <summary>This instance has a copy again, and takes part as a newcomer.</summary>
+    public void Rejoin() => leases.Change(this, () => _withdrawal = null);
+
+    /// <summary>A comparison has ended that began in a term.</summary>
+    public void CatchUp(Peer peer, int term) => leases.Change(this, () => Find(peer)?.CatchUp(term));
+
+    /// <inheritdoc cref="Voter.Offer"/>
+    public void Offer(Peer peer) => leases.Change(this, () => Find(peer)?.Offer());
+
+    /// <summary>Returns once a status that one peer has got is queued for all.</summary>
+    public void WaitUntilTold() => leases.Change(this, () => { });
+
+    /// <summary>The other instances that are not out.</summary>
+    internal IEnumerable<Peer> Peers => _rule.Voters.Where(voter => !voter.IsOut).Select(voter => _peers[voter]);
+
+    /// <summary>Whether this instance neither votes nor serves.</summary>
+    internal bool Abstains => _rule.Vote != VoteState.Voting && _rule.Service != ServiceState.Serving;
+
+    internal bool Includes(Peer peer) => Find(peer) is { IsOut: false };
+
+    /// <summary>Whether this instance does not serve, and hears another that has served and does not support it yet.</summary>
+    internal bool AwaitsSupport(long now) =>
+        sharesData && _isStarted && _withdrawal is null && _rule.Service != ServiceState.Serving
+        && _rule.Voters.Exists(voter => !voter.HasEnded && !voter.IsOut && voter.Said.Is(OwnState.Started) && !voter.Supports(now)
+            && _peers[voter] is { Connection: not null, Contact: { IsNew: false, IsSilent: false } });
+
+    internal void Linked(Connection connection)
+    {
+        Find(connection.Peer)?.Relink();
+        Tell(connection);
+    }
+
+    internal void Hear(Peer peer, Status status)
+    {
+        if (peer.IsIn(scope) && _rule.Find(peer.Instance) is null)
+        {
+            var voter = new Voter(peer.Instance, leases.Self.Instance, status, sharesData);
+            _rule.Add(voter);
+            _peers.Add(voter, peer);
+            _separations.Add(voter, new Separation(sharesData && !_rule.IsStranger(peer.Instance) ? 0 : Now));
+            peer.Contact.IsVoter = true;
+            if (_absence is not null)
+            {
+                voter.Suspend(); // it may be a stand-in
+            }
+
+            if (sharesData && leases.FirstContact.HasGuessed && status.Is(OwnState.Serving) && Now < _verdict.CurrentUntil)
+            {
+                leases.Log.ServedApart(peer.Member.Name, what);
+            }
+        }
+
+        Find(peer)?.Hear(status);
+    }
+
+    /// <summary>A peer tells when it has served while the two were apart.</summary>
+    internal void HearOfService(Peer peer, ReadOnlySpan<byte> periods)
+    {
+        if (_service.FindOverlap(periods) is > 0 and var overlap && Find(peer) is not null)
+        {
+            leases.Log.SplitBrain(peer.Member.Name, what, Math.Ceiling(TimeSpan.FromTicks(overlap).TotalSeconds));
+        }
+    }
+
+    /// <inheritdoc cref="MajorityRule.YieldTo"/>
+    internal void YieldTo(Peer peer)
+    {
+        if (Find(peer) is { } voter)
+        {
+            _rule.YieldTo(voter);
+        }
+    }
+
+    /// <inheritdoc cref="Voter.Revive"/>
+    internal void Revive(Peer peer) => Find(peer)?.Revive();
+
+    internal void Resume(long since, long now)
+    {
+        _service.Note(isServing: false, now);
+        _rule.Resume(since, now);
+
+        // The entry may have been renewed again before the pause is noticed.
+        bool wasUnlisted = leases.Lapses is var lapses && (lapses.IsExpired || lapses.Count != _lapses);
+        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New && wasUnlisted)
+        {
+            _absence = now - since;
+        }
+    }
+
+    /// <summary>A peer is about to be given up.</summary>
+    internal void GiveUp(Peer peer)
+    {
+        if (_verdict.BehindReason is not null && Includes(peer))
+        {
+            _givenUp.Add(peer);
+        }
+    }
+
+    internal void Forget(IReadOnlyList<Peer> remembered)
+    {
+        foreach (Voter voter in _rule.Voters.FindAll(voter => voter.IsOut && !remembered.Contains(_peers[voter])).Where(_rule.TryForget))
+        {
+            _peers.Remove(voter);
+            _separations.Remove(voter);
+        }
+    }
+
+    internal void Update(RunningClock clock)
+    {
+        (long now, _rule.Self) = (clock.Now, leases.Self);
+        Observe(clock);
+        bool isNew = _rule.Vote == VoteState.New;
+        string? unmet = isNew ? leases.FindUnmet() : null;
+        bool mayBeFirst = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting));
+        string? unfound = mayBeFirst ? leases.FirstContact.FindDoubt(_isStarted) : null;
+        string? unregistered = isNew ? leases.FindUnregistered() : null;
+        unregistered ??= mayBeFirst ? leases.FindUnmetElders() : null;
+        if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
+        {
+            // That one knows of all newcomers. But it may not have loaded their snapshot yet, so this one looks for it too.
+            _gap = DescribeAbsence(_absence.Value);
+            _absence = null;
+        }
+
+        _lapses = leases.Lapses.Count;
+        string? replaced = _absence is null ? null : leases.FindStandIn();
+        string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced
+            ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
+        _rule.Decide(now, clock.RunsUntil, leases.IsListed, mayServe: doubt is null);
+        bool isCurrent = _rule.Service == ServiceState.Serving;
+        _service.Note(isCurrent, now);
+        if (isCurrent)
+        {
+            _wasCurrent = now;
+            TellGoneOn();
+            NoteGap(now);
+        }
+
+        long unsure = now - (_wasCurrent ??= now);
+        _verdict = (sharesData ? Describe(now) : new Verdict()) with
+        {
+            CurrentUntil = isCurrent ? _rule.ServedUntil : 0,
+            BehindReason = isCurrent ? null : doubt ?? Explain(now),
+            AwaitsRegistry = doubt is not null && ReferenceEquals(doubt, unregistered),
+            Gap = _gap,
+            UnwitnessedGap = _unwitnessedGap,
+            IsNewCopy = sharesData && _rule.Vote == VoteState.New,
+            IsListed = leases.IsListed,
+            BehindFor = unsure > Contact.Lease / 2 && _rule.Voters.Exists(voter => voter.IsYieldedTo) ? long.MaxValue : unsure,
+            Awake = clock.Awake,
+            RunsUntil = clock.RunsUntil,
+            Pauses = clock.Pauses,
+        };
+        TellChange(now, isCurrent);
+    }
+
+    private void TellGoneOn()
+    {
+        if (_givenUp.Count > 0)
+        {
+            leases.TellGoneOn(what, [.. _givenUp.Where(peer => peer.Contact.IsGivenUp).Select(peer => peer.Member.Name).Order(StringComparer.Ordinal)]);
+            _givenUp.Clear();
+        }
+    }
+
+    private void NoteGap(long now)
+    {
+        if (_rule.Outlived.Count > 0)
+        {
+            string names = string.Join(", ", _rule.Outlived.Select(voter => _peers[voter].Member.Name));
+            _gap = $"{names} may have served without it, and ended before the two had compared their entries.";
+
+            // The status before a goodbye is the last one. That before a crash may be lost.
+            bool wereAllNew = _rule.Outlived.TrueForAll(voter => voter.Said.Is(OwnState.New) && _peers[voter].End == PeerEnd.Goodbye);
+            if (!wereAllNew && !_rule.Voters.Exists(voter => voter.Supports(now) && HasWritesOfOutlived(voter)))
+            {
+                _unwitnessedGap = _gap;
+            }
+        }
+        else if (_absence is { } absence)
+        {
+            _gap = DescribeAbsence(absence);
+            _unwitnessedGap = _gap;
+        }
+
+        _rule.Outlived.Clear();
+        _absence = null;
+    }
+
+    private static string DescribeAbsence(long ticks) =>
+        $"It was paused for {ticks / TimeSpan.TicksPerSecond} s, in which another instance may have started and served without it.";
+
+    /// <summary>A voter stops counting an ended instance only if that has not gone on without it, or if it has served since.</summary>
+    private bool HasWritesOfOutlived(Voter voter) =>
+        voter.HasServedSincePause
+        || (voter.Said.Is(OwnState.Voting) && !_rule.Outlived.Exists(ended => voter.Said.Others.ContainsKey(ended.Instance)));
+
+    private void Observe(RunningClock clock)
+    {
+        long now = clock.Now;
+        foreach (Voter voter in _rule.Voters)
+        {
+            // Any witness will do, so that both ends of a cut measure the same silence. [AnyWitnessEndsSilence]
+            Peer peer = _peers[voter];
+            bool isWitnessed = !voter.HasEnded && !peer.Contact.IsInTouch(now) && IsReachedByAnother(voter, now);
+            if (isWitnessed)
+            {
+                peer.Contact.HearOf(clock);
+            }
+
+            voter.Observe(peer.Contact.Observe(peer.End, clock), now, takesPart: _isStarted && _withdrawal is null);
+            Separation separation = _separations[voter];
+            if (voter.HasEnded)
+            {
+                separation.TakeForEnded(now);
+            }
+            else if (isWitnessed)
+            {
+                separation.End(now);
+            }
+            else if (peer.Contact.IsInTouch(now))
+            {
+                separation.End(now);
+                TellOfService(peer, separation);
+            }
+        }
+    }
+
+    private void TellOfService(Peer peer, Separation separation)
+    {
+        if (peer.Connection is { } connection && connection.Abilities.HasFlag(Abilities.ServiceRecords)
+            && separation.Take() is (long from, long to) && _service.Write(from, to, peer.Contact.Lead) is [_, ..] periods)
+        {
+            connection.Send(ExchangeKind.Leases, Leases.WriteService(Key, periods));
+        }
+    }
+
+    private bool IsReachedByAnother(Voter voter, long now) =>
+        _rule.Voters.Exists(witness => witness.Seen.IsInTouch(now) && witness.Said.Has(voter.Instance, Regard.Reached));
+
+    private string Explain(long now)
+    {
+        if (_rule.Service == ServiceState.CatchingUp)
+        {
+            return $"This instance compares its copy with {Names(voter => voter.Supports(now) && !voter.IsCaughtUp)}.";
+        }
+
+        if (Names(voter => voter.IsYieldedTo) is [_, ..] yieldedTo)
+        {
+            return $"This instance has lost its connection with {yieldedTo} at its own end, which looks like a crash from there. "
+                + "It waits until they are connected again.";
+        }
+
+        string missing = Names(voter => _rule.Counts(voter) && !voter.Supports(now));
+        string others = _rule.StrangerCount == 0 ? "" : $"{(missing.Length > 0 ? " and " : "")}{_rule.StrangerCount} more that it has no link with";
+        return $"This instance is not in touch with most instances that may be running{(leases.IsListed ? "" : ", and cannot renew its entry in the registry")}. "
+            + $"It waits for {missing}{others}.";
+
+        string Names(Func<Voter, bool> condition) => string.Join(", ", _rule.Voters.Where(condition).Select(voter => _peers[voter].Member.Name));
+    }
+
+    /// <summary>Returns what a write has to wait for.</summary>
+    private Verdict Describe(long now)
+    {
+        List<Voter> seated = _rule.Voters.FindAll(voter => !voter.IsOut);
+        Dictionary<ulong, int> seats = seated.Index().ToDictionary(seat => seat.Item.Instance, seat => seat.Index);
+        return new Verdict
+        {
+            Start = _rule.StartTally(),
+            HasStrangers = _rule.StrangerCount > 0,
+            IsAlwaysMost = leases.GoesOnAlone,
+            LargestCapacity = seated.Max(voter => LimitCounts(voter) ? voter.Said.Capacity : (long?)null) ?? 0,
+            Seats = [.. seated.Select(voter => new Seat(_peers[voter], voter.Term, leases.GoesOnAlone ? [] : FindAwaited(voter, seats))
+            {
+                Birth = voter.Birth,
+                IsStarted = voter.Said.Is(OwnState.Started) && !voter.HasEnded,
+                IsVoting = voter.Said.Is(OwnState.Voting),
+                IsCounted = _rule.Counts(voter),
+                IsAwaited = voter.AwaitedUntil > now,
+                IsExcused = voter.State == VoterState.Excused,
+                MayKnowOfDrain = voter.MayKnowOfDrain,
+                HasJustStopped = voter.HasJustStopped(now),
+                CaughtUpTerm = voter.CaughtUpTerm,
+                NeedsOffer = !voter.IsOffered && voter.Seen.IsInTouch(now),
+            })],
+        };
+    }
+
+    /// <summary>A newcomer's limit counts only once it serves, except among instances that start together.</summary>
+    private bool LimitCounts(Voter voter) => !voter.HasEnded && (voter.HasServed || _rule.Vote == VoteState.New);
+
+    private int[] FindAwaited(Voter voter, Dictionary<ulong, int> seats) =>
+    [
+        .. from other in voter.Said.Others
+           where other.Value.Regard.HasFlag(Regard.Awaited) && other.Key != _rule.Self.Instance && _rule.Find(other.Key) is not { HasEnded: true }
+           select seats.GetValueOrDefault(other.Key, -1),
+    ];
+
+    private Voter? Find(Peer peer) => _rule.Find(peer.Instance) is { } voter && _peers[voter] == peer ? voter : null;
+
+    private void TellChange(long now, bool isCurrent)
+    {
+        OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0) | (isCurrent ? OwnState.Serving : 0)
+            | (_withdrawal is null ? 0 : OwnState.Withdrawn) | (_rule.Vote == VoteState.New ? OwnState.New : 0);
+        Dictionary<ulong, (long, Regard)> others = [];
+        foreach (Voter voter in _rule.Voters.Where(voter => voter.RegardAt(now) != Regard.None))
+        {
+            others[voter.Instance] = (voter.Birth, voter.RegardAt(now));
+        }
+
+        byte[] message = Leases.Write(Key, new Status(state, leases.Self.Birth, Capacity, others));
+        if (!_told.Span.SequenceEqual(message))
+        {
+            _told = message;
+            foreach (Connection connection in leases.Connections)
+            {
+                Tell(connection);
+            }
+        }
+    }
+
+    private void Tell(Connection connection)
+    {
+        if (connection.Peer.IsIn(scope))
+        {
+            connection.Send(ExchangeKind.Leases, _told);
+        }
+    }
+}

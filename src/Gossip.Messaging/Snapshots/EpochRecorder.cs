@@ -1,0 +1,119 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
+using Gossip.Hosting;
+using Gossip.Messaging.Maps;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// Keeps the highest of the <see cref="Epochs"/> in the registry. It is the first half of the id of an empty document, so it outlasts a change of the key.
+/// </summary>
+internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, RegistryStorage registry, TimeProvider time, SnapshotLog log)
+{
+    private const int Digits = 16;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    private bool _isFailing;
+
+    /// <summary>
+    /// The second half of an id. It differs for each map of an instance, because a database keeps the documents of all maps in one table.
+    /// </summary>
+    private ulong Writer => replica.Self ^ XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(replica.Name));
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (!steps.NeedsRegistry())
+            {
+                await steps.Due.WaitAsync(cancellationToken);
+            }
+            else if (!await TryUpdateAsync(cancellationToken))
+            {
+                await time.DelayAsync(Pause, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Reads the registry's epoch, and raises it if that is due.</summary>
+    [SuppressMessage("Design", "CA1031", Justification = "Each driver has its own exceptions.")]
+    public async Task<bool> TryUpdateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            IReadOnlyList<RegistryDocument> documents = await registry.ReadAsync(cancellationToken);
+            long latest = documents.Select(EpochOf).Append(0).Max();
+            if (Read(latest) is { } epoch && epoch >= latest)
+            {
+                if (epoch > latest)
+                {
+                    await registry.AddAsync($"{epoch:x16}{Writer:x16}", default, cancellationToken);
+                }
+                else
+                {
+                    await registry.FlushAsync(cancellationToken);
+                }
+
+                steps.Recorded(epoch);
+                await RemoveAsync(documents.Where(document => EpochOf(document) < epoch), cancellationToken);
+            }
+
+            _isFailing = false;
+        }
+        catch (Exception exception)
+        {
+            Fail(exception, cancellationToken);
+        }
+
+        return !_isFailing;
+    }
+
+    private static long EpochOf(RegistryDocument document) => document.Id.Length == 2 * Digits
+        && ulong.TryParse(document.Id.AsSpan(0, Digits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong epoch) && epoch < long.MaxValue / 2
+            ? (long)epoch
+            : 0;
+
+    /// <summary>A document that stays does no harm, and is tried again with the next epoch.</summary>
+    [SuppressMessage("Design", "CA1031", Justification = "Each driver has its own exceptions.")]
+    private async Task RemoveAsync(IEnumerable<RegistryDocument> documents, CancellationToken cancellationToken)
+    {
+        foreach (RegistryDocument document in documents)
+        {
+            try
+            {
+                await registry.RemoveAsync(document, cancellationToken);
+            }
+            catch (Exception exception)
+            {
+                Fail(exception, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Returns the epoch to record.</summary>
+    private long? Read(long latest)
+    {
+        (long? due, bool isPassed) = steps.Read(latest);
+        if (isPassed)
+        {
+            log.Silence.MayLackWrites(
+                $"the map '{replica.Name}'", "Another instance has started while the registry did not list this one.");
+        }
+
+        return due;
+    }
+
+    private void Fail(Exception exception, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!_isFailing)
+        {
+            _isFailing = true;
+            log.RegistryFailed(replica.Name, registry.Description, exception.Message);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using Gossip.Hosting.Storage;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// Finds out whether all instances save to this folder. If not, and there is no registry, nothing can tell an old snapshot from a current
+/// one. Each instance names an empty file of its folder, and the others look for it in theirs. Calls block.
+/// </summary>
+internal sealed class FolderSharing(ulong self, PartnerFiles partners, SnapshotFolder folder)
+{
+    private const string Ending = "folder";
+
+    /// <summary>Says that the folders are separate, and what to do; <see langword="null"/> if that has never been seen.</summary>
+    public string? Warning => !HasMark() ? null
+        : "The instances save to separate folders and have no registry, so an old snapshot can undo removals, such as logouts. Set Gossip:Registry and a key. "
+            + $"Or give all one folder. If they have one by now, delete {Mark}.";
+
+    /// <summary>Stays, because the next instance in this folder may run without ever meeting the others.</summary>
+    private string Mark => $"{folder.Snapshot}.separate";
+
+    public void Compare()
+    {
+        if (partners.MustNameFolder())
+        {
+            ulong id = folder.FindWithId(Ending).Select(IdOf).FirstOrDefault(id => id != 0, self);
+            Create(PathOf(id));
+            partners.NameFolder(id);
+        }
+
+        foreach ((SnapshotPartner other, ulong id) in partners.ListFolders())
+        {
+            if (!folder.Disk.Exists(PathOf(id)))
+            {
+                Create(Mark);
+            }
+
+            partners.ComparedFolder(other);
+        }
+    }
+
+    private bool HasMark()
+    {
+        try
+        {
+            return folder.Disk.Exists(Mark);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false; // the check of the folder reports that
+        }
+    }
+
+    private static ulong IdOf(string path) =>
+        ulong.TryParse(Path.GetExtension(Path.GetFileNameWithoutExtension(path)).TrimStart('.'), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong id) ? id : 0;
+
+    private void Create(string path)
+    {
+        if (!folder.Disk.Exists(path))
+        {
+            folder.Disk.Open(path, FileUse.Create).Dispose();
+            folder.Flush();
+        }
+    }
+
+    private string PathOf(ulong id) => $"{folder.Snapshot}.{id:x16}.{Ending}";
+}

@@ -1,0 +1,43 @@
+using Gossip.Messaging.Maps;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>Reports, while the application runs, a folder that is too small, too slow or not shared.</summary>
+internal sealed class FolderWatch(
+    MapReplica replica, SnapshotSteps steps, SnapshotFolder folder, FolderSharing? sharing, TimeProvider time, SnapshotLog log)
+{
+    private readonly FolderCheck _check = new(replica, folder);
+    private string? _unfit;
+    private string? _separate;
+
+    /// <summary>Blocks while the disk is busy, so it runs beside other loops.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await time.DelayAsync(SnapshotLoop.LookInterval, cancellationToken);
+            if (steps.GetProgress().IsRunning)
+            {
+                steps.Warn(await folder.Disk.RunAsync(Check));
+            }
+        }
+    }
+
+    private string? Check()
+    {
+        _unfit = LogIfNew(_check.Run(), _unfit);
+        _separate = LogIfNew(sharing?.Warning, _separate);
+        return _unfit ?? _separate;
+    }
+
+    private string? LogIfNew(string? warning, string? former)
+    {
+        if (warning is not null && former is null)
+        {
+            log.FolderIsUnfit(replica.Name, warning);
+        }
+
+        return warning;
+    }
+}

@@ -1,0 +1,143 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
+using Gossip.Messaging.Quorums;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// The writes that wait for a snapshot. A write returns only when every snapshot that could be loaded has it. If one cannot get it, the
+/// write fails, and the snapshot stays. Guarded by <see cref="MapReplica"/>.
+/// </summary>
+internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartners others, Epochs epochs)
+{
+    private readonly Queue<(long Offer, long Since, Task Confirmed, TaskCompletionSource Done)> _writes = new();
+
+    /// <summary>The <see cref="MapContents.Offers"/> after the latest write that had to wait.</summary>
+    public long Latest { get; private set; }
+
+    /// <summary>The <see cref="MapContents.Offers"/> up to which this instance's journal has the changes.</summary>
+    public long InJournal { get; set; }
+
+    /// <summary>Why the journal takes no changes; <see langword="null"/> if it does.</summary>
+    public string? JournalFailure { get; set; }
+
+    /// <summary>Why a snapshot that this instance cannot change would lack its writes; <see langword="null"/> if there is none.</summary>
+    public string? Obstacle { get; set; }
+
+    public bool IsStopping { get; set; }
+
+    public bool AreWaiting => _writes.Count > 0;
+
+    /// <summary>Returns whether every snapshot that could be loaded has the writes up to a <see cref="MapContents.Offers"/>.</summary>
+    public bool AreKept(long offer)
+    {
+        foreach (SnapshotPartner other in others.All)
+        {
+            if (Lacks(other, offer))
+            {
+                return false;
+            }
+        }
+
+        return Obstacle is null && (rule.Journal == 0 || InJournal >= offer);
+    }
+
+    /// <summary>Returns what completes when the latest write is confirmed and kept.</summary>
+    public TaskCompletionSource Add(Task confirmed)
+    {
+        TaskCompletionSource done = Completions.New();
+        Latest = map.Contents.Offers;
+        _writes.Enqueue((Latest, map.Clock.Age, confirmed, done));
+        return done;
+    }
+
+    /// <summary>Returns whether writes have to wait for the snapshot of another instance.</summary>
+    public bool Binds(SnapshotPartner other)
+    {
+        if (!other.HasLeftSave)
+        {
+            return other.Place != JournalPlace.None;
+        }
+
+        // Without a registry, an instance that runs on cannot wait for ever for a folder that it does not reach.
+        return CanPass(other) ? epochs.Own.Recorded < (other.PassedBy ?? long.MaxValue) : IsStopping;
+    }
+
+    /// <summary>Begins a new epoch for each snapshot that an instance has left in another folder, if a write waits for that.</summary>
+    /// <returns>Whether there was one.</returns>
+    public bool PassSavesOfEnded()
+    {
+        bool hasPassed = false;
+        while (AreWaiting && others.All.Find(other => other is { HasLeftSave: true, PassedBy: null } && CanPass(other)) is { } ended)
+        {
+            ended.PassedBy = epochs.Advance();
+            hasPassed = true;
+        }
+
+        return hasPassed;
+    }
+
+    /// <summary>Ends the writes that are kept, and those that cannot be.</summary>
+    /// <param name="mayKeep">Whether this instance knows all snapshots. Otherwise it has to look into its folder first.</param>
+    public void Pump(bool mayKeep)
+    {
+        while (_writes.TryPeek(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write)
+            && write.Confirmed.IsCompleted)
+        {
+            if (!write.Confirmed.IsCompletedSuccessfully || (mayKeep && AreKept(write.Offer)))
+            {
+                write.Done.TrySetFromTask(write.Confirmed);
+            }
+            else if (FindEndOfWait(write.Offer, write.Since) is { } reason)
+            {
+                write.Done.TrySetException(
+                    new MapBehindException($"A write to the map '{map.Name}' is not in the file that the next start would load. {reason}"));
+            }
+            else
+            {
+                return;
+            }
+
+            _writes.Dequeue();
+        }
+    }
+
+    /// <summary>The messenger has stopped.</summary>
+    public void End()
+    {
+        while (_writes.TryDequeue(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write))
+        {
+            write.Done.TrySetException(write.Confirmed.Exception?.InnerException ?? new ObjectDisposedException(nameof(Messenger)));
+        }
+    }
+
+    private bool Lacks(SnapshotPartner other, long offer) => Binds(other) && !other.IsInGroupOf(rule) && other.Said.Kept < offer;
+
+    private bool CanPass(SnapshotPartner other) => epochs.Own.Recorded != 0 && other.Said.Epoch.Recorded != 0;
+
+    private string? FindEndOfWait(long offer, long since)
+    {
+        if ((Obstacle ?? JournalFailure) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        SnapshotPartner? ended = others.All.Find(other => other.Peer.End is PeerEnd.Crashed or PeerEnd.Goodbye && Lacks(other, offer));
+        if (ended is not null && rule.Phase == SnapshotPhase.Failed)
+        {
+            return "All instances are stopping. The one that has saved has ended, and this one cannot use its folder.";
+        }
+
+        if (ended is { HasLeftSave: true } && !CanPass(ended))
+        {
+            string end = ended.Peer.End == PeerEnd.Crashed ? "was killed" : "has ended";
+            return $"All instances are stopping, and one that saves to another folder {end}. "
+                + "One folder for all, or Gossip:Registry, prevents this.";
+        }
+
+        return map.Clock.Age - since > Contact.Patience
+            ? "All instances are stopping, and a folder, the instance that saves to it, or the registry does not answer."
+            : null;
+    }
+}

@@ -1,0 +1,223 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using Gossip.Hosting.Storage;
+using Gossip.Messaging.Maps;
+using Gossip.Wire;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// The files of a snapshot: its own, and the journals that it names. It is whole while all of them exist, so deleting a
+/// journal withdraws it, even on a full disk or before the snapshot is finished. Beside them is a note, which tells the next start why
+/// there is no snapshot. Calls block.
+/// </summary>
+internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
+{
+    /// <summary>In bytes. Enough for the group of as many instances as a node has links.</summary>
+    private const int LongestHead = 16 << 10;
+
+    /// <summary>In bytes. The note is overwritten in place, which needs no free space.</summary>
+    private const int NoteLength = 1024;
+
+    /// <summary>In bytes. A snapshot is flushed in steps, so that a slow disk can be told from one that hangs.</summary>
+    private const int FlushLength = 16 << 20;
+
+    /// <summary>The note that this instance has last flushed. The writer of any other may have been killed before it did that.</summary>
+    private string? _flushedNote;
+
+    public Disk Disk => disk;
+
+    public string Snapshot { get; } = Path.GetFullPath(replica.Options.File!);
+
+    /// <summary>The files that may have entries.</summary>
+    public string[] Sources => replica.Options.FormerFile is { } former ? [Path.GetFullPath(former), Snapshot] : [Snapshot];
+
+    public string Directory => Path.GetDirectoryName(Snapshot)!;
+
+    /// <summary>The file to which this instance writes what is not finished.</summary>
+    public string Draft => $"{Snapshot}.{replica.Self:x16}.new";
+
+    /// <summary>
+    /// The file with which this instance measures the folder. It is named like a draft, so one that stays behind is deleted too.
+    /// </summary>
+    public string Trial => $"{Snapshot}.{~replica.Self:x16}.new";
+
+    /// <summary>The group follows, and then what a file of format 2 to 4 has.</summary>
+    private static ReadOnlySpan<byte> Format => "Gossip map 5\n"u8;
+
+    private string Note => $"{Snapshot}.note";
+
+    /// <summary>Reads the journals that a snapshot needs, and moves on to its entries. The file of an earlier release needs none.</summary>
+    /// <exception cref="WireException">The file is damaged.</exception>
+    public static ulong[] ReadGroup(Stream file)
+    {
+        byte[] head = new byte[Math.Min(file.Length, LongestHead)];
+        file.ReadExactly(head);
+        if (!head.AsSpan().StartsWith(Format))
+        {
+            file.Position = 0;
+            return [];
+        }
+
+        var reader = new MapReader(head.AsSpan(Format.Length));
+        ulong[] group = SnapshotStatus.ReadGroup(ref reader);
+        file.Position = head.Length - reader.Rest.Length;
+        return group;
+    }
+
+    /// <summary>Like <see cref="ReadGroup"/>. A file that is missing or does not open needs no journals.</summary>
+    public ulong[] GroupOf(string path)
+    {
+        try
+        {
+            using Stream file = disk.Open(path, FileUse.ReadUnlocked);
+            return ReadGroup(file);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or WireException)
+        {
+            return [];
+        }
+    }
+
+    public string JournalOf(ulong id) => $"{Snapshot}.{id:x16}.journal";
+
+    public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(disk.Exists);
+
+    /// <summary>Returns when the files that the folder shows, and only those, would be there after a power failure.</summary>
+    public void Flush()
+    {
+        foreach (string folder in Sources.Select(source => Path.GetDirectoryName(source)!).Distinct())
+        {
+            disk.FlushFolder(folder);
+        }
+    }
+
+    /// <summary>Withdraws each snapshot that names a journal. Not even a power failure brings it back.</summary>
+    public void DeleteJournal(ulong id)
+    {
+        disk.Delete(JournalOf(id));
+        Flush();
+    }
+
+    /// <summary>The encryption covers the group too.</summary>
+    public MapFormat FormatOf(string path, ulong[] group) =>
+        new(replica.Name, replica.Clock, replica.Options.FileKeyring, string.Join('\n', group.Select(id => $"{id:x16}").Prepend(Path.GetFileName(path))));
+
+    /// <summary>Writes the snapshot. Gives up if it is withdrawn meanwhile.</summary>
+    /// <param name="image">The entries.</param>
+    /// <param name="group">The journals that it needs.</param>
+    /// <param name="makesRoom">Whether a snapshot that cannot be loaded is deleted first.</param>
+    /// <param name="advanced">Called after each part.</param>
+    [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a folder, saving stays on.")]
+    public SnapshotResult WriteSnapshot(MapImage image, ulong[] group, bool makesRoom, Action advanced)
+    {
+        bool isWritten = false;
+        try
+        {
+            if (makesRoom && !HasAll(GroupOf(Snapshot)))
+            {
+                disk.Delete(Snapshot);
+            }
+
+            bool isPrivate = replica.Options.FileKeyring is null;
+            return new SnapshotResult(disk.Replace(Snapshot, Draft, isPrivate, file => isWritten = TryWrite(file, image, group, advanced)));
+        }
+        catch (FileNotFoundException)
+        {
+            return new SnapshotResult(IsPlaced: false); // an instance that has taken over has deleted the draft
+        }
+        catch (Exception exception)
+        {
+            return new SnapshotResult(IsPlaced: false, exception, MayBePlaced: isWritten);
+        }
+    }
+
+    /// <summary>Lists the files whose names have an id and then this ending.</summary>
+    public string[] FindWithId(string ending) => Find(Snapshot, $"{new string('?', 16)}.{ending}");
+
+    /// <summary>Lists journals and drafts, except the journals of snapshots that were set aside.</summary>
+    public string[] FindLeftOvers() =>
+    [
+        .. FindWithId("journal")
+            .Except(Find(Snapshot, "*corrupt").Concat(Find(Snapshot, "*unread")).SelectMany(GroupOf).Select(JournalOf)),
+        .. Sources.SelectMany(source => Find(source, $"{new string('?', 16)}.new")),
+    ];
+
+    /// <summary>Returns the note, which is a sentence for people; <see langword="null"/> if there is none.</summary>
+    public string? ReadNote()
+    {
+        if (!disk.Exists(Note))
+        {
+            return null;
+        }
+
+        using Stream file = disk.Open(Note, FileUse.ReadUnlocked);
+        byte[] bytes = new byte[NoteLength];
+        return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, NoteLength, throwOnEndOfStream: false)).ReplaceLineEndings(" ").Trim();
+    }
+
+    /// <summary>Replaces the note, or with <see langword="null"/>, deletes it.</summary>
+    public void WriteNote(string? text)
+    {
+        bool isUnchanged = text is null ? !disk.Exists(Note) : text == _flushedNote && text == ReadNote();
+        if (isUnchanged)
+        {
+            return;
+        }
+
+        _flushedNote = null;
+        if (text is null)
+        {
+            disk.Delete(Note);
+        }
+        else
+        {
+            using Stream file = disk.Open(Note, FileUse.ChangeOrCreate);
+            file.Write(Encoding.UTF8.GetBytes(text.PadRight(NoteLength)), 0, NoteLength);
+            disk.Flush(file);
+        }
+
+        Flush();
+        _flushedNote = text;
+    }
+
+    private bool TryWrite(Stream file, MapImage image, ulong[] group, Action advanced)
+    {
+        var head = new MapWriter();
+        head.Write(Format);
+        SnapshotStatus.WriteGroup(head, group);
+        file.Write(head.Written.Span);
+        long flushed = 0;
+        FormatOf(Snapshot, group).Write(file, image, goesOn: () =>
+        {
+            advanced();
+            if (file.Position - flushed >= FlushLength)
+            {
+                flushed = file.Position;
+                disk.Flush(file);
+            }
+
+            return HasAll(group[0]);
+        });
+
+        // Flushing takes long, so the last check comes after it.
+        disk.Flush(file);
+        if (!HasAll(group))
+        {
+            return false;
+        }
+
+        Array.ForEach(Sources[..^1], disk.Delete);
+        return true;
+    }
+
+    private string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && disk.Exists(folder)
+        ? [.. disk.List(folder, $"{Path.GetFileName(path)}.{ending}").Select(file => file.Path)]
+        : [];
+}
+
+/// <summary>What has become of a snapshot. Without a failure, one that is not placed was withdrawn meanwhile.</summary>
+/// <param name="IsPlaced">Whether it is in its place.</param>
+/// <param name="Failure">Why it is not.</param>
+/// <param name="MayBePlaced">Whether the last step has failed, which a network share may have carried out all the same.</param>
+internal readonly record struct SnapshotResult(bool IsPlaced, Exception? Failure = null, bool MayBePlaced = false);

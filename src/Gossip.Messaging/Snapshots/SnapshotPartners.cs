@@ -1,0 +1,70 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Quorums;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// The other instances that have a map, and what follows for saving from what they say. Guarded by <see cref="Maps.MapReplica"/>.
+/// </summary>
+internal sealed class SnapshotPartners
+{
+    public List<SnapshotPartner> All { get; } = [];
+
+    /// <summary>
+    /// Whether one serves, and is not stopping. One that does not save says nothing, and counts until it accepts no more writes.
+    /// </summary>
+    public bool HaveSuccessor => All.Exists(other => other is { MayWrite: true, Said.Stage: SnapshotStage.Unknown or SnapshotStage.Running });
+
+    /// <summary>Whether one has looked into the folder, and serves.</summary>
+    public bool HaveWitness => All.Exists(other => other is { Serves: true, Said.Stage: SnapshotStage.Running });
+
+    public SnapshotPartner Find(Peer peer)
+    {
+        foreach (SnapshotPartner other in All)
+        {
+            if (other.Peer == peer)
+            {
+                return other;
+            }
+        }
+
+        All.Add(new SnapshotPartner(peer));
+        return All[^1];
+    }
+
+    /// <summary>Takes from a verdict which of them serve.</summary>
+    public void Follow(Verdict verdict, long age)
+    {
+        All.ForEach(other => other.Serves = false);
+        foreach (Seat seat in verdict.Seats)
+        {
+            if (seat is { IsVoting: true, IsAwaited: true, Peer.Connection: not null })
+            {
+                SnapshotPartner other = Find(seat.Peer);
+                other.Serves = true;
+                other.LastServed = age;
+                other.PassedBy = null;
+            }
+
+            All.Find(other => other.Peer == seat.Peer)?.IsExcused = seat.IsExcused;
+        }
+    }
+
+    /// <summary>
+    /// Returns whether a journal is confirmed by the rule for writes. A lease alone would not do: its giver may be cut off, and go on.
+    /// </summary>
+    public bool Heed(ulong journal, Verdict verdict) => verdict.Confirms(Array.ConvertAll(verdict.Seats, seat =>
+        All.Find(other => other.Peer == seat.Peer)?.Said is { Stage: not SnapshotStage.Unknown } said
+            ? said.Heeded == journal
+            : seat.IsAwaited));
+
+    /// <summary>Returns whether an instance writes the snapshot: it has the lowest id in its folder, and no other has begun.</summary>
+    /// <param name="self">The instance.</param>
+    /// <param name="waitsForAll">Whether those that are stopping get more time to open a journal.</param>
+    public bool GiveTurn(ulong self, bool waitsForAll) => !All.Exists(other => other.Serves && other.Place switch
+    {
+        JournalPlace.None => waitsForAll && other.Said.Stage == SnapshotStage.Stopping,
+        JournalPlace.Here => other.Peer.Instance < self || other.Said.Group is not [],
+        _ => false,
+    });
+}

@@ -1,0 +1,188 @@
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// Decides what one instance does to save a map. It has no clock, lock or I/O: <see cref="SnapshotLoop"/> takes each step, and reports the
+/// result.
+/// </summary>
+/// <remarks>
+/// When no instance goes on serving, each opens a journal. Once the others heed it, one instance for each folder writes the snapshot. From
+/// then on the snapshot is whole, in whatever order they are killed. It is given up only for a successor that serves, or for another
+/// snapshot that is complete.
+/// </remarks>
+internal sealed class SnapshotRule
+{
+    public SnapshotPhase Phase { get; private set; }
+
+    /// <summary>The id of this instance's journal; 0 if it has none.</summary>
+    public ulong Journal { get; private set; }
+
+    /// <inheritdoc cref="SnapshotStatus.Group" path="/summary"/>
+    public ulong[] Group { get; private set; } = [];
+
+    /// <summary>Whether a snapshot that names this instance's journal is in the folder.</summary>
+    public bool IsSaved => Phase == SnapshotPhase.Saved;
+
+    public static SnapshotStep Next(SnapshotPhase phase, SnapshotFacts facts)
+    {
+        bool hasJournal = phase is SnapshotPhase.Journaling or SnapshotPhase.Writing or SnapshotPhase.Saved;
+        if (facts.Has(SnapshotFacts.HasSuccessor) || facts.Has(SnapshotFacts.SparesSave))
+        {
+            return hasJournal ? SnapshotStep.Withdraw : Ending(facts, SnapshotStep.End);
+        }
+
+        // An instance that may not serve could not save again, and the others may have completed the snapshot without it.
+        if (hasJournal && facts.Has(SnapshotFacts.IsBroken | SnapshotFacts.MayServe))
+        {
+            return SnapshotStep.Withdraw;
+        }
+
+        if (phase != SnapshotPhase.Writing && facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.MayServe | SnapshotFacts.StaysEmpty))
+        {
+            return SnapshotStep.ClearAndEnd;
+        }
+
+        return phase switch
+        {
+            SnapshotPhase.Idle when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSavedHere) => SnapshotStep.End,
+            SnapshotPhase.Idle when facts.Has(SnapshotFacts.MayServe) => SnapshotStep.OpenJournal,
+            SnapshotPhase.Failed when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSaved) => SnapshotStep.End,
+            SnapshotPhase.Failed when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.MayTryAgain) => SnapshotStep.OpenJournal,
+            SnapshotPhase.Journaling when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSavedHere) => SnapshotStep.End,
+            SnapshotPhase.Journaling when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.IsHeeded | SnapshotFacts.HasTurn) => SnapshotStep.WriteSnapshot,
+            SnapshotPhase.Saved when facts.Has(SnapshotFacts.WriterIsSavingElsewhere) => SnapshotStep.Wait,
+            SnapshotPhase.Saved when facts.Has(SnapshotFacts.WriterHasSavedElsewhere) => Ending(facts, SnapshotStep.WithdrawAndEnd),
+            SnapshotPhase.Saved => Ending(facts, SnapshotStep.End),
+            _ => SnapshotStep.Wait,
+        };
+    }
+
+    /// <summary>This instance has created a journal.</summary>
+    public void Opened(ulong journal) => MoveTo(SnapshotPhase.Journaling, journal, []);
+
+    /// <summary>This instance, or another that has told it so, begins a snapshot. The first one that names this journal counts.</summary>
+    public void Began(ulong[] group)
+    {
+        if (Phase == SnapshotPhase.Journaling && group.Contains(Journal))
+        {
+            MoveTo(SnapshotPhase.Writing, Journal, group);
+        }
+    }
+
+    /// <summary>A snapshot is in the folder.</summary>
+    public void Placed(ulong[] group)
+    {
+        if (Phase == SnapshotPhase.Writing && Group.SequenceEqual(group))
+        {
+            MoveTo(SnapshotPhase.Saved, Journal, Group);
+        }
+    }
+
+    /// <summary>No snapshot that could be loaded names this instance's journal any more.</summary>
+    public void Withdrew() => MoveTo(SnapshotPhase.Idle, journal: 0, []);
+
+    /// <summary>Like <see cref="Withdrew"/>, because the journal could not be created, or the snapshot could not be written.</summary>
+    public void Failed() => MoveTo(SnapshotPhase.Failed, journal: 0, []);
+
+    private static SnapshotStep Ending(SnapshotFacts facts, SnapshotStep step) => facts.Has(SnapshotFacts.IsEnding) ? step : SnapshotStep.Wait;
+
+    private void MoveTo(SnapshotPhase phase, ulong journal, ulong[] group)
+    {
+        Phase = phase;
+        Journal = journal;
+        Group = group;
+    }
+}
+
+/// <summary>How far an instance is with saving.</summary>
+internal enum SnapshotPhase
+{
+    /// <summary>It has no journal.</summary>
+    Idle,
+
+    /// <summary>It has no journal, because its last attempt has failed.</summary>
+    Failed,
+
+    /// <summary>Its writes go to its journal. It knows of no snapshot that names that.</summary>
+    Journaling,
+
+    /// <summary>It or another instance writes a snapshot that names its journal.</summary>
+    Writing,
+
+    /// <summary>That snapshot is in the folder.</summary>
+    Saved,
+}
+
+/// <summary>What a <see cref="SnapshotRule"/> asks for.</summary>
+internal enum SnapshotStep
+{
+    Wait,
+    OpenJournal,
+    WriteSnapshot,
+
+    /// <summary>Deletes the journal, so that no snapshot which names it can be loaded.</summary>
+    Withdraw,
+
+    /// <summary>Leaves the folder as it is.</summary>
+    End,
+
+    /// <summary>Leaves the saving to an instance with another folder, whose next writes this snapshot would lack.</summary>
+    WithdrawAndEnd,
+
+    /// <summary>An empty map needs no file.</summary>
+    ClearAndEnd,
+}
+
+/// <summary>What a <see cref="SnapshotRule"/> decides by.</summary>
+[Flags]
+internal enum SnapshotFacts
+{
+    None = 0,
+
+    /// <summary>The quorum lets this instance serve, and it has looked into the folder.</summary>
+    MayServe = 1,
+
+    /// <summary>
+    /// This instance is not stopping, or another is not that serves. One that has yet to look into its folder does not count.
+    /// </summary>
+    HasSuccessor = 1 << 1,
+
+    /// <summary>It leaves the snapshot to others: see <see cref="CustodyState.Aside"/> and <see cref="CustodyState.Sparing"/>.</summary>
+    SparesSave = 1 << 2,
+
+    /// <summary>It writes no more, and only the snapshot holds up its stop.</summary>
+    IsEnding = 1 << 3,
+
+    /// <summary>The map is empty, and no other instance can write to it.</summary>
+    StaysEmpty = 1 << 4,
+
+    /// <summary>Its journal is confirmed like a write. So each other instance waits for it with its writes, or may not serve.</summary>
+    IsHeeded = 1 << 5,
+
+    /// <summary>No other instance writes the snapshot of this folder.</summary>
+    HasTurn = 1 << 6,
+
+    /// <summary>A file of its snapshot is gone or replaced, the snapshot's writer is lost, or the journal is too long.</summary>
+    IsBroken = 1 << 7,
+
+    /// <summary>The pause after a failure is over, and no other instance saves to this folder.</summary>
+    MayTryAgain = 1 << 8,
+
+    /// <summary>Another instance has a complete snapshot.</summary>
+    OtherHasSaved = 1 << 9,
+
+    /// <summary>That is in this folder.</summary>
+    OtherHasSavedHere = 1 << 10,
+
+    /// <summary>Another instance still writes, and its snapshot in another folder is under way.</summary>
+    WriterIsSavingElsewhere = 1 << 11,
+
+    /// <summary>Another instance still writes, and its snapshot in another folder is complete.</summary>
+    WriterHasSavedElsewhere = 1 << 12,
+}
+
+internal static class SnapshotFactsExtensions
+{
+    public static bool Has(this SnapshotFacts facts, SnapshotFacts all) => (facts & all) == all;
+
+    public static SnapshotFacts If(this SnapshotFacts fact, bool holds) => holds ? fact : SnapshotFacts.None;
+}

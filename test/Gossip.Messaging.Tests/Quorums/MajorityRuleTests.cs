@@ -1,0 +1,220 @@
+using Gossip.Messaging.Quorums;
+
+namespace Gossip.Messaging.Tests.Quorums;
+
+/// <summary>The rule alone, without a cluster. It runs at instance 5, and a lower number is an older instance.</summary>
+public sealed class MajorityRuleTests
+{
+    [TestCase("1 2", "1", true)]
+    [TestCase("6 7", "6 7", false)]
+    [TestCase("6", "6", true)]
+    [TestCase("1", "1", false)]
+    [TestCase("1 2 3", "2 3", true)]
+    [TestCase("1 2 3", "1 3", false)]
+    public void A_majority_is_more_than_half_or_half_with_the_oldest(string others, string cutOff, bool serves)
+    {
+        var group = new Group([.. others.Split(' ').Select(ulong.Parse)]);
+        group.Cut([.. cutOff.Split(' ').Select(ulong.Parse)]);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(serves ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void After_a_wait_it_compares_before_it_serves()
+    {
+        var group = new Group(1);
+        group.Cut(1);
+        group.Seen[1] = Group.InTouch;
+        group.Decide();
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.CatchingUp));
+
+        group.Pass(0);
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Serving));
+    }
+
+    [Test]
+    public void A_paused_instance_is_excused_only_if_it_was_a_supporter([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group.Stop(1, Presence.Paused);
+
+        Assert.That((group[1].State, group.Rule.Service), Is.EqualTo(wasCutOff ? (VoterState.Counted, ServiceState.Waiting) : (VoterState.Excused, ServiceState.Serving)));
+    }
+
+    [Test]
+    public void An_ended_instance_is_dismissed_when_its_leases_have_ended()
+    {
+        var group = new Group(1);
+        group.Stop(1, Presence.EndedInSight);
+        Assert.That(group[1].State, Is.EqualTo(VoterState.Excused));
+
+        group.Pass(Contact.Lease + 1);
+        Assert.That(group[1].State, Is.EqualTo(VoterState.Dismissed));
+    }
+
+    [Test]
+    public void The_last_one_serves_only_if_the_other_ended_in_sight([Values] bool isInSight)
+    {
+        var group = new Group(1);
+        group.Cut(1);
+        group.Stop(1, isInSight ? Presence.EndedInSight : Presence.Ended);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(isInSight ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void After_a_pause_it_has_no_vote_until_all_support_it_again()
+    {
+        var group = new Group(1, 2);
+        group.Rule.Resume(group.Now - Contact.Lease, group.Now);
+        group.Cut(2);
+        Assert.That((group.Rule.Vote, group.Rule.Service), Is.EqualTo((VoteState.Suspended, ServiceState.Serving)));
+
+        group.Seen[2] = Group.InTouch;
+        group.Pass(0);
+        Assert.That(group.Rule.Vote, Is.EqualTo(VoteState.Voting));
+    }
+
+    [Test]
+    public void A_stranger_still_counts_when_its_witness_is_cut_off([Values] bool isExcusedThere)
+    {
+        var group = new Group(6);
+        group[6].Hear(group[6].Said with { Others = new Dictionary<ulong, (long, Regard)>(group[6].Said.Others) { [7] = (7, isExcusedThere ? Regard.Excused : Regard.Counted) } });
+        group.Cut(6);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Waiting));
+    }
+
+    [Test]
+    public void An_older_one_that_drains_yields_the_tie_only_as_a_supporter([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group[1].Hear(group[1].Said with { Birth = 1 | Status.Draining });
+        group.Pass(0);
+        group.Cut(1);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(wasCutOff ? ServiceState.Waiting : ServiceState.Serving));
+    }
+
+    [Test]
+    public void One_that_drains_keeps_the_tie_if_the_other_cannot_have_heard_of_that([Values] bool wasCutOff)
+    {
+        var group = new Group(6);
+        group.Cut(wasCutOff ? [6] : []);
+        group.Rule.Self = (5 | Status.Draining, 5);
+        group.Pass(0);
+        group.Cut(6);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(wasCutOff ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void The_last_one_reports_an_instance_that_may_have_served_without_it([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group.Stop(1, Presence.EndedInSight);
+
+        Assert.That((group.Rule.Service, group.Rule.Outlived.Count), Is.EqualTo((ServiceState.Serving, wasCutOff ? 1 : 0)));
+    }
+
+    [Test]
+    public void Without_its_entry_it_stops_before_an_excused_one_can_take_over()
+    {
+        var group = new Group(6) { IsListed = false };
+        group.Stop(6, Presence.Paused);
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Serving));
+
+        group.Seen[6] = group.Seen[6] with { Silence = Contact.Overdue + 1 };
+        group.Pass(0);
+        Assert.That((group.Rule.Vote, group.Rule.Service), Is.EqualTo((VoteState.Suspended, ServiceState.Waiting)));
+    }
+
+    [Test]
+    public void It_serves_once_it_has_given_up_the_missing_ones()
+    {
+        var group = new Group(1);
+        group.Cut(1);
+        group.Seen[1] = group.Seen[1] with { IsGivenUp = true };
+        group.Pass(0);
+
+        Assert.That((group[1].State, group.Rule.Service), Is.EqualTo((VoterState.GivenUp, ServiceState.Serving)));
+    }
+
+    [Test]
+    public void A_new_instance_waits_for_another_new_one_that_it_has_met()
+    {
+        var rule = new MajorityRule(goesOnAlone: false) { Self = (5, 5) };
+        rule.Add(new Voter(6, 5, new Status(OwnState.None, 6, 0, new Dictionary<ulong, (long, Regard)>()), sharesData: true));
+        rule.Decide(TimeSpan.TicksPerDay, TimeSpan.TicksPerDay + Contact.Beat, isListed: true, mayServe: true);
+
+        Assert.That(rule.Service, Is.EqualTo(ServiceState.Waiting));
+    }
+
+    /// <summary>Begins with all serving.</summary>
+    private sealed class Group
+    {
+        public static readonly Observation InTouch = new(long.MaxValue, long.MaxValue);
+
+        private const ulong Self = 5;
+
+        public Group(params ulong[] others)
+        {
+            foreach (ulong other in others)
+            {
+                var said = new Status(
+                    OwnState.Started | OwnState.Voting | OwnState.Serving,
+                    (long)other,
+                    Capacity: 0,
+                    others.Append(Self).Except([other]).ToDictionary(named => named, named => ((long)named, Regard.Counted | Regard.Reached | Regard.Backed)));
+                Rule.Add(new Voter(other, Self, said, sharesData: true));
+                this[other].Hear(said);
+                Seen[other] = InTouch;
+            }
+
+            Pass(0);
+        }
+
+        public MajorityRule Rule { get; } = new(goesOnAlone: false) { Self = ((long)Self, Self) };
+
+        public Dictionary<ulong, Observation> Seen { get; } = [];
+
+        public long Now { get; private set; } = TimeSpan.TicksPerDay;
+
+        public bool IsListed { get; init; } = true;
+
+        public Voter this[ulong instance] => Rule.Find(instance)!;
+
+        public void Cut(params ulong[] others)
+        {
+            Array.ForEach(others, other => Seen[other] = new Observation(Now, Now));
+            Pass(Contact.Beat);
+        }
+
+        public void Stop(ulong other, Presence presence)
+        {
+            Seen[other] = Seen[other] with { Presence = presence, StoppedAt = Now };
+            Pass(0);
+        }
+
+        /// <summary>Lets time pass, and all comparisons end.</summary>
+        public void Pass(long ticks)
+        {
+            Now += ticks;
+            for (int round = 0; round < 2; round++)
+            {
+                Rule.Voters.ForEach(voter => voter.CatchUp(voter.Term));
+                Rule.Voters.ForEach(voter => voter.Offer());
+                Decide();
+            }
+        }
+
+        public void Decide()
+        {
+            Rule.Voters.ForEach(voter => voter.Observe(Seen[voter.Instance], Now, takesPart: true));
+            Rule.Decide(Now, Now + Contact.Lease, IsListed, mayServe: true);
+        }
+    }
+}
