@@ -12,7 +12,7 @@ public sealed partial class Messenger
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public Request<TRequest, TAnswer> Request<TRequest, TAnswer>(string name, MessageScope scope = MessageScope.Cluster)
     {
-        CheckName(name);
+        MessengerGuard.CheckName(name);
         CheckScope(scope);
         return new Request<TRequest, TAnswer>(_parts, name, scope);
     }

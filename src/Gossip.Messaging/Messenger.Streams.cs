@@ -44,7 +44,7 @@ public sealed partial class Messenger
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<Stream> OpenStreamAsync(ulong instanceId, string name, CancellationToken cancellationToken = default)
     {
-        CheckName(name);
+        MessengerGuard.CheckName(name);
         _parts.ThrowIfClosing();
         return _parts.Streams.OpenAsync(instanceId, name, cancellationToken);
     }
@@ -59,7 +59,7 @@ public sealed partial class Messenger
     [EditorBrowsable(EditorBrowsableState.Never)]
     public StreamAcceptor ListenForStreams(string name)
     {
-        CheckName(name);
+        MessengerGuard.CheckName(name);
         _parts.ThrowIfClosing();
         return _parts.Streams.Listen(name);
     }

@@ -14,7 +14,7 @@ public sealed partial class Messenger
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public Topic<T> Topic<T>(string name)
     {
-        CheckName(name);
+        MessengerGuard.CheckName(name);
         return new Topic<T>(this, name);
     }
 
@@ -32,7 +32,7 @@ public sealed partial class Messenger
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public async ValueTask PublishAsync<T>(string topic, T message, CancellationToken cancellationToken = default)
     {
-        CheckName(topic);
+        MessengerGuard.CheckName(topic);
         await _parts.LinkedAsync(cancellationToken);
         using Activity? activity = Tracing.Start("publish", ActivityKind.Producer, topic, NodeName);
         Memory<byte> bytes = _parts.Codec.Write(message, TopicMessage.HeaderLength, MessageLog.LongestCopied, out RentedBytes? rented);

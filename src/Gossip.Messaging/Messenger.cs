@@ -1,5 +1,4 @@
-using System.Text;
-using Gossip.Hosting.Running;
+using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Topics;
 
@@ -29,7 +28,7 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         options = (options ?? new MessengerOptions()) with { };
         options.Validate();
-        _parts = new MessengerParts(new MessengerContext(node, options, scheduler, randomSeed));
+        _parts = new MessengerParts(new MessengerContext(node, options, options.Services ?? HostServices.Standalone, scheduler, randomSeed));
         _stopping = new Lazy<Task>(() => _parts.Context.Host.RunAsideAsync(StopAsync));
         AnswerReports();
     }
@@ -50,7 +49,7 @@ public sealed partial class Messenger : IAsyncDisposable
     /// </summary>
     public string? NotReadyReason => _parts.NotReadyReason;
 
-    /// <inheritdoc cref="Gossip.Hosting.Health.IHealthWarning.Warning"/>
+    /// <summary>What the health check reports although this instance is ready, if anything.</summary>
     internal string? Warning => _parts.Context.Failures.Warning ?? _parts.Snapshots.Assumption;
 
     /// <summary>Starts a messenger. Calls that need other members wait until it is linked with them.</summary>
@@ -79,7 +78,12 @@ public sealed partial class Messenger : IAsyncDisposable
     public static async Task<Messenger> StartAloneAsync(MessengerOptions? options = null, TimeProvider? timeProvider = null)
     {
         options?.Validate();
-        var node = new GossipOptions { NodeName = "alone", Transport = new NoNetwork(), TimeProvider = timeProvider ?? TimeProvider.System };
+        var node = new GossipOptions
+        {
+            NodeName = "alone",
+            Transport = HostServices.CreateNoNetwork(),
+            TimeProvider = timeProvider ?? TimeProvider.System,
+        };
         Messenger messenger = Start(await Cluster.StartAsync(node), options);
         messenger._ownsCluster = true;
         await messenger.WaitUntilReadyAsync();
@@ -203,17 +207,6 @@ public sealed partial class Messenger : IAsyncDisposable
     internal Task LoadSnapshotsAsync(CancellationToken cancellationToken) => _parts.Snapshots.LoadEarlyAsync(cancellationToken);
 
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());
-
-    internal static void CheckName(string name)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-
-        // Half of a surrogate pair causes an ArgumentException here. Other members would read another name.
-        if (name.Length > MaximumNameLength || MapReader.StrictUtf8.GetByteCount(name) > MaximumNameLength)
-        {
-            throw new ArgumentException($"The name has {Encoding.UTF8.GetByteCount(name):N0} bytes; at most {MaximumNameLength} are allowed.", nameof(name));
-        }
-    }
 
     internal static void CheckScope(MessageScope scope)
     {

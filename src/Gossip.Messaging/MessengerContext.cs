@@ -1,8 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Gossip.Hosting.Running;
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Microsoft.Extensions.Logging;
@@ -14,11 +13,12 @@ internal sealed class MessengerContext
 {
     private volatile IMessengerNode? _node;
 
-    public MessengerContext(GossipOptions node, MessengerOptions options, TaskScheduler scheduler, int? randomSeed)
+    public MessengerContext(GossipOptions node, MessengerOptions options, IHostServices services, TaskScheduler scheduler, int? randomSeed)
     {
         (NodeOptions, Options) = (node, options);
+        Services = services;
         ILogger logger = node.LoggerFactory.CreateLogger("Gossip");
-        Logger = new GuardedLogger(options.IsDevelopment ? new DevelopmentLogger(logger) : logger);
+        Logger = new GuardedLogger(options.IsDevelopment ? services.ForDevelopment(logger) : logger);
         (Log, QuorumLog) = (new MessengerLog(Logger), new QuorumLog(Logger));
         Failures = new LoopFailures(Time);
         Host = new ActorHost(scheduler, Time, (part, exception, _) =>
@@ -41,6 +41,11 @@ internal sealed class MessengerContext
     public MessengerOptions Options { get; }
 
     public TimeProvider Time => NodeOptions.TimeProvider;
+
+    /// <summary>A clock that goes on while the machine is suspended.</summary>
+    public TimeProvider Uptime => Services.UptimeOf(Time);
+
+    public IHostServices Services { get; }
 
     public string Name => NodeOptions.NodeName;
 

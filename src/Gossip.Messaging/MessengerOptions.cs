@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Gossip.Hosting.Registry;
+using Gossip.Messaging.Ports;
 
 namespace Gossip.Messaging;
 
@@ -78,14 +78,11 @@ public sealed record MessengerOptions
     /// <summary>The registry of the host, if it has one.</summary>
     internal IRunningInstances? Registry { get; init; }
 
-    /// <summary>Returns the place in that registry for the <see cref="Snapshots.Epochs"/> of a map.</summary>
-    internal Func<Maps.MapReplica, Gossip.Hosting.RegistryStorage?>? FindEpochStorage { get; init; }
+    /// <summary>The disk and the registry of the host; <see langword="null"/> without a host.</summary>
+    internal IHostServices? Services { get; init; }
 
     /// <summary>Makes a hosted messenger repeat its random numbers, in a simulation.</summary>
     internal int? RandomSeed { get; set; }
-
-    /// <summary>Has the files of maps.</summary>
-    internal Gossip.Hosting.Storage.Disk Disk { get; init; } = Gossip.Hosting.Storage.Disk.Local;
 
     /// <summary>Whether the host runs in Development, where a lone instance does not wait to be found.</summary>
     internal bool IsDevelopment { get; init; }

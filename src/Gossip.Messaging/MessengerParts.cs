@@ -45,13 +45,13 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
-        Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(context.Instance, context.Time, serializer, new MapDiagnostics(context.Logger, _metrics, context.Time))
+        var diagnostics = new MapDiagnostics(context.Logger, _metrics, context.Time);
+        Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(context.Instance, context.Time, context.Services, serializer, diagnostics)
         {
             Changes = Peers.Changes,
             Leases = _leases,
             Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.BehindReason),
             WaitUntilLinkedAsync = LinkedAsync,
-            Disk = Context.Options.Disk,
             UsesFiles = Context.Options.UsesFiles,
             Keep = Snapshots.Add,
         };

@@ -34,7 +34,7 @@ public sealed class Subscription<T> : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The subscription or the messenger is disposed.</exception>
     public ValueTask AddAsync(string topic, CancellationToken cancellationToken = default)
     {
-        Messenger.CheckName(topic);
+        MessengerGuard.CheckName(topic);
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);

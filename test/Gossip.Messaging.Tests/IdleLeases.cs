@@ -1,3 +1,4 @@
+using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
 
@@ -8,7 +9,8 @@ internal static class IdleLeases
 {
     public static Leases Create(TimeProvider time)
     {
-        var context = new MessengerContext(new GossipOptions { TimeProvider = time }, new MessengerOptions(), TaskScheduler.Default, randomSeed: 1);
+        var context = new MessengerContext(
+            new GossipOptions { TimeProvider = time }, new MessengerOptions(), HostServices.Standalone, TaskScheduler.Default, randomSeed: 1);
         var peers = new Peers(time, "");
         return new Leases(context, peers, new Mesh(context, peers) { ClusterEnded = () => { }, SelfLeft = () => { }, IsStarting = () => false });
     }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Streams;
 using Gossip.Security;
@@ -105,7 +106,8 @@ public sealed class StreamTests
     [TestCase("shop", false, false)]
     public void Only_a_peer_of_the_application_whose_greeting_names_streams_is_dialled(string application, bool knowsStreams, bool isDialled)
     {
-        var context = new MessengerContext(new GossipOptions(), new MessengerOptions(), TaskScheduler.Default, randomSeed: 1);
+        var context = new MessengerContext(
+            new GossipOptions(), new MessengerOptions(), HostServices.Standalone, TaskScheduler.Default, randomSeed: 1);
         using var messengers = new MessengerFixture(1);
         context.Node = messengers[0].Cluster.AsMessengerNode();
         var peers = new Peers(TimeProvider.System, "shop");

@@ -4,7 +4,7 @@ using Gossip.Hosting.Running;
 namespace Gossip.Hosting.Registry;
 
 /// <summary>The latest result of the registry, as seeds for the node and as readiness for the health check. It never calls the store.</summary>
-internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IClusterReadiness, IRunningInstances
+internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IClusterReadiness
 {
     private const int MostInstancesNamed = 5;
 
@@ -43,21 +43,21 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
         : _latest is not { } round ? "This instance has not yet registered itself and read the registry."
         : round.Incomplete ?? Explain(cluster);
 
-    /// <inheritdoc />
+    /// <summary>Whether no other instance can take this one for gone.</summary>
     public bool IsListed => _renewed is { } renewed && renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - (Sightings.Interval / 2);
 
-    /// <inheritdoc />
+    /// <summary>How often its entry has expired so far, and whether it is expired now.</summary>
     public (int Count, bool IsExpired) Lapses => _renewed is not { } renewed ? (0, true)
         : renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - ClockError ? (renewed.Lapses, false)
         : (renewed.Lapses + 1, true);
 
-    /// <inheritdoc />
+    /// <summary>The other instances that are alive.</summary>
     public IEnumerable<string> Names => Alive.Select(other => other.Row.Entry!.Name);
 
-    /// <inheritdoc />
+    /// <summary>Those that this instance has to join before it is ready.</summary>
     public IEnumerable<string> Elders => Alive.Where(other => GuardsReadiness && other.IsElder).Select(other => other.Row.Entry!.Name);
 
-    /// <inheritdoc />
+    /// <summary>Those that may have taken over data.</summary>
     public IEnumerable<string> Heirs => Alive.Where(MayBeHeir).Select(other => other.Row.Entry!.Name);
 
     /// <inheritdoc cref="RegistryEntry.Abstains"/>
@@ -96,27 +96,28 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
         return _belongs;
     }
 
-    /// <inheritdoc />
+    /// <summary>Returns whether an instance, or one that has its data, may still run.</summary>
     public bool MayBeRunning(string name) =>
         !IsListed || Alive.Any(other => other.Row.Entry!.Name == name) || accessor.Current is not { } cluster
         || Unreached(cluster).Any(MayBeHeir);
 
-    /// <inheritdoc />
-    public EntryNews NewsOf(string name, TimeSpan ago)
+    /// <summary>Returns whether an instance has renewed its entry since a moment, or else has let it expire.</summary>
+    /// <returns><see langword="null"/> if it is too early to say, or if the instance abstains.</returns>
+    public bool? HasRenewed(string name, TimeSpan ago)
     {
         // A renewal is a difference between two reads, so both must have come after the moment.
         if (_renewed is not { Before: { } before } round || round.Time.GetElapsedTime(before) > ago)
         {
-            return EntryNews.None;
+            return null;
         }
 
         Sighting[] entries = Array.FindAll(round.Alive, other => other.Row.Entry!.Name == name);
-        return entries is [] ? EntryNews.Expired
-            : Array.Exists(entries, entry => entry is { IsRenewed: true, Row.Entry.Abstains: false }) ? EntryNews.Renewed
-            : EntryNews.None;
+        return entries is [] ? false
+            : Array.Exists(entries, entry => entry is { IsRenewed: true, Row.Entry.Abstains: false }) ? true
+            : null;
     }
 
-    /// <inheritdoc />
+    /// <summary>Sets <see cref="Abstains"/>.</summary>
     public void Abstain(bool abstains) => _abstains = abstains;
 
     /// <summary>Records that a round has written the entry and read the others.</summary>

@@ -2,6 +2,7 @@ using Gossip.Hosting;
 using Gossip.Hosting.Health;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
+using Gossip.Hosting.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -105,13 +106,14 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
         }
 
         string application = options.Application.Trim().ToUpperInvariant();
-        options = options with
-        {
-            Disk = Gossip.Hosting.Storage.Disk.Of(_services),
-            FindEpochStorage = map => RegistryStorage.Create(_services, $"epoch of a map 1\n{(map.Scope == MessageScope.Application ? application : "")}\n{map.Name}", _name),
-        };
         RegistryView? registry = _services.GetClusterService<RegistryView>(_name) is { IsUsed: true } used ? used : null;
-        var messenger = Messenger.Create(node, options with { Registry = registry, IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true });
+        var messenger = Messenger.Create(node, options with
+        {
+            Services = new HostServices(Disk.Of(_services), (map, scope) => RegistryStorage.Create(
+                _services, $"epoch of a map 1\n{(scope == MessageScope.Application ? application : "")}\n{map}", _name)),
+            Registry = registry is null ? null : new HostedRegistry(registry),
+            IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true,
+        });
         registry?.FindLinked = () => messenger.GetLinkedMembers().Select(member => member.Name);
         return messenger;
     }

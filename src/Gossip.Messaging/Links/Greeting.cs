@@ -97,15 +97,15 @@ internal enum Abilities : ulong
     /// <summary>It reads <see cref="Maps.MapMessage.Saving"/>.</summary>
     Saving = 32,
 
-    /// <summary>It reads what <see cref="Quorums.ServiceRecord"/> writes.</summary>
+    /// <summary>It reads what <c>ServiceRecord</c> writes.</summary>
     ServiceRecords = 64,
 
-    /// <summary>On its system, a reset proves nothing. See <see cref="Quorums.ClosingErrors"/>.</summary>
+    /// <summary>On its system, a reset proves nothing. See <see cref="ClosingErrors"/>.</summary>
     DoubtsResets = 128,
 
     /// <summary>It has <see cref="MessengerOptions.BehindProxy"/>.</summary>
     BehindProxy = 256,
 
-    /// <summary>It excuses a peer only after a <see cref="Quorums.Contact.Stall"/>, and keeps its own vote in a shorter one.</summary>
+    /// <summary>It excuses a peer only after a <see cref="Contact.Stall"/>, and keeps its own vote in a shorter one.</summary>
     Stalls = 512,
 }

@@ -1,4 +1,3 @@
-using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Links;

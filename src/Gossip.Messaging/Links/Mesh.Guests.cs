@@ -1,5 +1,4 @@
 using Gossip.Links;
-using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;

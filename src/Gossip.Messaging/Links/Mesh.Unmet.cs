@@ -1,4 +1,3 @@
-using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Links;
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Gossip.Links;
-using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;

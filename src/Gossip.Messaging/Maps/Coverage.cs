@@ -1,3 +1,4 @@
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 

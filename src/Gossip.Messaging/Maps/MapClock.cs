@@ -1,5 +1,3 @@
-using Gossip.Hosting.Running;
-
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
@@ -7,7 +5,9 @@ namespace Gossip.Messaging.Maps;
 /// differs from it by more than <see cref="Tolerance"/>. Of two clocks the later one counts, because machines that have not set their clock yet are
 /// behind.
 /// </summary>
-internal sealed class MapClock(TimeProvider timeProvider)
+/// <param name="timeProvider">The time of day.</param>
+/// <param name="uptime">A clock that goes on while the machine is suspended.</param>
+internal sealed class MapClock(TimeProvider timeProvider, TimeProvider uptime)
 {
     /// <summary>In ticks. Smaller differences are left alone: a write is always stamped later than the version that it replaces.</summary>
     public const long Tolerance = 30 * TimeSpan.TicksPerSecond;
@@ -22,8 +22,7 @@ internal sealed class MapClock(TimeProvider timeProvider)
 
     /// <summary>What the clocks of the linked members have said when this object was created. A step of this machine's clock does not change that.</summary>
     private readonly Dictionary<ulong, long> _others = [];
-    private readonly TimeProvider _uptime = BootClock.For(timeProvider);
-    private readonly long _created = BootClock.For(timeProvider).GetTimestamp();
+    private readonly long _created = uptime.GetTimestamp();
 
     /// <summary>The two of them between which the median of all lies.</summary>
     private (long Lower, long Upper) _middle = (long.MinValue, long.MaxValue);
@@ -48,7 +47,7 @@ internal sealed class MapClock(TimeProvider timeProvider)
     }
 
     /// <summary>The ticks since this object was created. A step of this machine's clock does not change them.</summary>
-    public long Age => _uptime.GetElapsedTime(_created).Ticks;
+    public long Age => uptime.GetElapsedTime(_created).Ticks;
 
     /// <summary>Takes note of another member's clock.</summary>
     public void Heard(ulong instance, long time)

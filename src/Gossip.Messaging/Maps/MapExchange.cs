@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Gossip.Hosting.Storage;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Ports;
 using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
@@ -10,9 +10,11 @@ namespace Gossip.Messaging.Maps;
 /// <summary>The replicated maps of a messenger. A message about a map that this member does not have changes nothing.</summary>
 /// <param name="self">The instance of the messenger.</param>
 /// <param name="timeProvider">The clock.</param>
+/// <param name="host">Has the files.</param>
 /// <param name="serializer">Serializes the values.</param>
 /// <param name="diagnostics">Reports what goes wrong.</param>
-internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessageSerializer serializer, MapDiagnostics diagnostics) : IExchange
+internal sealed class MapExchange(
+    ulong self, TimeProvider timeProvider, IHostServices host, IMessageSerializer serializer, MapDiagnostics diagnostics) : IExchange
 {
     /// <summary>How often each map is compared with the copy of the next linked member.</summary>
     public static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(2);
@@ -23,7 +25,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <summary>How often maps with expiry do what depends on time.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly MapClock _clock = new(timeProvider);
+    private readonly MapClock _clock = new(timeProvider, host.UptimeOf(timeProvider));
     private readonly Signal _needsTicks = new();
 
     /// <summary>Held while a map is created, which may read a file.</summary>
@@ -45,9 +47,6 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <summary>Called with each new map, whose load has begun. Decides when that is over.</summary>
     public Action<MapReplica> Opened { get; init; } = replica => replica.IsLoaded = true;
 
-    /// <inheritdoc cref="MessengerOptions.Disk"/>
-    public Disk Disk { get; init; } = Disk.Local;
-
     /// <inheritdoc cref="MessengerOptions.UsesFiles"/>
     public bool UsesFiles { get; init; } = true;
 
@@ -64,12 +63,12 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     /// <exception cref="InvalidOperationException">The map exists with values of another type.</exception>
     public ReplicatedMap<T> Map<T>(string name, ReplicatedMapOptions? options = null)
     {
-        Messenger.CheckName(name);
+        MessengerGuard.CheckName(name);
         options ??= new ReplicatedMapOptions();
         options.Validate();
         lock (_creation)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            MessengerGuard.ThrowIfStopped(_isClosed);
             Entry entry = _mapsByName.TryGetValue(name, out Entry? existing) ? existing : Create<T>(name, options);
             return entry.Map as ReplicatedMap<T>
                 ?? throw new InvalidOperationException($"The map '{name}' exists, but its values are not of the type {typeof(T)}.");
@@ -132,7 +131,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
     {
         await WaitUntilLinkedAsync(cancellationToken);
         await Changes.UntilAsync(() => replica.IsLoaded || _isClosed, cancellationToken);
-        ObjectDisposedException.ThrowIf(!replica.IsLoaded, typeof(Messenger));
+        MessengerGuard.ThrowIfStopped(!replica.IsLoaded);
     }
 
     /// <summary>Waits until the maps are served that have had too little memory for what the others have.</summary>
@@ -231,7 +230,7 @@ internal sealed class MapExchange(ulong self, TimeProvider timeProvider, IMessag
         }
 
         MapFile? file = !replica.IsSavedTogether && options.File is { } path
-            ? Load(replica, new MapFile(Disk, path, name, _clock, options.FileKeyring))
+            ? Load(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring))
             : null;
         var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file);
         quorum?.Open();

@@ -1,4 +1,4 @@
-using Gossip.Hosting.Storage;
+using Gossip.Messaging.Ports;
 using Gossip.Security;
 using Gossip.Wire;
 
@@ -14,7 +14,7 @@ internal sealed record MapImage(long Forgotten, ulong Hash, IReadOnlyList<MapEnt
 /// The file of a map. A save writes a second file, flushes it to the disk and renames it, so the file is complete even if the machine stops during a
 /// save. Reads and writes block for as long as the disk takes.
 /// </summary>
-internal sealed class MapFile(Disk disk, string path, string map, MapClock clock, Keyring? keys = null)
+internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock clock, Keyring? keys = null)
 {
     /// <summary>The age at which the second file of a save that never ended is deleted. No save takes this long.</summary>
     private static readonly TimeSpan s_abandoned = TimeSpan.FromHours(1);
@@ -33,13 +33,13 @@ internal sealed class MapFile(Disk disk, string path, string map, MapClock clock
     /// <summary>Whether the file could not be read. It may be good, so it must not be overwritten.</summary>
     public bool IsUnread { get; set; }
 
-    private MapFormat Format => new(map, clock, keys, Path.GetFileName(_path));
+    private MapFormat Format => new(disk, map, clock, keys, Path.GetFileName(_path));
 
     /// <summary>Renames a file that cannot be used.</summary>
     /// <returns>Sentences that say so.</returns>
-    public static string SetAside(Disk disk, string path, string reason, bool isEncrypted, string ending = "corrupt")
+    public static string SetAside(IMapDisk disk, string path, string reason, bool isEncrypted, string ending = "corrupt")
     {
-        HashSet<string> taken = [.. disk.List(Path.GetDirectoryName(path)!, $"*.{ending}").Select(file => file.Path)];
+        HashSet<string> taken = [.. disk.List(Path.GetDirectoryName(path)!, $"*.{ending}")];
         string aside = Enumerable.Range(1, int.MaxValue - 1)
             .Select(number => number == 1 ? $"{path}.{ending}" : $"{path}.{number}.{ending}")
             .First(name => !taken.Contains(name));
@@ -59,7 +59,7 @@ internal sealed class MapFile(Disk disk, string path, string map, MapClock clock
 
         try
         {
-            using Stream file = disk.Open(_path, FileUse.Read);
+            using Stream file = disk.Open(_path, MapFileUse.Read);
             DateTime written = disk.GetWriteTime(file);
             if (written == _read)
             {
@@ -129,9 +129,9 @@ internal sealed class MapFile(Disk disk, string path, string map, MapClock clock
     private void DeleteAbandoned(DateTime before)
     {
         string pattern = $"{Path.GetFileName(_path)}.{new string('?', 16)}.new";
-        foreach (ListedFile second in disk.List(Path.GetDirectoryName(_path)!, pattern).Where(second => second.Written < before))
+        foreach (string second in disk.ListOlder(Path.GetDirectoryName(_path)!, pattern, before))
         {
-            disk.Delete(second.Path);
+            disk.Delete(second);
         }
     }
 }

@@ -1,15 +1,16 @@
 using System.IO.Hashing;
-using Gossip.Hosting.Storage;
+using Gossip.Messaging.Ports;
 using Gossip.Security;
 
 namespace Gossip.Messaging.Maps;
 
 /// <summary>The bytes in which a file keeps the entries of a map. They end with their hash.</summary>
+/// <param name="disk">Encrypts the bytes.</param>
 /// <param name="map">The name of the map.</param>
 /// <param name="clock">Its clock.</param>
 /// <param name="keys">The keys that encrypt the bytes, if any.</param>
 /// <param name="fileName">Encrypted bytes open only under this name.</param>
-internal sealed class MapFormat(string map, MapClock clock, Keyring? keys, string fileName)
+internal sealed class MapFormat(IMapDisk disk, string map, MapClock clock, Keyring? keys, string fileName)
 {
     public const string Format = "Gossip map 2";
 
@@ -43,7 +44,7 @@ internal sealed class MapFormat(string map, MapClock clock, Keyring? keys, strin
         var parser = new MapImageParser(map, ToOwnAge(clock), isWanted);
         if (keys is not null)
         {
-            Seal.Read(file, keys, Purpose, parser.Add);
+            disk.ReadSealed(file, keys, Purpose, parser.Add);
             return parser.Finish();
         }
 
@@ -62,7 +63,7 @@ internal sealed class MapFormat(string map, MapClock clock, Keyring? keys, strin
         IEnumerable<ReadOnlyMemory<byte>> parts = PartsOf(image).TakeWhile(_ => goesOn());
         if (keys is not null)
         {
-            Seal.Write(file, parts, keys, Purpose);
+            disk.WriteSealed(file, parts, keys, Purpose);
             return;
         }
 

@@ -167,7 +167,7 @@ internal sealed partial class MapReplica
         MapLink[] flushed;
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            MessengerGuard.ThrowIfStopped(_isClosed);
             _entries.Set(key, value, isOwned, life, isMarked);
             HasWritten |= !isOwned;
 
@@ -196,7 +196,7 @@ internal sealed partial class MapReplica
     {
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            MessengerGuard.ThrowIfStopped(_isClosed);
             bool wasOwned = !onlyOfOthers && _entries.RemoveOwn(key);
             bool wasShared = _entries.RemoveShared(key, keepsOwnWrite: onlyOfOthers);
             HasWritten |= wasShared;
@@ -209,7 +209,7 @@ internal sealed partial class MapReplica
     /// <returns>What completes when the other members have it, if it has to wait for them.</returns>
     public TaskCompletionSource? Confirm(string key) => Locked(() =>
     {
-        ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+        MessengerGuard.ThrowIfStopped(_isClosed);
         _links.Offer(key, MapOffer.Shared);
         return Written(flushes: false);
     });

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
-using Gossip.Hosting.Registry;
-using Gossip.Hosting.Running;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
 using Gossip.Wire;
 
@@ -20,7 +19,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     private const int MostGroups = 4096;
 
     private readonly Lock _gate = new();
-    private readonly RunningClock _clock = new(BootClock.For(context.Time));
+    private readonly RunningClock _clock = new(context.Uptime);
     private readonly RegistryWitness _witness = new(context, peers);
     private readonly Signal _isNeeded = new();
     private readonly List<Connection> _connections = [];
@@ -120,11 +119,14 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Change(quorum, () =>
         {
             _quorums = [.. _quorums.Append(quorum).Distinct()];
-            foreach (Peer peer in _connections.Select(connection => connection.Peer).Where(peer => peer.Contact.Statuses.ContainsKey(quorum.Key) && !quorum.Includes(peer)))
+            foreach (Peer peer in _connections.Select(connection => connection.Peer))
             {
-                peer.Contact.Hear(_clock);
-                quorum.Hear(peer, peer.Contact.Statuses[quorum.Key]);
-                Ask(peer);
+                if (peer.Notes<Statuses>().TryGetValue(quorum.Key, out Status? status) && !quorum.Includes(peer))
+                {
+                    peer.Contact.Hear(_clock);
+                    quorum.Hear(peer, status);
+                    Ask(peer);
+                }
             }
         });
         _isNeeded.Set();
@@ -275,12 +277,14 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
         else if (status is not null)
         {
-            if (contact.Statuses.Count >= MostGroups)
+            Statuses statuses = peer.Notes<Statuses>();
+            if (statuses.Count >= MostGroups)
             {
                 throw new WireException("A member tells of too many groups.");
             }
 
-            contact.Hear((ulong)number, status);
+            statuses[(ulong)number] = status;
+            contact.HearStatus(status.Is(OwnState.Voting));
             Array.Find(_quorums, quorum => quorum.Key == (ulong)number)?.Hear(peer, status);
         }
 
@@ -303,7 +307,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             // A peer that was given up may reach the registry again, and give up this process in turn. [UnlistedCountsAgain]
             foreach (Peer peer in peers.All.Where(peer => peer.End is null or PeerEnd.OutOfReach))
             {
-                peer.Contact.IsGivenUp &= _clock.Now - peer.Contact.HeardAt > Sightings.Expiry.Ticks;
+                peer.Contact.IsGivenUp &= _clock.Now - peer.Contact.HeardAt > Registry.Expiry.Ticks;
             }
         }
 
@@ -397,4 +401,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <summary>The entry with a peer's name may be that of a later process. [GiveUpNeedsOwnEntry] [GiveUpNeedsExpiredEntry] [GiveUpNeedsAllListed]</summary>
     private bool MayBeRunning(Peer peer) =>
         !GoesOnAlone && Registry is { } registry && (peers.FindConnection(peer.Member.Name)?.Peer ?? peer) == peer && registry.MayBeRunning(peer.Member.Name);
+
+    /// <summary>What a peer has last said of each group.</summary>
+    private sealed class Statuses : Dictionary<ulong, Status>;
 }

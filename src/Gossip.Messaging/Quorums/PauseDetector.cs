@@ -9,8 +9,7 @@ namespace Gossip.Messaging.Quorums;
 /// </summary>
 internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases leases)
 {
-    /// <summary>How long one round of knocks takes. A process that ignores it knows afterwards that it has stalled.</summary>
-    public const long Round = 3 * Contact.Lease / 4;
+    private const long Round = Contact.Round;
 
     /// <summary>A process that ignores so many has stalled for longer than <see cref="Contact.Stall"/>. [StallIsNoPause]</summary>
     private const int RoundsOfPause = 3;

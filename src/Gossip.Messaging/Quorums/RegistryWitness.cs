@@ -1,5 +1,5 @@
-using Gossip.Hosting.Registry;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Ports;
 
 namespace Gossip.Messaging.Quorums;
 

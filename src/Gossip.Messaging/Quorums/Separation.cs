@@ -1,3 +1,5 @@
+using Gossip.Messaging.Links;
+
 namespace Gossip.Messaging.Quorums;
 
 /// <summary>

@@ -70,7 +70,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
                 () => _isClosed || (isGivenUp = peers.IsGivenUp(member.Name, context.Cluster))
                     || ((connection = peers.FindConnection(member.Name)) is not null && !(question.IsSecret && connection.IsOutdated)),
                 deadline.Token);
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            MessengerGuard.ThrowIfStopped(_isClosed);
             if (isGivenUp || connection is null)
             {
                 throw new RequestFailedException(member, RequestFailure.NotConnected, $"{member.Name} was not asked: it has ended, or is suspected and silent.");
@@ -161,7 +161,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
     /// <summary>Answers a request of this node, beside the caller: the handler may block, or ignore its token.</summary>
     private async Task<ReadOnlyMemory<byte>> AskItselfAsync(Member member, Question question, CancellationToken cancellationToken)
     {
-        ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+        MessengerGuard.ThrowIfStopped(_isClosed);
         Question own = question with { Bytes = question.Bytes[RequestHeaderLength..], Scope = MessageScope.Application };
         TaskCompletionSource<Memory<byte>> answered = Completions.New<Memory<byte>>();
         context.Errands.Start("answering a request of this node", async stopping =>
@@ -184,7 +184,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
         ulong number;
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            MessengerGuard.ThrowIfStopped(_isClosed);
             number = ++_last;
             _waiting.Add(number, waiting);
         }

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
-using Gossip.Hosting;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Snapshots;
@@ -11,7 +11,7 @@ namespace Gossip.Messaging.Snapshots;
 /// <summary>
 /// Keeps the highest of the <see cref="Epochs"/> in the registry. It is the first half of the id of an empty document, so it outlasts a change of the key.
 /// </summary>
-internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, RegistryStorage registry, TimeProvider time, SnapshotLog log)
+internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, IEpochStore registry, TimeProvider time, SnapshotLog log)
 {
     private const int Digits = 16;
 
@@ -45,13 +45,13 @@ internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, Regist
     {
         try
         {
-            IReadOnlyList<RegistryDocument> documents = await registry.ReadAsync(cancellationToken);
+            IReadOnlyList<EpochDocument> documents = await registry.ReadAsync(cancellationToken);
             long latest = documents.Select(EpochOf).Append(0).Max();
             if (Read(latest) is { } epoch && epoch >= latest)
             {
                 if (epoch > latest)
                 {
-                    await registry.AddAsync($"{epoch:x16}{Writer:x16}", default, cancellationToken);
+                    await registry.AddAsync($"{epoch:x16}{Writer:x16}", cancellationToken);
                 }
                 else
                 {
@@ -72,20 +72,20 @@ internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, Regist
         return !_isFailing;
     }
 
-    private static long EpochOf(RegistryDocument document) => document.Id.Length == 2 * Digits
+    private static long EpochOf(EpochDocument document) => document.Id.Length == 2 * Digits
         && ulong.TryParse(document.Id.AsSpan(0, Digits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong epoch) && epoch < long.MaxValue / 2
             ? (long)epoch
             : 0;
 
     /// <summary>A document that stays does no harm, and is tried again with the next epoch.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Each driver has its own exceptions.")]
-    private async Task RemoveAsync(IEnumerable<RegistryDocument> documents, CancellationToken cancellationToken)
+    private async Task RemoveAsync(IEnumerable<EpochDocument> documents, CancellationToken cancellationToken)
     {
-        foreach (RegistryDocument document in documents)
+        foreach (EpochDocument document in documents)
         {
             try
             {
-                await registry.RemoveAsync(document, cancellationToken);
+                await document.RemoveAsync(cancellationToken);
             }
             catch (Exception exception)
             {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 
 namespace Gossip.Messaging.Snapshots;
 
@@ -62,7 +62,7 @@ internal sealed class FolderCheck(MapReplica replica, SnapshotFolder folder)
         byte[] bytes = RandomNumberGenerator.GetBytes(length); // a file system may compress
         try
         {
-            using Stream file = folder.Disk.Open(folder.Trial, FileUse.Create);
+            using Stream file = folder.Disk.Open(folder.Trial, MapFileUse.Create);
             long began = replica.Clock.Age;
             file.Write(bytes);
             folder.Disk.Flush(file);

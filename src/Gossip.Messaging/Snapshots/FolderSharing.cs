@@ -1,5 +1,5 @@
 using System.Globalization;
-using Gossip.Hosting.Storage;
+using Gossip.Messaging.Ports;
 
 namespace Gossip.Messaging.Snapshots;
 
@@ -58,7 +58,7 @@ internal sealed class FolderSharing(ulong self, PartnerFiles partners, SnapshotF
     {
         if (!folder.Disk.Exists(path))
         {
-            folder.Disk.Open(path, FileUse.Create).Dispose();
+            folder.Disk.Open(path, MapFileUse.Create).Dispose();
             folder.Flush();
         }
     }

@@ -1,6 +1,6 @@
 using System.IO.Hashing;
-using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 using Gossip.Security;
 
 namespace Gossip.Messaging.Snapshots;
@@ -9,7 +9,7 @@ namespace Gossip.Messaging.Snapshots;
 /// The file to which one instance appends each change while all instances stop. It begins with its format, its valid length and its epoch. A record that
 /// a kill has cut short is left out, and any other damage is noticed. Each record has its hash, its length and its entries.
 /// </summary>
-internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? keys)
+internal sealed class Journal(IMapDisk disk, string path, MapClock clock, Keyring? keys)
 {
     private const int RecordLength = 1 << 20;
 
@@ -25,18 +25,18 @@ internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? k
 
     /// <summary>Returns which of the <see cref="Epochs"/> a file has; 0 if none.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
-    public static long EpochOf(Disk disk, string path)
+    public static long EpochOf(IMapDisk disk, string path)
     {
-        using Stream file = disk.Open(path, FileUse.ReadUnlocked);
+        using Stream file = disk.Open(path, MapFileUse.ReadUnlocked);
         return ReadHead(file, path).Epoch;
     }
 
     /// <summary>Reads the changes of a file, one record at a time. The file is whole only if this returns.</summary>
     /// <exception cref="InvalidDataException">The file is damaged. The message ends a sentence.</exception>
-    public static void Read(Disk disk, string path, MapClock clock, Keyring? keys, Action<MapEntry, MapOffer> take)
+    public static void Read(IMapDisk disk, string path, MapClock clock, Keyring? keys, Action<MapEntry, MapOffer> take)
     {
         // Its instance may still append. The valid length is read first, and all that it covers was written before it.
-        using Stream file = disk.Open(path, FileUse.ReadUnlocked);
+        using Stream file = disk.Open(path, MapFileUse.ReadUnlocked);
         long end = ReadHead(file, path).Length;
         Func<long, long> toOwnAge = MapFormat.ToOwnAge(clock);
 
@@ -48,7 +48,7 @@ internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? k
         {
             ArraySegment<byte> record = ReadRecord(records, buffer, left, path);
             left -= RecordHead + record.Count;
-            var entries = new MapReader(keys is null ? record : Seal.Open(record, keys, Path.GetFileName(path)).Content.Span);
+            var entries = new MapReader(keys is null ? record : disk.OpenSealed(record, keys, Path.GetFileName(path)).Span);
             while (!entries.IsAtEnd)
             {
                 take(entries.ReadEntry(out MapOffer kind, toOwnAge), kind);
@@ -58,7 +58,7 @@ internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? k
 
     public void Create(long epoch)
     {
-        disk.Open(path, keys is null ? FileUse.CreatePrivate : FileUse.Create).Dispose();
+        disk.Open(path, keys is null ? MapFileUse.CreatePrivate : MapFileUse.Create).Dispose();
         Append([], epoch);
     }
 
@@ -67,7 +67,7 @@ internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? k
     public void Append(MapChanges changes, long epoch)
     {
         // On a network share, a file that stays open cannot be deleted by others.
-        using Stream file = disk.Open(path, FileUse.Change);
+        using Stream file = disk.Open(path, MapFileUse.Change);
         var entries = new MapWriter();
         file.Position = Length;
         foreach (((string _, MapOffer kind), MapEntry entry) in changes)
@@ -142,7 +142,7 @@ internal sealed class Journal(Disk disk, string path, MapClock clock, Keyring? k
         if (keys is not null)
         {
             using var encrypted = new MemoryStream();
-            Seal.Write(encrypted, [entries.Written], keys, Path.GetFileName(path));
+            disk.WriteSealed(encrypted, [entries.Written], keys, Path.GetFileName(path));
             content = encrypted.ToArray();
         }
 

@@ -15,7 +15,7 @@ internal sealed class MapSnapshots(MessengerContext context)
     public void Add(MapReplica replica)
     {
         var log = new SnapshotLog(context.Logger, replica, context.Time);
-        var saver = new SnapshotLoop(replica, context.Options.Disk, context.Time, log, context.Options.FindEpochStorage?.Invoke(replica));
+        var saver = new SnapshotLoop(replica, context.Services.Disk, context.Time, log, context.Services.FindEpochStore(replica.Name, replica.Scope));
         _all = [.. _all, saver];
         context.StartLastingErrand("saving a map", saver.RunAsync);
         context.StartLastingErrand("checking the folder of a map", saver.CheckFolderAsync);

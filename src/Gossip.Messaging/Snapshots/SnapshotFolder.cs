@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Snapshots;
@@ -11,7 +11,7 @@ namespace Gossip.Messaging.Snapshots;
 /// journal withdraws it, even on a full disk or before the snapshot is finished. Beside them is a note, which tells the next start why
 /// there is no snapshot. Calls block.
 /// </summary>
-internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
+internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
 {
     /// <summary>In bytes. Enough for the group of as many instances as a node has links.</summary>
     private const int LongestHead = 16 << 10;
@@ -25,7 +25,7 @@ internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
     /// <summary>The note that this instance has last flushed. The writer of any other may have been killed before it did that.</summary>
     private string? _flushedNote;
 
-    public Disk Disk => disk;
+    public IMapDisk Disk => disk;
 
     public string Snapshot { get; } = Path.GetFullPath(replica.Options.File!);
 
@@ -70,7 +70,7 @@ internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
     {
         try
         {
-            using Stream file = disk.Open(path, FileUse.ReadUnlocked);
+            using Stream file = disk.Open(path, MapFileUse.ReadUnlocked);
             return ReadGroup(file);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or WireException)
@@ -100,8 +100,11 @@ internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
     }
 
     /// <summary>The encryption covers the group too.</summary>
-    public MapFormat FormatOf(string path, ulong[] group) =>
-        new(replica.Name, replica.Clock, replica.Options.FileKeyring, string.Join('\n', group.Select(id => $"{id:x16}").Prepend(Path.GetFileName(path))));
+    public MapFormat FormatOf(string path, ulong[] group)
+    {
+        string name = string.Join('\n', group.Select(id => $"{id:x16}").Prepend(Path.GetFileName(path)));
+        return new MapFormat(disk, replica.Name, replica.Clock, replica.Options.FileKeyring, name);
+    }
 
     /// <summary>Writes the snapshot. Gives up if it is withdrawn meanwhile.</summary>
     /// <param name="image">The entries.</param>
@@ -151,7 +154,7 @@ internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
             return null;
         }
 
-        using Stream file = disk.Open(Note, FileUse.ReadUnlocked);
+        using Stream file = disk.Open(Note, MapFileUse.ReadUnlocked);
         byte[] bytes = new byte[NoteLength];
         return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, NoteLength, throwOnEndOfStream: false)).ReplaceLineEndings(" ").Trim();
     }
@@ -172,7 +175,7 @@ internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
         }
         else
         {
-            using Stream file = disk.Open(Note, FileUse.ChangeOrCreate);
+            using Stream file = disk.Open(Note, MapFileUse.ChangeOrCreate);
             file.Write(Encoding.UTF8.GetBytes(text.PadRight(NoteLength)), 0, NoteLength);
             disk.Flush(file);
         }
@@ -212,7 +215,7 @@ internal sealed class SnapshotFolder(MapReplica replica, Disk disk)
     }
 
     private string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && disk.Exists(folder)
-        ? [.. disk.List(folder, $"{Path.GetFileName(path)}.{ending}").Select(file => file.Path)]
+        ? [.. disk.List(folder, $"{Path.GetFileName(path)}.{ending}")]
         : [];
 }
 

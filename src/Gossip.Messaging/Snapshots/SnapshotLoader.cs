@@ -1,5 +1,5 @@
-using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Snapshots;
@@ -188,7 +188,7 @@ internal sealed class SnapshotLoader(MapReplica replica, LoadSteps steps, Snapsh
         {
             if (folder.Disk.Exists(path))
             {
-                using Stream file = folder.Disk.Open(path, FileUse.Read);
+                using Stream file = folder.Disk.Open(path, MapFileUse.Read);
                 Load(path, file);
             }
         }

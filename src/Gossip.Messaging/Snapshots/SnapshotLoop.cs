@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Gossip.Hosting;
-using Gossip.Hosting.Storage;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Snapshots;
@@ -51,7 +50,7 @@ internal sealed class SnapshotLoop
     private volatile bool _isLoadWanted;
 
     /// <summary>Loads the snapshot that is there. Without links yet, its entries are not sent to instances that load it too.</summary>
-    public SnapshotLoop(MapReplica replica, Disk disk, TimeProvider time, SnapshotLog log, RegistryStorage? registry)
+    public SnapshotLoop(MapReplica replica, IMapDisk disk, TimeProvider time, SnapshotLog log, IEpochStore? registry)
     {
         _replica = replica;
         _time = time;

@@ -214,7 +214,7 @@ internal sealed class TopicExchange : IExchange
         bool writesItself;
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(Messenger));
+            MessengerGuard.ThrowIfStopped(_isClosed);
             LocalTopic topic = _topics.GetOrAdd(name);
             if (TopicSender.Waits(topic, hasWaited, cancellationToken) is { } waits)
             {

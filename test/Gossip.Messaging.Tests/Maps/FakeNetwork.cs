@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Text;
+using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Wire;
@@ -146,7 +147,8 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
     {
         _peers.Clear();
         Instance = (ulong)network.Random.NextInt64();
-        Exchange = new MapExchange(Instance, this, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this))
+        Exchange = new MapExchange(
+            Instance, this, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this))
         {
             Leases = IdleLeases.Create(this),
         };

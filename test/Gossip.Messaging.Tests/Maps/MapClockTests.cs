@@ -6,7 +6,7 @@ namespace Gossip.Messaging.Tests.Maps;
 public sealed class MapClockTests
 {
     private static readonly long Second = TimeSpan.TicksPerSecond;
-    private readonly MapClock _clock = new(new FakeTimeProvider());
+    private readonly MapClock _clock = new(new FakeTimeProvider(), uptime: new FakeTimeProvider());
 
     [Test]
     public void A_write_is_later_than_the_version_that_it_replaces()

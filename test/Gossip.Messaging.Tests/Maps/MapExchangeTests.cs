@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
+using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Wire;
@@ -172,7 +173,10 @@ public sealed class MapExchangeTests
     private RecordingPeer _peer = new(0);
 
     private static MapExchange Create(ulong instance, TimeProvider time) =>
-        new(instance, time, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new Meter("test"), time)) { Leases = IdleLeases.Create(time) };
+        new(instance, time, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new Meter("test"), time))
+        {
+            Leases = IdleLeases.Create(time),
+        };
 
     private void Restart()
     {

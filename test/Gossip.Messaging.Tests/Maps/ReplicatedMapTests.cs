@@ -440,7 +440,7 @@ public sealed class ReplicatedMapTests
     [Test]
     public void A_member_that_repeats_a_comparison_without_reading_takes_no_more_memory()
     {
-        var map = new MapState("map", Self: 1, new MapClock(TimeProvider.System), Diagnostics: null!, new ReplicatedMapOptions());
+        var map = new MapState("map", Self: 1, new MapClock(TimeProvider.System, TimeProvider.System), Diagnostics: null!, new ReplicatedMapOptions());
         var link = new MapLink(connection: null!, map);
         var comparison = new MapDifferences(map, map.Contents.Shared, changes: null!);
         byte[] hashes = [.. Enumerable.Repeat((byte)1, SharedEntries.BucketCount * sizeof(ulong))];

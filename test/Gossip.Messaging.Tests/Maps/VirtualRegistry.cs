@@ -1,4 +1,4 @@
-using Gossip.Hosting.Registry;
+using Gossip.Messaging.Ports;
 using Gossip.Simulation;
 
 namespace Gossip.Messaging.Tests.Maps;
@@ -37,6 +37,8 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
         public bool IsWatched => true;
 
         public bool IsListed => Stopped is null && !(registry.Now - CutOff >= TimeSpan.FromSeconds(12.5));
+
+        public TimeSpan Expiry => Gossip.Hosting.Registry.Sightings.Expiry;
 
         public string? NotReadyReason => IsAdmitted ? null : "Other instances are registered, and this one reaches none.";
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Gossip.Links;
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Tests.Quorums;

@@ -1,4 +1,5 @@
 using Gossip.Hosting.Storage;
+using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Snapshots;
 using Gossip.Security;
@@ -13,10 +14,10 @@ internal sealed class LargeSaveTests(bool isEncrypted)
 {
     private const int Mebibyte = 1 << 20;
 
-    private readonly MapClock _clock = new(TimeProvider.System);
+    private readonly MapClock _clock = new(TimeProvider.System, TimeProvider.System);
     private readonly Keyring? _keys = isEncrypted ? new Keyring(new byte[32]) : null;
 
-    private MapFormat Format => new("carts", _clock, _keys, "carts.map");
+    private MapFormat Format => new(HostServices.Standalone.Disk, "carts", _clock, _keys, "carts.map");
 
     [Test]
     public void Writing_and_reading_need_little_memory_beside_the_entries()
@@ -41,14 +42,14 @@ internal sealed class LargeSaveTests(bool isEncrypted)
     {
         MapEntry[] entries = Entries([0, Mebibyte - 1200, Mebibyte, 1, Mebibyte, Mebibyte, 700_000, 5, 700_000, Mebibyte]);
         string path = Path.Combine(TemporaryFolder.Create("journal"), "carts.journal");
-        var journal = new Journal(Disk.Local, path, _clock, _keys);
+        var journal = new Journal(HostServices.Standalone.Disk, path, _clock, _keys);
         MapChanges changes = [];
         Array.ForEach(entries, entry => changes.Merge(entry, MapOffer.Shared));
         journal.Create(epoch: 0);
         journal.Append(changes, epoch: 0);
 
         List<MapEntry> journaled = [];
-        Journal.Read(Disk.Local, path, _clock, _keys, (entry, _) => journaled.Add(entry));
+        Journal.Read(HostServices.Standalone.Disk, path, _clock, _keys, (entry, _) => journaled.Add(entry));
 
         Assert.That(journaled.Select(Describe), Is.EqualTo(entries.Select(Describe)));
         Assert.That(Read(Write(entries)).Entries.Select(Describe), Is.EqualTo(entries.Select(Describe)));

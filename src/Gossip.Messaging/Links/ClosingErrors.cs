@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace Gossip.Messaging.Quorums;
+namespace Gossip.Messaging.Links;
 
 /// <summary>
 /// The errors of a socket that prove that the peer's machine has closed it, for each system. Any other is this machine's own abort.

@@ -1,11 +1,11 @@
 using Gossip.Links;
-using Gossip.Messaging.Links;
 
-namespace Gossip.Messaging.Quorums;
+namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// What a peer's silence means, judged once for the process. Each side asks the other for a lease again and again, and a peer that no longer answers is
-/// paused, ended, given up, or just out of touch. Times are ticks of a <see cref="RunningClock"/>. Guarded by <see cref="Leases"/>.
+/// What a peer's silence means, judged once for the process. Each side asks the other for a lease again and again, and a peer that no
+/// longer answers is paused, ended, given up, or just out of touch. Times are ticks of a <see cref="RunningClock"/>. Guarded by the lock of
+/// the leases.
 /// </summary>
 internal sealed class Contact
 {
@@ -21,16 +21,23 @@ internal sealed class Contact
     /// </summary>
     public const long Stall = 1250 * TimeSpan.TicksPerMillisecond;
 
+    /// <summary>How long one round of knocks takes. A process that ignores it knows afterwards that it has stalled.</summary>
+    public const long Round = 3 * Lease / 4;
+
     /// <summary>After this silence a peer is given up, unless a registry says that it may be running.</summary>
     public const long Patience = 15 * TimeSpan.TicksPerSecond;
 
-    /// <summary>After this silence, a peer is about to give this process up if the registry no longer lists it. The rest is for leases to end.</summary>
+    /// <summary>
+    /// After this silence, a peer is about to give this process up if the registry no longer lists it. The rest is for leases to end.
+    /// </summary>
     public const long Overdue = Patience - (2 * Lease);
 
     /// <summary>In a longer pause, this process's entry in the registry may have expired.</summary>
     public const long LongPause = Patience / 2;
 
-    /// <summary>The membership keeps a silent member for longer than this, and no newcomer becomes ready without a link with each member.</summary>
+    /// <summary>
+    /// The membership keeps a silent member for longer than this, and no newcomer becomes ready without a link with each member.
+    /// </summary>
     private const long Sight = 4 * Lease;
 
     private volatile bool _isSilent;
@@ -61,9 +68,6 @@ internal sealed class Contact
 
     /// <summary>Equals <see cref="Heard"/> while the last sign came from another instance.</summary>
     private long _heardOf;
-
-    /// <summary>What it has last said of each group.</summary>
-    public Dictionary<ulong, Status> Statuses { get; } = [];
 
     /// <summary>Whether it shares something, and has never served. Can be read from any thread.</summary>
     public bool IsNew => _isNew;
@@ -101,7 +105,7 @@ internal sealed class Contact
     /// <summary>Whether either side has <see cref="MessengerOptions.BehindProxy"/>.</summary>
     public bool IsProxyDeclared { get; private set; }
 
-    /// <summary>When the <see cref="RouteFinder"/> may try next.</summary>
+    /// <summary>When the <c>RouteFinder</c> may try next.</summary>
     public long RouteDue { get; set; }
 
     /// <inheritdoc cref="Evidence.IsVoter"/>
@@ -127,7 +131,7 @@ internal sealed class Contact
     /// <summary>Whether the wait for it is over, although its end is not known.</summary>
     public bool IsGivenUp { get; set; }
 
-    /// <summary>Whether the <see cref="PauseDetector"/> looks into its silence.</summary>
+    /// <summary>Whether the detector of pauses looks into its silence.</summary>
     public bool IsProbed { get; set; }
 
     /// <summary>Whether it has <see cref="Abilities.Stalls"/>.</summary>
@@ -211,7 +215,7 @@ internal sealed class Contact
         _uncheckedUntil = 0;
 
         // After the last knock, it may have run again. But it has not had its vote back yet: see MayHaveLostLink.
-        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignored?.To + PauseDetector.Round;
+        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignored?.To + Round;
         _ignoredBeforeEnd = wasStalled ? _ignored?.From : null;
         _hadLease = wasStalled || HeldUntil + Grace > clock.Now;
         _hasYielded = Evidence.MustYield && MayFindVanished(clock);
@@ -255,10 +259,10 @@ internal sealed class Contact
         IsSilent = false;
     }
 
-    public void Hear(ulong group, Status status)
+    /// <summary>It has told its status in one of the groups that it shares.</summary>
+    public void HearStatus(bool isVoting)
     {
-        Statuses[group] = status;
-        _hasVoted |= status.Is(OwnState.Voting);
+        _hasVoted |= isVoting;
         _isNew = !_hasVoted;
     }
 

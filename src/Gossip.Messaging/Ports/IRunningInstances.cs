@@ -1,4 +1,4 @@
-namespace Gossip.Hosting.Registry;
+namespace Gossip.Messaging.Ports;
 
 /// <summary>What a registry knows of instances that do not answer. Answers immediately, on any thread.</summary>
 internal interface IRunningInstances
@@ -8,6 +8,9 @@ internal interface IRunningInstances
 
     /// <summary>Whether this instance has renewed its entry so lately that no other can take it for gone.</summary>
     bool IsListed { get; }
+
+    /// <summary>After this time without a renewal, an entry is deleted.</summary>
+    TimeSpan Expiry { get; }
 
     /// <summary>How often this instance's entry has expired, counting the present time, and whether it is expired now.</summary>
     (int Count, bool IsExpired) Lapses => default;
@@ -29,7 +32,7 @@ internal interface IRunningInstances
     /// <param name="ago">How long ago the moment was.</param>
     EntryNews NewsOf(string name, TimeSpan ago) => MayBeRunning(name) ? EntryNews.None : EntryNews.Expired;
 
-    /// <summary>Sets <see cref="RegistryEntry.Abstains"/> for the next renewals of this instance's entry.</summary>
+    /// <summary>Sets whether the next renewals of this instance's entry say that it has no vote.</summary>
     void Abstain(bool abstains)
     {
     }
@@ -38,7 +41,7 @@ internal interface IRunningInstances
 /// <summary>What has become of an entry.</summary>
 internal enum EntryNews
 {
-    /// <summary>It is too early to say, or its instance <see cref="RegistryEntry.Abstains"/>.</summary>
+    /// <summary>It is too early to say, or its instance abstains.</summary>
     None,
 
     Renewed,

@@ -1,6 +1,8 @@
-namespace Gossip.Messaging.Quorums;
+namespace Gossip.Messaging.Links;
 
-/// <summary>A monotonic clock in ticks that notices when its process has not run. Guarded by <see cref="Leases"/>, but for <see cref="Read"/>.</summary>
+/// <summary>
+/// A monotonic clock in ticks that notices when its process has not run. Guarded by the lock of the leases, but for <see cref="Read"/>.
+/// </summary>
 internal sealed class RunningClock(TimeProvider time)
 {
     /// <summary>The clock starts here, so that 0 is long ago.</summary>

@@ -1,6 +1,6 @@
 using Gossip.Links;
 
-namespace Gossip.Messaging.Quorums;
+namespace Gossip.Messaging.Links;
 
 /// <summary>
 /// The rule for evidence: only a peer's own machine can say that the peer has ended or is paused. Everything else is silence. It has no

@@ -63,7 +63,7 @@ public static class GossipMessagingExtensions
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public static GossipBuilder AddMap<T>(this GossipBuilder builder, string name, ReplicatedMapOptions? options = null)
     {
-        Messenger.CheckName(name);
+        MessengerGuard.CheckName(name);
         builder.AddMessaging().Services.OpenWithMessenger((_, messenger) => messenger.Map<T>(name, options), builder.Name);
         return builder;
     }

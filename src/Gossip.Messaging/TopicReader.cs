@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Gossip.Messaging.Topics;
 
-namespace Gossip.Messaging.Topics;
+namespace Gossip.Messaging;
 
 /// <summary>
 /// Gives queued messages to the application, and runs the body of its loop in the trace of each. An iterator could not do that: only

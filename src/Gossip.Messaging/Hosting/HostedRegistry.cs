@@ -1,0 +1,33 @@
+using Gossip.Hosting.Registry;
+using Gossip.Messaging.Ports;
+
+namespace Gossip.Messaging.Hosting;
+
+/// <summary>Shows the host's registry to the quorums.</summary>
+internal sealed class HostedRegistry(RegistryView view) : IRunningInstances
+{
+    public string? NotReadyReason => view.NotReadyReason;
+
+    public bool IsListed => view.IsListed;
+
+    public TimeSpan Expiry => Sightings.Expiry;
+
+    public (int Count, bool IsExpired) Lapses => view.Lapses;
+
+    public IEnumerable<string> Names => view.Names;
+
+    public IEnumerable<string> Elders => view.Elders;
+
+    public IEnumerable<string> Heirs => view.Heirs;
+
+    public bool MayBeRunning(string name) => view.MayBeRunning(name);
+
+    public EntryNews NewsOf(string name, TimeSpan ago) => view.HasRenewed(name, ago) switch
+    {
+        true => EntryNews.Renewed,
+        false => EntryNews.Expired,
+        null => EntryNews.None,
+    };
+
+    public void Abstain(bool abstains) => view.Abstain(abstains);
+}
