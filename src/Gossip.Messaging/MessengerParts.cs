@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Keys;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
@@ -49,11 +50,11 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(context.Instance, context.Time, context.Services, serializer, diagnostics)
         {
             Changes = Peers.Changes,
-            Leases = _leases,
-            Opened = map => Life.Load($"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.BehindReason),
+            Confirm = (replica, parts) => new ConfirmedMap(replica, parts, _leases) { Keep = Snapshots.Add },
+            Opened = map => Life.Load(
+                $"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.BehindReason),
             WaitUntilLinkedAsync = LinkedAsync,
             UsesFiles = Context.Options.UsesFiles,
-            Keep = Snapshots.Add,
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)

@@ -1,5 +1,7 @@
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Tests;
@@ -7,6 +9,9 @@ namespace Gossip.Messaging.Tests;
 /// <summary>The leases of a messenger that has no node, and does not beat by itself.</summary>
 internal static class IdleLeases
 {
+    public static Func<MapReplica, MapParts, MapConsistency> Confirm(Leases leases) =>
+        (replica, parts) => new ConfirmedMap(replica, parts, leases);
+
     public static Leases Create(TimeProvider time)
     {
         var context = new MessengerContext(

@@ -48,7 +48,7 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
             loading.FoundSame();
         }
 
-        if ((isSame || message == MapMessage.Complete) && link.Coverage is not { IsOutdated: true })
+        if ((isSame || message == MapMessage.Complete) && !map.History.Coverage.IsOutdated(link))
         {
             map.History.RecordHeard(link, map.Now);
         }
@@ -75,7 +75,7 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
                 Differences.SendDifferences(link, ref reader);
                 break;
             case MapMessage.Complete:
-                link.Coverage?.Complete();
+                map.History.Coverage.CompleteComparison(link);
                 loading.End(link);
                 break;
         }

@@ -33,7 +33,7 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
             }
         }
 
-        link.Coverage?.Tell();
+        map.History.Coverage.BeginComparison(link);
         link.StartRounds();
     }
 
@@ -127,9 +127,9 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
     /// </summary>
     private void DiscardEnded(MapLink link, List<MapEntry> missing)
     {
-        if (link.Coverage?.Theirs is { } coverage && !map.IsCurrent)
+        if (map.History.Coverage.IsKnownOf(link) && !map.IsCurrent)
         {
-            missing.RemoveAll(entry => changes.Discards(link, entry, coverage));
+            missing.RemoveAll(entry => changes.Discards(link, entry, map.History.Coverage.ExplainThere(link, entry)));
         }
     }
 
@@ -173,7 +173,7 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
         int removed = 0;
         foreach (MapEntry entry in missing.ToArray())
         {
-            if (link.Coverage?.Theirs is null && MapHistory.WasRemovedThere(link, entry))
+            if (!map.History.Coverage.IsKnownOf(link) && MapHistory.WasRemovedThere(link, entry))
             {
                 // Just this version: a third member may have written the key again since.
                 changes.Write(new MapEntry(entry.Key, new Stamp(entry.Stamp.Time + 1, map.Self), value: null), isOwned: false);

@@ -96,7 +96,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
         if (map.Options.SaveOnlyAtStop)
         {
-            map.History.Coverage?.See(entry.Stamp); // only a copy that serves writes such a file
+            map.History.Coverage.Loaded(entry.Stamp); // only a copy that serves writes such a file
         }
     }
 
@@ -135,13 +135,13 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
             if (FindRefusal(entry, present, kind, latest) is { } refusal)
             {
-                link.Coverage?.HasRefused = true;
+                map.History.Coverage.Refused(link);
                 hasAccepted = false;
                 map.Diagnostics.EntryRefused(map.Name, link.Connection.Member.Name, refusal);
                 continue;
             }
 
-            link.Coverage?.Received(entry);
+            map.History.Coverage.Received(link, entry);
             if (entry.IsDiscard)
             {
                 ReportDiscard(link, present);
@@ -164,10 +164,9 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <summary>Discards a version that one side of a link lacks, unless that side has only missed it.</summary>
     /// <param name="link">The link.</param>
     /// <param name="entry">The version.</param>
-    /// <param name="lacking">The coverage of the side that lacks it.</param>
-    public bool Discards(MapLink link, MapEntry entry, Coverage lacking)
+    /// <param name="absence">Why that side lacks it.</param>
+    public bool Discards(MapLink link, MapEntry entry, Absence absence)
     {
-        Absence absence = lacking.Explain(entry);
         if (absence == Absence.Missed)
         {
             return false;
@@ -186,23 +185,14 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <summary>Discards a version that this copy has had and forgotten. Against its own lapse, the later renewal decides.</summary>
     private bool HasEndedHere(MapLink link, MapEntry entry, MapEntry? present)
     {
-        if (map.History.Coverage is not { } own || present is { IsRemoval: false } || present?.Stamp == entry.Stamp)
-        {
-            return false;
-        }
-
-        if (entry.Stamp.Writer == map.Self)
-        {
-            own.Cover(map.Self, map.Now - 1);
-        }
-
-        return Discards(link, entry, own);
+        bool isLacking = present is not { IsRemoval: false } && present?.Stamp != entry.Stamp;
+        return isLacking && Discards(link, entry, map.History.Coverage.ExplainHere(entry));
     }
 
     /// <summary>Between members that are in touch, a discard has only overtaken the removal or the lapse, and is no news.</summary>
     private void ReportDiscard(MapLink link, MapEntry? discarded)
     {
-        if (discarded is not { IsRemoval: false } || !map.HasServed || (map.IsCurrent && link.Dialogue.HasCompared))
+        if (discarded is not { IsRemoval: false } || !map.HasServed || (map.IsCurrent && map.History.Coverage.HasCompared(link)))
         {
             return;
         }
@@ -299,7 +289,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         // Lapses are soon forgotten, and no newcomer gets them.
         if (entry is ExpiringEntry { IsLapse: true } lapse && MayLiveElsewhere(lapse))
         {
-            map.History.Coverage?.Forget(lapse.Stamp.Time);
+            map.History.Coverage.Forget(lapse.Stamp.Time);
         }
     }
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
-using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Maps;
@@ -41,17 +40,14 @@ internal sealed class MapExchange(
     /// <summary>Announces each message that has arrived, and the end of each load.</summary>
     public Changes Changes { get; init; } = new();
 
-    /// <summary>Needed for maps with confirmed writes.</summary>
-    public Leases? Leases { get; init; }
+    /// <summary>Creates the collaborator of a map with confirmed writes.</summary>
+    public required Func<MapReplica, MapParts, MapConsistency> Confirm { get; init; }
 
     /// <summary>Called with each new map, whose load has begun. Decides when that is over.</summary>
     public Action<MapReplica> Opened { get; init; } = replica => replica.IsLoaded = true;
 
     /// <inheritdoc cref="MessengerOptions.UsesFiles"/>
     public bool UsesFiles { get; init; } = true;
-
-    /// <summary>Gives a new map its <see cref="MapReplica.Keeper"/>, if it is saved together.</summary>
-    public Action<MapReplica> Keep { get; init; } = _ => { };
 
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
@@ -218,22 +214,15 @@ internal sealed class MapExchange(
 
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
-        Quorum? quorum = options.ConfirmWrites
-            ? new Quorum(Leases!, $"the map '{name}'", options.Scope, sharesData: true) { Capacity = options.MaximumMemory ?? 0 }
-            : null;
         options = options.Copy();
         options.File = UsesFiles ? options.File : null;
-        var replica = new MapReplica(new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set }, quorum);
-        if (replica.IsSavedTogether)
-        {
-            Keep(replica);
-        }
-
+        var state = new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set };
+        var replica = new MapReplica(state, options.ConfirmWrites ? Confirm : static (_, parts) => new MapConsistency(parts));
         MapFile? file = !replica.IsSavedTogether && options.File is { } path
             ? Load(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring))
             : null;
         var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file);
-        quorum?.Open();
+        replica.Open();
         _mapsByName[name] = entry;
         Connection[] connections;
         lock (_gate)

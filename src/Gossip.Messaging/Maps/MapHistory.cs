@@ -32,22 +32,18 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
         private set
         {
             field = value;
-            Coverage?.Forget(value);
+            Coverage.Forget(value);
         }
     }
 
-    /// <summary>Only with confirmed writes.</summary>
-    public Coverage? Coverage { get; } = options.ConfirmWrites ? new() : null;
+    /// <summary>Is set before the map is used.</summary>
+    public MapCoverage Coverage { get; set; } = MapCoverage.None;
 
     /// <summary>Continues with what a file has kept.</summary>
     public void Load(MapImage image, long now) => (Forgotten, _keepsAllUntil) = (image.Forgotten, now + options.RemovalMemory.Ticks);
 
     /// <summary>The copy is emptied, and counts as new.</summary>
-    public void Clear()
-    {
-        Forgotten = 0;
-        Coverage?.Clear();
-    }
+    public void Clear() => Forgotten = 0;
 
     /// <summary>Takes back times that are ahead after the clock was corrected.</summary>
     public void Correct(long now)
@@ -71,7 +67,7 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     /// <summary>
     /// Returns whether an entry that the linked member lacks was removed there: this very process has confirmed the entry, and has forgotten a later
     /// removal. Nothing less counts, because a wrong answer removes the entry on all members. For a member that tells no
-    /// <see cref="Maps.Coverage"/>.
+    /// <see cref="MapMessage.Coverage"/>.
     /// </summary>
     public static bool WasRemovedThere(MapLink link, MapEntry entry) =>
         !entry.IsRemoval && link.Understands(entry) && !link.Mistakes(entry) && entry.Change <= link.Told && entry.Stamp.Time < link.Summary.Forgotten;

@@ -69,13 +69,10 @@ internal sealed class MapLink(Connection connection, MapState map)
 
     public Connection Connection { get; } = connection;
 
-    /// <summary>Only for a map with confirmed writes.</summary>
-    public MapDialogue Dialogue => field ??= new MapDialogue(map, this);
+    /// <summary>What the <see cref="MapConsistency"/> keeps for this link, if anything.</summary>
+    public object? Notes { get; set; }
 
-    /// <summary>Only for a map with confirmed writes.</summary>
-    public LinkCoverage? Coverage => field ??= map.History.Coverage is { } own ? new LinkCoverage(map, this, own) : null;
-
-    /// <summary>Whether the member has said that it reads a <see cref="Maps.Coverage"/> and <see cref="BucketSlices"/>.</summary>
+    /// <summary>Whether the member has said that it reads a <see cref="MapMessage.Coverage"/> and <see cref="BucketSlices"/>.</summary>
     public bool KnowsCoverage { get; set; }
 
     public BucketDescriptions Descriptions => field ??= new BucketDescriptions(_contents.Shared, this);

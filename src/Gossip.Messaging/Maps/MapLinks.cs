@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Gossip.Messaging.Links;
+using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
 
@@ -22,10 +23,15 @@ internal sealed class MapLinks(MapState map)
         return null;
     }
 
+    /// <exception cref="WireException">The member has no link.</exception>
+    public MapLink Require(Connection connection) =>
+        Find(connection) ?? throw new WireException("A member sent a part of a map before it compared its copy.");
+
     /// <summary>From now on the member is told every change.</summary>
     public MapLink Add(Connection connection)
     {
         var link = new MapLink(connection, map) { Told = connection.Peer.Notes<Confirmed>().GetValueOrDefault(map.Name) };
+        map.History.Coverage.Linked(link);
         OfferOwned(link);
         All = [.. All, link];
         return link;

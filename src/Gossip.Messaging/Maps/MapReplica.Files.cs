@@ -3,19 +3,11 @@ namespace Gossip.Messaging.Maps;
 /// <summary>What saving and loading need of a map.</summary>
 internal sealed partial class MapReplica
 {
-    /// <summary>Whether all instances save it together, so that it needs a <see cref="Keeper"/>.</summary>
-    public bool IsSavedTogether => _partners is not null && Options is { SaveOnlyAtStop: true, File: not null };
-
-    /// <summary>Is set before the map is opened.</summary>
-    public IMapKeeper? Keeper { get; set; }
-
-    public KeptMap Lend() => new(_map, _links, _partners!, _confirmations!, _gate, () => Pump());
-
-    /// <summary>A whole save was loaded. It has the writes that this instance may have missed.</summary>
-    public void CloseGap() => Change(_partners!.CloseGap);
+    /// <summary>Whether all instances save it together, in a snapshot with journals.</summary>
+    public bool IsSavedTogether => Options is { ConfirmWrites: true, SaveOnlyAtStop: true, File: not null };
 
     /// <summary>Returns what a file keeps.</summary>
-    public MapImage Save() => Locked(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
+    public MapImage Save() => Read(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
 
     /// <summary>Returns this copy's own version of an entry, unless it is older. Can be called from any thread.</summary>
     public MapEntry? FindSameOrLater(MapEntry entry) =>
@@ -36,7 +28,7 @@ internal sealed partial class MapReplica
             {
                 if (Options.SaveOnlyAtStop)
                 {
-                    _map.History.Coverage?.Load(image.Forgotten);
+                    _map.History.Coverage.LoadedSnapshot(image.Forgotten);
                 }
 
                 // A new write must be later than the removals that are forgotten, even if the clock was ahead then.

@@ -1,13 +1,12 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
 /// This member's copy of one map. Holds the lock, and passes each call to the part whose job it is: <see cref="MapEntries"/>,
-/// <see cref="MapComparison"/>, <see cref="MapLoading"/>, <see cref="MapClockRepair"/> or <see cref="MapLifetimes"/>, and for confirmed writes
-/// <see cref="MapPartners"/>, <see cref="MapRoom"/> or <see cref="MapConfirmations"/>.
+/// <see cref="MapComparison"/>, <see cref="MapLoading"/>, <see cref="MapClockRepair"/> or <see cref="MapLifetimes"/>. Its
+/// <see cref="MapConsistency"/> says when it may be read, and when a write returns.
 /// </summary>
 internal sealed partial class MapReplica
 {
@@ -22,35 +21,30 @@ internal sealed partial class MapReplica
     private readonly MapComparison _comparison;
     private readonly MapClockRepair _clocks;
     private readonly MapLifetimes _lifetimes;
-
-    // Only with confirmed writes.
-    private readonly MapPartners? _partners;
-    private readonly MapRoom? _room;
-    private readonly MapConfirmations? _confirmations;
+    private readonly MapConsistency _consistency;
     private long _refusedWrites;
     private bool _isClosed;
     private volatile bool _hasEnded;
 
     /// <param name="map">The map.</param>
-    /// <param name="quorum">The members that confirm its writes, if they do.</param>
-    public MapReplica(MapState map, Quorum? quorum)
+    /// <param name="consistencyOf">Creates its collaborator, which must not call it yet.</param>
+    public MapReplica(MapState map, Func<MapReplica, MapParts, MapConsistency> consistencyOf)
     {
-        (_map, Scope) = (map, map.Options.Scope);
+        _map = map;
+        _map.IsLocked = () => _gate.IsHeldByCurrentThread;
+        Scope = map.Options.Scope;
         _links = new MapLinks(map);
         _entries = new MapEntries(map, _links);
         _loading = new MapLoading(map, _links);
         _comparison = new MapComparison(map, _links, _entries, _loading);
         _clocks = new MapClockRepair(map, _entries);
         _lifetimes = new MapLifetimes(map, _links, _entries);
-        if (quorum is not null)
-        {
-            _partners = new MapPartners(map, quorum, _links, _loading, CaughtUp);
-            _room = new MapRoom(map, _partners, _lifetimes, new MapWithdrawal(map, _links, _loading, _partners));
-            _confirmations = new MapConfirmations(map, _partners);
-            _entries.DiscardedOwn = _confirmations.Fail;
-            quorum.Changed = () => Change(static () => { });
-        }
+        _consistency = consistencyOf(this, new MapParts(map, _links, _loading, _lifetimes, _comparison.Differences));
+        _map.History.Coverage = _consistency.Coverage;
+        _entries.DiscardedOwn = _consistency.DiscardedOwnWrite;
     }
+
+    public Lock Gate => _gate;
 
     public string Name => _map.Name;
 
@@ -68,17 +62,17 @@ internal sealed partial class MapReplica
     /// <summary>Whether this copy may lack a confirmed write. Can be called from any thread, and does not wait.</summary>
     public bool IsBehind => IsBehindAt(Clock.Age);
 
-    /// <inheritdoc cref="MapPartners.BehindReason"/>
-    public string? BehindReason => Keeper?.BehindReason ?? _partners?.BehindReason;
+    /// <inheritdoc cref="MapConsistency.BehindReason"/>
+    public string? BehindReason => _consistency.BehindReason;
 
-    /// <inheritdoc cref="WaitReport.Reason"/>
-    public string? WaitReason => Options.AffectsReadiness ? _partners?.Quorum.Report.Reason ?? Keeper?.BehindReason : null;
+    /// <summary>Why the instance is not ready on account of this map; <see langword="null"/> if it is.</summary>
+    public string? WaitReason => Options.AffectsReadiness ? _consistency.WaitReason : null;
 
     /// <inheritdoc cref="MapState.Discards"/>
     public int Discards => _map.Discards;
 
     /// <summary>Whether the wait of this copy may last for ever.</summary>
-    public bool StaysBehind => Discards > 0 || _partners?.Quorum.Verdict.AwaitsRegistry == true;
+    public bool StaysBehind => Discards > 0 || _consistency.AwaitsRegistry;
 
     /// <summary>Whether the messenger has stopped.</summary>
     public bool HasEnded => _hasEnded;
@@ -86,48 +80,48 @@ internal sealed partial class MapReplica
     /// <summary>Announces that <see cref="IsBehind"/> or <see cref="HasEnded"/> has changed.</summary>
     public Changes CaughtUp { get; } = new();
 
-    public MapStatistics Statistics => Locked(() => new MapStatistics
+    public MapStatistics Statistics => Read(() => new MapStatistics
     {
         Name = Name,
         Entries = Count,
         Bytes = _map.Contents.Memory,
-        Capacity = _room?.Capacity ?? Options.MaximumMemory,
+        Capacity = _consistency.Capacity,
         Usage = _map.Contents.Shared.Kinds?.Usage,
         IsBehind = IsBehind,
         BehindReason = IsBehind ? BehindReason : null,
         Evicted = _map.Contents.Lapses.Evicted,
         Expired = _map.Contents.Lapses.Expired,
         RefusedWrites = Interlocked.Read(ref _refusedWrites),
-        SaveWarning = Keeper?.Warning,
+        SaveWarning = _consistency.Warning,
     });
 
     /// <inheritdoc cref="SharedEntries.MarkedKeys"/>
-    public string[] MarkedKeys => Locked(() => _map.Contents.Shared.MarkedKeys.ToArray());
+    public string[] MarkedKeys => Read(() => _map.Contents.Shared.MarkedKeys.ToArray());
 
     /// <summary>Whether the application has changed a shared entry.</summary>
     public bool HasWritten { get; private set; }
 
     /// <inheritdoc cref="ReplicatedMap{T}.StartedEmpty"/>
-    public bool? StartedEmpty { get; private set; }
+    public bool? StartedEmpty => _consistency.StartedEmpty;
 
     /// <inheritdoc cref="MapLoading.IsLoaded"/>
     public bool IsLoaded { get => _loading.IsLoaded; set => _loading.IsLoaded = value; }
 
     /// <inheritdoc cref="MapLoading.IsBusy"/>
-    public bool IsFetching => Locked(() => _loading.IsBusy && _map.Withdrawal is null);
+    public bool IsFetching => Read(() => _loading.IsBusy && _map.Withdrawal is null);
 
     /// <summary>The hash of what a file keeps.</summary>
-    public ulong Hash => Locked(() => _map.Contents.Shared.Hash);
+    public ulong Hash => Read(() => _map.Contents.Shared.Hash);
 
     /// <summary>The number of keys that wait to be sent, and of remembered removals, for tests.</summary>
-    internal (int Waiting, int Removals) Backlog => Locked(() => (_links.All.Sum(link => link.WaitingCount), _map.Contents.Shared.RemovalCount));
+    internal (int Waiting, int Removals) Backlog => Read(() => (_links.All.Sum(link => link.WaitingCount), _map.Contents.Shared.RemovalCount));
 
     /// <summary>What readers see of a key. Can be called from any thread, and does not wait.</summary>
     public MapEntry? Find(string key) => _map.Contents.Find(key) is { } entry && !HasExpired(entry) ? entry : null;
 
     public void CountRefusedWrite() => Interlocked.Increment(ref _refusedWrites);
 
-    public bool IsBehindAt(long age) => age >= _partners?.CurrentUntil || Keeper?.MustLook == true;
+    public bool IsBehindAt(long age) => _consistency.IsBehindAt(age);
 
     public bool HasExpired(MapEntry entry) => entry is ExpiringEntry && entry.Deadline <= Clock.Age;
 
@@ -148,16 +142,19 @@ internal sealed partial class MapReplica
     }
 
     /// <summary>Returns what readers see at one moment.</summary>
-    public MapEntry[] Snapshot() => Locked(() => _map.Contents.Visible.ToArray());
+    public MapEntry[] Snapshot() => Read(() => _map.Contents.Visible.ToArray());
 
     /// <inheritdoc cref="IExchange.HasSentAll"/>
-    public bool HasSentAll(Connection connection) => Locked(() =>
+    public bool HasSentAll(Connection connection)
     {
-        // A flush includes the renewals that would wait for the next tick.
-        _lifetimes.SendRenewals();
-        Pump();
-        return _links.Find(connection) is not { } link || (link.HasSentAll && !_loading.Holds(link));
-    });
+        lock (_gate)
+        {
+            // A flush includes the renewals that would wait for the next tick.
+            _lifetimes.SendRenewals();
+            Pump();
+            return _links.Find(connection) is not { } link || (link.HasSentAll && !_loading.Holds(link));
+        }
+    }
 
     /// <inheritdoc cref="MapEntries.Set"/>
     /// <returns>What completes when the other members have the write, if it has to wait for them.</returns>
@@ -172,7 +169,7 @@ internal sealed partial class MapReplica
             HasWritten |= !isOwned;
 
             // A writer that would only wait sends by itself. Among several, the links' own threads send the writes together.
-            flushed = _confirmations is { HasWrites: false } ? _links.All : [];
+            flushed = _consistency.WouldWaitAlone ? _links.All : [];
             confirmed = Written(flushes: flushed.Length > 0);
         }
 
@@ -207,12 +204,15 @@ internal sealed partial class MapReplica
 
     /// <summary>Sends the version of a key again.</summary>
     /// <returns>What completes when the other members have it, if it has to wait for them.</returns>
-    public TaskCompletionSource? Confirm(string key) => Locked(() =>
+    public TaskCompletionSource? Confirm(string key)
     {
-        MessengerGuard.ThrowIfStopped(_isClosed);
-        _links.Offer(key, MapOffer.Shared);
-        return Written(flushes: false);
-    });
+        lock (_gate)
+        {
+            MessengerGuard.ThrowIfStopped(_isClosed);
+            _links.Offer(key, MapOffer.Shared);
+            return Written(flushes: false);
+        }
+    }
 
     public MapSubscription Subscribe()
     {
@@ -243,7 +243,7 @@ internal sealed partial class MapReplica
         lock (_gate)
         {
             _isClosed = true;
-            Keeper?.Close();
+            _consistency.Close();
             _map.Contents.Complete();
             _lifetimes.SendRenewals();
             Pump();
@@ -256,15 +256,17 @@ internal sealed partial class MapReplica
         lock (_gate)
         {
             _hasEnded = true;
-            _confirmations?.End();
-            Keeper?.End();
+            _consistency.End();
         }
 
         CaughtUp.Announce();
     }
 
-    /// <summary>The first load is over. Only for a map with confirmed writes.</summary>
-    public void TakePart() => Change(() => _partners!.MayStart = true);
+    /// <inheritdoc cref="MapConsistency.Open"/>
+    public void Open() => _consistency.Open();
+
+    /// <inheritdoc cref="MapConsistency.TakePart"/>
+    public void TakePart() => Change(_consistency.TakePart);
 
     /// <summary>Does what depends on time. Called ten times a second, if the map has asked for that.</summary>
     public void Tick() => Change(() =>
@@ -280,7 +282,7 @@ internal sealed partial class MapReplica
         lock (_gate)
         {
             _links.Send(connection, MapMessage.Ask);
-            _partners?.Former.Meet(connection);
+            _consistency.Asked(connection);
         }
     }
 
@@ -288,7 +290,7 @@ internal sealed partial class MapReplica
     {
         lock (_gate)
         {
-            _partners?.Former.Lost(connection);
+            _consistency.Lost(connection);
             if (_links.Find(connection) is { } link)
             {
                 _links.Remove(link);
@@ -313,40 +315,23 @@ internal sealed partial class MapReplica
                     _comparison.Receive(connection, message, ref reader);
                     break;
                 case MapMessage.Piece:
-                    ReceivePiece(Require(connection), ref reader);
+                    ReceivePiece(_links.Require(connection), ref reader);
                     break;
                 case MapMessage.Handled:
-                    Require(connection).Acknowledge(reader.ReadInt32(), hasAccepted: reader.ReadByte() != 0);
+                    _links.Require(connection).Acknowledge(reader.ReadInt32(), hasAccepted: reader.ReadByte() != 0);
                     break;
                 case MapMessage.Want:
-                    _comparison.Differences.SendWanted(Require(connection), ref reader);
+                    _comparison.Differences.SendWanted(_links.Require(connection), ref reader);
                     break;
                 case MapMessage.WantSlices:
-                    Require(connection).Descriptions.AddWanted(ref reader);
-                    break;
-                case MapMessage.Coverage:
-                    Require(connection).Coverage?.Theirs = Coverage.Read(ref reader);
+                    _links.Require(connection).Descriptions.AddWanted(ref reader);
                     break;
                 case MapMessage.WantOwned:
-                    _links.OfferOwned(Require(connection));
-                    break;
-                case MapMessage.Question or MapMessage.Answer when _partners is not null:
-                    _partners.Receive(Require(connection), message, ref reader, _comparison.Differences);
-                    break;
-                case MapMessage.Question:
-                    _map.Send(connection, MapWriter.Start(MapMessage.Absent, Name).Written);
-                    break;
-                case MapMessage.Partners:
-                    _partners?.Former.ReceiveNames(connection, ref reader);
-                    break;
-                case MapMessage.Absent:
-                    _partners?.Former.Dismiss(connection);
-                    break;
-                case MapMessage.Closed or MapMessage.Saving:
-                    Keeper?.Receive(connection.Peer, message, ref reader);
+                    _links.OfferOwned(_links.Require(connection));
                     break;
                 default:
-                    throw new WireException($"A message about a map has the unknown type {(byte)message}.");
+                    _consistency.Receive(connection, message, ref reader);
+                    break;
             }
 
             Pump();
@@ -361,7 +346,35 @@ internal sealed partial class MapReplica
             _clocks.Repair(hasWitness: _links.All.Length > 0);
             _loading.Maintain();
             _comparison.AskNext();
-            _partners?.AskAll();
+            _consistency.Maintain();
+            Pump();
+        }
+    }
+
+    /// <summary>Reads what the lock guards.</summary>
+    public T Read<T>(Func<T> read)
+    {
+        lock (_gate)
+        {
+            return read();
+        }
+    }
+
+    /// <summary>Changes what the lock guards, and then does all that follows from that.</summary>
+    public void Change(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+            Pump();
+        }
+    }
+
+    /// <summary>Does all that follows from a change outside of the map, such as a new verdict.</summary>
+    public void Settle()
+    {
+        lock (_gate)
+        {
             Pump();
         }
     }
@@ -399,48 +412,14 @@ internal sealed partial class MapReplica
     /// <summary>Ends every operation.</summary>
     private void Pump(bool flushes = false)
     {
-        if (_room is null)
-        {
-            _lifetimes.Evict();
-        }
-
-        _room?.Check();
+        _consistency.MakeRoom();
         _links.Pump(flushes);
-        Keeper?.NoteIfBehind();
-        _partners?.Pump();
-        _confirmations?.Pump();
-        Keeper?.Pump();
-        if (_partners is not null && (_partners.HasGap || StartedEmpty is null) && !IsBehind)
-        {
-            StartedEmpty ??= Count == 0;
-            _partners.ReportGap();
-        }
+        _consistency.Follow();
     }
 
     private TaskCompletionSource? Written(bool flushes)
     {
         Pump(flushes);
-        TaskCompletionSource? confirmed = _confirmations?.Await();
-        return Keeper is null ? confirmed : Keeper.Await(confirmed);
-    }
-
-    private void Change(Action change)
-    {
-        lock (_gate)
-        {
-            change();
-            Pump();
-        }
-    }
-
-    private MapLink Require(Connection connection) =>
-        _links.Find(connection) ?? throw new WireException("A member sent a part of a map before it compared its copy.");
-
-    private T Locked<T>(Func<T> read)
-    {
-        lock (_gate)
-        {
-            return read();
-        }
+        return _consistency.AwaitWrite();
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Gossip.Messaging.Links;
 
 namespace Gossip.Messaging.Maps;
@@ -19,6 +20,9 @@ internal sealed record MapState(string Name, ulong Self, MapClock Clock, MapDiag
     public MapContents Contents { get; } = new(Options, Self);
 
     public MapHistory History { get; } = new(Options, Clock.Now);
+
+    /// <summary>Returns whether this thread holds the lock of the map.</summary>
+    public Func<bool> IsLocked { get; set; } = static () => true;
 
     /// <summary>Asks for calls of <see cref="MapReplica.Tick"/> from now on.</summary>
     public Action StartTicks { get; init; } = () => { };
@@ -56,6 +60,9 @@ internal sealed record MapState(string Name, ulong Self, MapClock Clock, MapDiag
 
     /// <summary>Returns <see cref="Now"/> for a caller that has just read the <see cref="MapClock.Age"/>. Needs no lock.</summary>
     public long TimeAt(long age) => Options.ConfirmWrites ? age + Volatile.Read(ref _lead) : Clock.Now;
+
+    [Conditional("DEBUG")]
+    public void AssertLocked() => Debug.Assert(IsLocked(), "The lock of the map guards this.");
 
     public void Send(Connection connection, ReadOnlyMemory<byte> message) => connection.Send(Kind, message);
 

@@ -119,7 +119,7 @@ internal enum MapMessage : byte
     /// <summary>Follows that: the sender's time for stamps, and whether it has caught up itself.</summary>
     Answer = 11,
 
-    /// <summary>See <see cref="FormerPartners"/>.</summary>
+    /// <summary>The instances of commit f2e1d58 that the sender's writes wait for.</summary>
     Partners = 12,
 
     /// <summary>The sender has no such map, or does not confirm its writes, or not yet.</summary>
@@ -128,10 +128,10 @@ internal enum MapMessage : byte
     /// <summary>The sender accepts no more writes, so others must not leave the saving to it. Goes only to members with Abilities.Leases.</summary>
     Closed = 14,
 
-    /// <summary>A <see cref="Messaging.Snapshots.SnapshotStatus"/>. Goes only to members with Abilities.Saving.</summary>
+    /// <summary>The sender's part in a snapshot. Goes only to members with Abilities.Saving.</summary>
     Saving = 15,
 
-    /// <summary>The sender's <see cref="Maps.Coverage"/>. Begins a comparison with a member whose buckets have asked for it.</summary>
+    /// <summary>Which writes the sender has had. Begins a comparison with a member whose buckets have asked for it.</summary>
     Coverage = 16,
 
     /// <summary>Answers <see cref="MapBatch.SliceHashes"/>: the buckets that differ, each with the slices that do.</summary>

@@ -28,6 +28,15 @@ internal sealed class LoadSteps(SnapshotState state, KeptMap map)
         }
     }
 
+    public void CloseGap()
+    {
+        lock (map.Gate)
+        {
+            map.Partners.CloseGap();
+            map.Pump();
+        }
+    }
+
     /// <inheritdoc cref="SnapshotState.TryTakeOver"/>
     public bool TryTakeOver(bool hasFoundSave)
     {

@@ -1,3 +1,4 @@
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Snapshots;
@@ -12,10 +13,11 @@ internal sealed class MapSnapshots(MessengerContext context)
     public string? Assumption => _all.Select(saver => saver.Assumption).FirstOrDefault(text => text is not null);
 
     /// <summary>Loads the snapshot of a map that is not open yet, and starts its loops.</summary>
-    public void Add(MapReplica replica)
+    public void Add(ConfirmedMap map)
     {
+        MapReplica replica = map.Replica;
         var log = new SnapshotLog(context.Logger, replica, context.Time);
-        var saver = new SnapshotLoop(replica, context.Services.Disk, context.Time, log, context.Services.FindEpochStore(replica.Name, replica.Scope));
+        var saver = new SnapshotLoop(map, context.Services.Disk, context.Time, log, context.Services.FindEpochStore(replica.Name, replica.Scope));
         _all = [.. _all, saver];
         context.StartLastingErrand("saving a map", saver.RunAsync);
         context.StartLastingErrand("checking the folder of a map", saver.CheckFolderAsync);

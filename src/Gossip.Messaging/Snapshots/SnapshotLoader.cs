@@ -67,7 +67,7 @@ internal sealed class SnapshotLoader(MapReplica replica, LoadSteps steps, Snapsh
         bool seesAllSaves = sharing is null ? !facts.UsesEpochs : !facts.MustLook || sharing.Warning is null;
         if (facts.MustLook && _hasFoundSave && !isOwnSave)
         {
-            replica.CloseGap();
+            steps.CloseGap();
         }
 
         steps.Looked(began, facts.HasWitness ? null : failure, seesAllSaves);

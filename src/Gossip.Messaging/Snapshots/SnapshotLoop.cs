@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
@@ -50,8 +51,9 @@ internal sealed class SnapshotLoop
     private volatile bool _isLoadWanted;
 
     /// <summary>Loads the snapshot that is there. Without links yet, its entries are not sent to instances that load it too.</summary>
-    public SnapshotLoop(MapReplica replica, IMapDisk disk, TimeProvider time, SnapshotLog log, IEpochStore? registry)
+    public SnapshotLoop(ConfirmedMap confirmed, IMapDisk disk, TimeProvider time, SnapshotLog log, IEpochStore? registry)
     {
+        MapReplica replica = confirmed.Replica;
         _replica = replica;
         _time = time;
         _log = log;
@@ -60,9 +62,9 @@ internal sealed class SnapshotLoop
         // All instances see the registry's own folder, so an old snapshot never stays there.
         bool usesEpochs = registry is not null
             && (registry.FilePath is not { } path || Path.GetDirectoryName(Path.GetFullPath(path)) != _folder.Directory);
-        KeptMap map = replica.Lend();
+        var map = new KeptMap(confirmed.State, confirmed.Links, confirmed.Partners, confirmed.Confirmations, replica.Gate, replica.Settle);
         var state = new SnapshotState(map, replica.CaughtUp, usesEpochs);
-        replica.Keeper = state;
+        confirmed.Keeper = state;
 
         var partners = new PartnerFiles(state, map);
         _steps = new SnapshotSteps(state, map);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
@@ -11,7 +12,7 @@ namespace Gossip.Messaging.Snapshots;
 /// gives them their facts, and tells the other instances. It has no I/O, which <see cref="SnapshotLoop"/> and <see cref="SnapshotLoader"/>
 /// do. The map's lock guards it, so they reach it through <see cref="SnapshotSteps"/> and <see cref="LoadSteps"/>.
 /// </summary>
-internal sealed class SnapshotState : IMapKeeper
+internal sealed class SnapshotState : ISnapshotKeeper
 {
     /// <summary>In ticks. An instance can miss another this long before it is behind itself.</summary>
     private const long Notice = 2 * Contact.Lease;

@@ -5,6 +5,7 @@ using System.Text;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Testing;
 
@@ -128,6 +129,8 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
 
     public MapExchange Exchange { get; private set; } = null!;
 
+    public Leases Leases { get; private set; } = null!;
+
     public ReplicatedMap<string> Map { get; private set; } = null!;
 
     public MapReplica Replica => Exchange.Find("map")!;
@@ -147,10 +150,11 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
     {
         _peers.Clear();
         Instance = (ulong)network.Random.NextInt64();
+        Leases = IdleLeases.Create(this);
         Exchange = new MapExchange(
             Instance, this, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this))
         {
-            Leases = IdleLeases.Create(this),
+            Confirm = IdleLeases.Confirm(Leases),
         };
         if (createsMap)
         {

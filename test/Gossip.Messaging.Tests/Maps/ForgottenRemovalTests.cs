@@ -1,3 +1,4 @@
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Tests.Maps;

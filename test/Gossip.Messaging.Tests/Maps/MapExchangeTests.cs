@@ -56,7 +56,7 @@ public sealed class MapExchangeTests
             network.Run(MapExchange.TickInterval);
             members[0].Map.Touch("2");
             _ = members[0].Map.SetExpiringAsync($"{i}", "value", new MapExpiry { Sliding = 3 * MapExchange.TickInterval }).AsTask();
-            Array.ForEach(members, member => member.Exchange.Leases!.Change(_ => true));
+            Array.ForEach(members, member => member.Leases.Change(_ => true));
             Array.ForEach(members, member => member.Exchange.Tick());
         }
 
@@ -175,7 +175,7 @@ public sealed class MapExchangeTests
     private static MapExchange Create(ulong instance, TimeProvider time) =>
         new(instance, time, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new Meter("test"), time))
         {
-            Leases = IdleLeases.Create(time),
+            Confirm = IdleLeases.Confirm(IdleLeases.Create(time)),
         };
 
     private void Restart()

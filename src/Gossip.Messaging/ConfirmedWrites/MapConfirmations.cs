@@ -1,8 +1,8 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Maps;
 using Gossip.Scheduling;
 
-namespace Gossip.Messaging.Maps;
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>The writes of a map that wait until they are confirmed. Guarded by <see cref="MapReplica"/>.</summary>
 internal sealed class MapConfirmations(MapState map, MapPartners partners)
@@ -24,27 +24,28 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         return done;
     }
 
-    /// <summary>Completes the writes that are confirmed, and those that have waited for too long. A pause of this process does not count.</summary>
+    /// <summary>
+    /// Completes the writes that are confirmed, and those that have waited for too long. A pause of this process does not count.
+    /// </summary>
     public void Pump()
     {
-        for (; _writes.TryPeek(out (long Offer, long Since, TaskCompletionSource Done) write); _writes.Dequeue())
+        map.AssertLocked();
+        while (_writes.TryPeek(out (long Offer, long Since, TaskCompletionSource Done) write))
         {
-            long waited = partners.Verdict.Awake - write.Since;
-            long behind = partners.Verdict.Awake - Math.Max(write.Since, partners.Quorum.Report.Since ?? 0);
-            string? doubt = partners.Quorum.Report.Reason;
             if (partners.Confirms(write.Offer))
             {
                 write.Done.TrySetResult();
             }
-            else if (doubt is null ? waited > Contact.Patience : behind > map.Options.CatchUpTimeout.Ticks)
+            else if (FindEndOfWait(write.Since) is { } failure)
             {
-                write.Done.TrySetException(new MapBehindException(
-                    $"A write to the map '{map.Name}' was not confirmed within {TimeSpan.FromTicks(waited).TotalSeconds:0.#} s. It may still reach the other members. {doubt}".TrimEnd()));
+                write.Done.TrySetException(failure);
             }
             else
             {
                 return;
             }
+
+            _writes.Dequeue();
         }
     }
 
@@ -65,5 +66,22 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         {
             write.Done.TrySetException(new ObjectDisposedException(nameof(Messenger)));
         }
+    }
+
+    /// <summary>A copy that serves waits until the others are given up. One that is behind waits as long as a read does.</summary>
+    private MapBehindException? FindEndOfWait(long since)
+    {
+        long waited = partners.Verdict.Awake - since;
+        long behind = partners.Verdict.Awake - Math.Max(since, partners.Quorum.Report.Since ?? 0);
+        string? reason = partners.Quorum.Report.Reason;
+        bool isOver = reason is null ? waited > Contact.Patience : behind > map.Options.CatchUpTimeout.Ticks;
+        if (!isOver)
+        {
+            return null;
+        }
+
+        string text = $"A write to the map '{map.Name}' was not confirmed within {TimeSpan.FromTicks(waited).TotalSeconds:0.#} s. "
+            + $"It may still reach the other members. {reason}";
+        return new MapBehindException(text.TrimEnd());
     }
 }

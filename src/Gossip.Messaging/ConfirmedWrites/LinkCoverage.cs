@@ -1,6 +1,7 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
 
-namespace Gossip.Messaging.Maps;
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
 /// Extends the <see cref="Coverage"/> of this copy by what arrives on one link, and tells it to the member before each comparison.
@@ -56,20 +57,24 @@ internal sealed class LinkCoverage(MapState map, MapLink link, Coverage own)
     /// <param name="isCurrent">Whether the member has every confirmed write.</param>
     public void Answered(long asked, bool isCurrent)
     {
+        map.AssertLocked();
         if (_isRestarted && !HasRefused)
         {
             _isRestarted = false;
             Complete();
         }
 
-        if (HasRefused || map.Withdrawal is not null || !link.Connection.Abilities.HasFlag(Abilities.Leases))
+        bool hasDropped = HasRefused || map.Withdrawal is not null;
+        if (hasDropped || !link.Connection.Abilities.HasFlag(Abilities.Leases))
         {
             return;
         }
 
         own.Cover(link.Connection.Instance, asked - 1);
         _hasAnswered = true;
-        if (Theirs is null && isCurrent && !map.HasServed && !_hasAdopted)
+        bool isCurrentOfEarlierRelease = Theirs is null && isCurrent;
+        bool isNew = !map.HasServed && !_hasAdopted;
+        if (isCurrentOfEarlierRelease && isNew)
         {
             // An earlier release does not name the writers before it, so its entries have to.
             _hasAdopted = true;
@@ -82,7 +87,8 @@ internal sealed class LinkCoverage(MapState map, MapLink link, Coverage own)
 
     public void Received(MapEntry entry)
     {
-        if (_hasAnswered && !HasRefused && entry.Stamp.Writer == link.Connection.Instance)
+        bool hasAllEarlier = _hasAnswered && !HasRefused;
+        if (hasAllEarlier && entry.Stamp.Writer == link.Connection.Instance)
         {
             own.See(entry.Stamp);
         }

@@ -1,21 +1,9 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 
-namespace Gossip.Messaging.Maps;
-
-/// <summary>Why a copy lacks a version.</summary>
-internal enum Absence
-{
-    /// <summary>It may never have had it, and has to take it.</summary>
-    Missed,
-
-    /// <summary>It has had it, or a later one. So the entry was removed or evicted, or has expired.</summary>
-    Ended,
-
-    /// <summary>It has forgotten a later removal, and cannot tell whether that was of this key.</summary>
-    InDoubt,
-}
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
 /// The writes that one copy of a map with confirmed writes has had: a version vector, with a time for each writer. It stands in for the
@@ -81,7 +69,8 @@ internal sealed class Coverage
     {
         // A renewal so long after the horizon shows that a member still served the entry then.
         long written = entry.Stamp.Time;
-        if (entry.IsRemoval || written > _horizon || entry.LastUse > _horizon + Contact.Patience)
+        bool livedAfterHorizon = written > _horizon || entry.LastUse > _horizon + Contact.Patience;
+        if (entry.IsRemoval || livedAfterHorizon)
         {
             return Absence.Missed;
         }
@@ -130,7 +119,8 @@ internal sealed class Coverage
         foreach (Seat seat in verdict.IsAlwaysMost ? [] : verdict.Seats)
         {
             // After a longer silence, the writer may have given up this member, and served without it.
-            if (!seat.IsAwaited && _writers.TryGetValue(seat.Peer.Instance, out Writer? silent) && now - silent.Had < 2 * LastWrites)
+            Writer? silent = seat.IsAwaited ? null : _writers.GetValueOrDefault(seat.Peer.Instance);
+            if (silent is not null && now - silent.Had < 2 * LastWrites)
             {
                 silent.Doubted = Math.Max(silent.Doubted, Math.Min(now, silent.Had + LastWrites));
             }

@@ -1,7 +1,8 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 
-namespace Gossip.Messaging.Maps;
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
 /// Keeps a map with confirmed writes within its memory. An eviction holds on all members, so a member follows the greatest
@@ -31,6 +32,7 @@ internal sealed class MapRoom(MapState map, MapPartners partners, MapLifetimes l
 
     public void Check()
     {
+        map.AssertLocked();
         long largest = Largest;
         withdrawal.Pump(largest);
         if (map.Withdrawal is not null || map.Options.MaximumMemory is not { } limit)

@@ -1,13 +1,15 @@
+using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 
-namespace Gossip.Messaging.Maps;
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
-/// Connects a map with confirmed writes to its <see cref="Quorum"/>. Compares with the members that the quorum names, tells it the results, and knows
-/// until when this copy has every confirmed write. Guarded by <see cref="MapReplica"/>.
+/// Connects a map with confirmed writes to its <see cref="Quorum"/>. Compares with the members that the quorum names, tells it the results,
+/// and knows until when this copy has every confirmed write. Guarded by <see cref="MapReplica"/>.
 /// </summary>
-internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, MapLoading loading, Changes caughtUp)
+internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage coverage, Changes caughtUp)
 {
+    private readonly MapState _map = parts.Map;
     private MapLink[]? _links;
 
     /// <summary>The link of each of the verdict's seats.</summary>
@@ -23,7 +25,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
 
     public Quorum Quorum => quorum;
 
-    public FormerPartners Former { get; } = new(map, links);
+    public FormerPartners Former { get; } = new(parts.Map, parts.Links);
 
     public Verdict Verdict { get; private set; } = new();
 
@@ -34,7 +36,8 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     public long CurrentUntil => Volatile.Read(ref _currentUntil);
 
     /// <summary>Why this copy is behind, if it is. Can be read from any thread.</summary>
-    public string BehindReason => quorum.Verdict.BehindReason ?? Former.BehindReason ?? "This instance was paused, and compares its copy with the others.";
+    public string BehindReason => quorum.Verdict.BehindReason ?? Former.BehindReason
+        ?? "This instance was paused, and compares its copy with the others.";
 
     /// <summary>Whether the verdict has a <see cref="Verdict.Gap"/> that is neither closed nor reported.</summary>
     public bool HasGap => !ReferenceEquals(Verdict.Gap, _settledGap);
@@ -50,7 +53,7 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     /// </summary>
     public void ReportGap()
     {
-        if (!ReferenceEquals(Verdict.UnwitnessedGap, _settledUnwitnessedGap) && map.Options.AffectsReadiness)
+        if (!ReferenceEquals(Verdict.UnwitnessedGap, _settledUnwitnessedGap) && _map.Options.AffectsReadiness)
         {
             quorum.Report.MayLackWrites(Verdict.UnwitnessedGap!);
         }
@@ -58,8 +61,9 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
         CloseGap();
     }
 
-    public void Receive(MapLink link, MapMessage message, ref MapReader reader, MapDifferences differences)
+    public void Receive(MapLink link, MapMessage message, ref MapReader reader)
     {
+        _map.AssertLocked();
         if (message == MapMessage.Answer)
         {
             link.Dialogue.ReceiveAnswer(ref reader);
@@ -69,34 +73,37 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
             // What this copy confirms from now on, the comparison may miss. Its writers must know by then that the asker is backed.
             quorum.WaitUntilTold();
             Former.Meet(link.Connection);
-            link.Dialogue.ReceiveQuestion(ref reader, differences);
+            link.Dialogue.ReceiveQuestion(ref reader, parts.Differences);
         }
         else
         {
-            link.Send(MapWriter.Start(MapMessage.Absent, map.Name).Written);
+            link.Send(MapWriter.Start(MapMessage.Absent, _map.Name).Written);
         }
     }
 
     /// <inheritdoc cref="MapDialogue.IsDue"/>
-    public void AskAll() => Array.ForEach(links.All, link => link.Dialogue.IsDue = true);
+    public void AskAll() => Array.ForEach(parts.Links.All, link => link.Dialogue.IsDue = true);
 
     /// <summary>Returns whether a write is confirmed.</summary>
     /// <param name="offer">The <see cref="MapContents.Offers"/> after the write.</param>
     public bool Confirms(long offer)
     {
+        _map.AssertLocked();
         Span<bool> has = _seated.Length <= 64 ? stackalloc bool[_seated.Length] : new bool[_seated.Length];
         for (int i = 0; i < has.Length; i++)
         {
             has[i] = _seated[i]?.Dialogue.Has(offer) ?? false;
         }
 
-        return Verdict.Confirms(has) && Former.Have(offer) && map.Clock.Age < _currentUntil;
+        return Verdict.Confirms(has) && Former.Have(offer) && _map.Clock.Age < _currentUntil;
     }
 
     /// <summary>Asks and answers what is due, and follows the verdict.</summary>
     public void Pump()
     {
-        if (!_isStarted && MayStart && !loading.HasFirst)
+        _map.AssertLocked();
+        bool isLoaded = MayStart && !parts.Loading.HasFirst;
+        if (isLoaded && !_isStarted)
         {
             // An earlier comparison would fetch the first member's entries again.
             _isStarted = true;
@@ -110,23 +117,39 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
             TalkWithAll(); // an answer may have given this copy its majority, which calls for another comparison
         }
 
-        long until = Math.Min(_verdictUntil, Former.Pump(Verdict, _isStarted, loading) ? ToAge(Verdict.RunsUntil) : long.MaxValue);
-        until = Former.BehindReason is null ? until : 0;
-        long former = Interlocked.Exchange(ref _currentUntil, until);
-        map.CurrentUntil = until;
-        if (!ReferenceEquals(Verdict, _served) && map.IsCurrent)
+        Publish(FindCurrentUntil());
+        quorum.Report.Update(Verdict.BehindReason ?? Former.BehindReason, Verdict.Awake);
+    }
+
+    /// <summary>Members of commit f2e1d58 have no quorum, and can shorten the time that the verdict gives.</summary>
+    private long FindCurrentUntil()
+    {
+        bool pauseLosesWrites = Former.Pump(Verdict, _isStarted, parts.Loading);
+        if (Former.BehindReason is not null)
         {
-            _served = Verdict;
-            map.FirstServed ??= map.Now;
-            map.History.Coverage!.Serve(Verdict, map.Now);
+            return 0;
         }
 
-        if (until != former || Verdict.AwaitsRegistry || map.Withdrawal is not null)
+        return pauseLosesWrites ? Math.Min(_verdictUntil, ToAge(Verdict.RunsUntil)) : _verdictUntil;
+    }
+
+    /// <summary>Lets readers in until a <see cref="MapClock.Age"/>, and wakes those that wait.</summary>
+    private void Publish(long until)
+    {
+        bool hasChanged = Interlocked.Exchange(ref _currentUntil, until) != until;
+        _map.CurrentUntil = until;
+        if (!ReferenceEquals(Verdict, _served) && _map.IsCurrent)
+        {
+            _served = Verdict;
+            _map.FirstServed ??= _map.Now;
+            coverage.Serve(Verdict, _map.Now);
+        }
+
+        bool mayWaitForEver = Verdict.AwaitsRegistry || _map.Withdrawal is not null;
+        if (hasChanged || mayWaitForEver)
         {
             caughtUp.Announce();
         }
-
-        quorum.Report.Update(Verdict.BehindReason ?? Former.BehindReason, Verdict.Awake);
     }
 
     private void TalkWithAll()
@@ -146,9 +169,10 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
     {
         MapDialogue dialogue = link.Dialogue;
         dialogue.Answer(Verdict.BehindReason is null);
-        if (seat.IsStarted && (dialogue.AnsweredTerm is not null || !loading.Holds(link)))
+        bool waitsForLoad = dialogue.AnsweredTerm is null && parts.Loading.Holds(link);
+        if (seat.IsStarted && !waitsForLoad)
         {
-            dialogue.Ask(seat.Term, links);
+            dialogue.Ask(seat.Term, parts.Links);
         }
 
         if (dialogue.AnsweredTerm is { } term && term > seat.CaughtUpTerm)
@@ -157,7 +181,8 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
         }
 
         // Writes begin to wait for a member only when they no longer queue behind what it has missed.
-        if (seat.NeedsOffer && dialogue.HasCompared && link.HasSentAll)
+        bool hasGotAll = dialogue.HasCompared && link.HasSentAll;
+        if (seat.NeedsOffer && hasGotAll)
         {
             quorum.Offer(seat.Peer);
         }
@@ -165,14 +190,17 @@ internal sealed class MapPartners(MapState map, Quorum quorum, MapLinks links, M
 
     private void Follow()
     {
-        if (!ReferenceEquals(Verdict, quorum.Verdict) || _links != links.All)
+        if (!ReferenceEquals(Verdict, quorum.Verdict) || _links != parts.Links.All)
         {
-            (Verdict, _links) = (quorum.Verdict, links.All);
-            _seated = Array.ConvertAll(Verdict.Seats, seat => seat.Peer.Connection is { } connection ? links.Find(connection) : null);
+            Verdict = quorum.Verdict;
+            _links = parts.Links.All;
+            _seated = Array.ConvertAll(Verdict.Seats, LinkOf);
             _verdictUntil = Verdict.CurrentUntil is 0 or long.MaxValue ? Verdict.CurrentUntil : ToAge(Verdict.CurrentUntil);
         }
     }
 
+    private MapLink? LinkOf(Seat seat) => seat.Peer.Connection is { } connection ? parts.Links.Find(connection) : null;
+
     /// <summary>The map's clock is read first, so a delay in between makes the result earlier.</summary>
-    private long ToAge(long time) => map.Clock.Age + (time - quorum.Now);
+    private long ToAge(long time) => _map.Clock.Age + (time - quorum.Now);
 }

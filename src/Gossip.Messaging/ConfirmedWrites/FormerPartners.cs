@@ -1,11 +1,13 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 
-namespace Gossip.Messaging.Maps;
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
-/// All that only members of commit f2e1d58 need. They have no quorum: a map's questions are their leases, and they go on without a member that is silent
-/// for 700 ms. One that drains gets no new links, so a newcomer waits until it has ended. Guarded by <see cref="MapReplica"/>.
+/// All that only members of commit f2e1d58 need. They have no quorum: a map's questions are their leases, and they go on without a member
+/// that is silent for 700 ms. One that drains gets no new links, so a newcomer waits until it has ended. Guarded by
+/// <see cref="MapReplica"/>.
 /// </summary>
 internal sealed class FormerPartners(MapState map, MapLinks links)
 {
@@ -27,7 +29,8 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     /// <summary>A member may confirm the writes of this map.</summary>
     public void Meet(Connection connection)
     {
-        if (connection.Abilities.HasFlag(Abilities.Expiry) && !connection.Abilities.HasFlag(Abilities.Leases) && !_all.Exists(known => known.Peer == connection.Peer))
+        bool isFormer = connection.Abilities.HasFlag(Abilities.Expiry) && !connection.Abilities.HasFlag(Abilities.Leases);
+        if (isFormer && !_all.Exists(known => known.Peer == connection.Peer))
         {
             _all.Add(new Partner(connection.Peer) { IsNeeded = _isNew });
         }
@@ -76,9 +79,12 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     /// <returns>Whether a member would go on without this one if it paused.</returns>
     public bool Pump(Verdict verdict, bool isStarted, MapLoading loading)
     {
-        if (_all.Count == 0 && !_isNew && _told.Instances.Length == 0)
+        map.AssertLocked();
+        bool hasNone = _all.Count == 0 && _told.Instances.Length == 0;
+        if (hasNone && !_isNew)
         {
-            (_behindReason, _pauses) = (null, verdict.Pauses);
+            _behindReason = null;
+            _pauses = verdict.Pauses;
             return false;
         }
 
@@ -93,36 +99,53 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
         }
 
         TellNames();
-        _behindReason = _all.Find(partner => partner.IsNeeded) is { } needed ? $"This instance waits for the entries of {needed.Peer.Member.Name}."
-            : _isNew && _named.Values.SelectMany(names => names).Any(name => name != map.Self && !Array.Exists(links.All, link => link.Connection.Instance == name))
-                ? "This instance waits for one of an earlier version that it has no link with. If that one drains, it has to end first."
-                : null;
+        _behindReason = FindBehindReason();
         _isNew &= (_behindReason ?? verdict.BehindReason) is not null;
         return _all.Count > 0;
     }
+
+    private string? FindBehindReason()
+    {
+        if (_all.Find(partner => partner.IsNeeded) is { } needed)
+        {
+            return $"This instance waits for the entries of {needed.Peer.Member.Name}.";
+        }
+
+        return _isNew && _named.Values.SelectMany(names => names).Any(IsUnlinked)
+            ? "This instance waits for one of an earlier version that it has no link with. If that one drains, it has to end first."
+            : null;
+    }
+
+    private bool IsUnlinked(ulong instance) =>
+        instance != map.Self && !Array.Exists(links.All, link => link.Connection.Instance == instance);
 
     /// <returns>Whether the member is still expected.</returns>
     private bool Follow(Partner partner, Verdict verdict)
     {
         Connection? connection = partner.Peer.Connection;
         partner.Link = connection is null ? null : links.Find(connection);
-        if (partner.Heard is null || (connection is not null && connection.LastHeard != partner.LastArrival))
+        bool hasSent = connection is not null && connection.LastHeard != partner.LastArrival;
+        if (partner.Heard is null || hasSent)
         {
-            (partner.Heard, partner.LastArrival) = (verdict.Awake, connection?.LastHeard ?? 0);
+            partner.Heard = verdict.Awake;
+            partner.LastArrival = connection?.LastHeard ?? 0;
         }
 
         if (verdict.Pauses != _pauses)
         {
-            (partner.Term, partner.IsNeeded) = (partner.Term + 1, true);
+            partner.Term++;
+            partner.IsNeeded = true;
         }
 
         bool isSilent = verdict.Awake - partner.Heard >= (partner.IsNeeded ? Contact.Patience : Contact.Lease);
         if (isSilent && partner.IsAwaited)
         {
-            (partner.Term, partner.IsAwaited) = (partner.Term + 1, false);
+            partner.Term++;
+            partner.IsAwaited = false;
         }
 
-        return partner.Peer.End is null && !(isSilent && connection is null);
+        bool isGone = isSilent && connection is null;
+        return partner.Peer.End is null && !isGone;
     }
 
     private void Talk(Partner partner, MapLink link, Verdict verdict, MapLoading loading)
@@ -130,9 +153,11 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
         MapDialogue dialogue = link.Dialogue;
         partner.IsAwaited |= dialogue.Answer(isCurrent: verdict.BehindReason is null && _behindReason is null);
         partner.IsNeeded &= dialogue.AnsweredTerm != partner.Term;
-        if (verdict.Awake - partner.Asked > Contact.Beat && (partner.IsAwaited || !loading.Holds(link)))
+        bool waitsForLoad = !partner.IsAwaited && loading.Holds(link);
+        if (verdict.Awake - partner.Asked > Contact.Beat && !waitsForLoad)
         {
-            (partner.Asked, dialogue.IsDue) = (verdict.Awake, true);
+            partner.Asked = verdict.Awake;
+            dialogue.IsDue = true;
             dialogue.Ask(partner.Term, links);
         }
     }
@@ -140,7 +165,8 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     private void TellNames()
     {
         ulong[] instances = [.. _all.Where(partner => partner.IsAwaited).Select(partner => partner.Peer.Instance)];
-        if (!instances.AsSpan().SequenceEqual(_told.Instances) || (instances.Length > 0 && _told.Links != links.All))
+        bool hasNewLinks = instances.Length > 0 && _told.Links != links.All;
+        if (hasNewLinks || !instances.AsSpan().SequenceEqual(_told.Instances))
         {
             _told = (instances, links.All);
             MapWriter message = MapWriter.Start(MapMessage.Partners, map.Name);

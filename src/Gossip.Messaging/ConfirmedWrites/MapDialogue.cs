@@ -1,10 +1,11 @@
+using Gossip.Messaging.Maps;
 using Gossip.Wire;
 
-namespace Gossip.Messaging.Maps;
+namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
-/// The questions and answers on one link of a map with confirmed writes. An answer follows all entries that its sender had to send, and the first
-/// question of each term begins with a comparison. Each side has at most one question open. Guarded by <see cref="MapReplica"/>.
+/// The questions and answers on one link of a map with confirmed writes. An answer follows all entries that its sender had to send, and the
+/// first question of each term begins with a comparison. Each side has at most one question open. Guarded by <see cref="MapReplica"/>.
 /// </summary>
 internal sealed class MapDialogue(MapState map, MapLink link)
 {
@@ -35,14 +36,19 @@ internal sealed class MapDialogue(MapState map, MapLink link)
 
     public void Ask(int term, MapLinks links)
     {
+        map.AssertLocked();
         bool compares = _askedTerm != term;
         IsDue |= map.Contents.Shared.Endings - _askedAtEndings >= EndingsForQuestion;
-        if (_awaitsAnswer || !(compares || IsDue) || map.Withdrawal is not null)
+        bool hasQuestion = compares || IsDue;
+        bool mayAsk = !_awaitsAnswer && map.Withdrawal is null;
+        if (!hasQuestion || !mayAsk)
         {
             return;
         }
 
-        (_awaitsAnswer, _askedTerm, IsDue) = (true, term, false);
+        _awaitsAnswer = true;
+        _askedTerm = term;
+        IsDue = false;
         _askedAt = map.Now;
         _askedAtEndings = map.Contents.Shared.Endings;
         MapWriter question = MapWriter.Start(MapMessage.Question, map.Name, compares ? 9000 : 64);
@@ -61,7 +67,9 @@ internal sealed class MapDialogue(MapState map, MapLink link)
     {
         link.ToOwnAge(reader.ReadTime());
         map.Follow(reader.ReadTime());
-        (_owesAnswer, _isComparing, _answerFollows) = (true, reader.ReadByte() != 0, null);
+        _isComparing = reader.ReadByte() != 0;
+        _owesAnswer = true;
+        _answerFollows = null;
         if (_isComparing)
         {
             link.Summary = MapSummary.Read(ref reader);
@@ -77,10 +85,11 @@ internal sealed class MapDialogue(MapState map, MapLink link)
         }
 
         map.Follow(reader.ReadTime());
-        (_awaitsAnswer, AnsweredTerm) = (false, _askedTerm);
+        _awaitsAnswer = false;
+        AnsweredTerm = _askedTerm;
         if (AnsweredTerm is not null)
         {
-            link.Coverage!.Answered(_askedAt, isCurrent: reader.Rest is [not 0, ..]);
+            link.Coverage.Answered(_askedAt, isCurrent: reader.Rest is [not 0, ..]);
         }
     }
 
@@ -89,25 +98,32 @@ internal sealed class MapDialogue(MapState map, MapLink link)
     {
         _askedTerm = null;
         AnsweredTerm = null;
-        link.Coverage!.Restart();
+        link.Coverage.Restart();
     }
 
     /// <summary>The member does not take part yet, and will not answer.</summary>
-    public void ForgetQuestion() => (_awaitsAnswer, _askedTerm) = (false, null);
+    public void ForgetQuestion()
+    {
+        _awaitsAnswer = false;
+        _askedTerm = null;
+    }
 
     /// <summary>Answers, if that is due.</summary>
     /// <returns>Whether it has just become due.</returns>
     public bool Answer(bool isCurrent)
     {
-        bool isDue = _owesAnswer && _answerFollows is null && (!_isComparing || link.HasSentAll);
+        bool isOpen = _owesAnswer && _answerFollows is null;
+        bool isDue = isOpen && (!_isComparing || link.HasSentAll);
         if (isDue)
         {
-            (HasCompared, _answerFollows) = (HasCompared || _isComparing, map.Contents.Offers);
+            HasCompared |= _isComparing;
+            _answerFollows = map.Contents.Offers;
         }
 
         if (link.Sent >= _answerFollows)
         {
-            (_owesAnswer, _answerFollows) = (false, null);
+            _owesAnswer = false;
+            _answerFollows = null;
             MapWriter answer = MapWriter.Start(MapMessage.Answer, map.Name, 64);
             answer.Write(map.Now);
             answer.Write(isCurrent);
