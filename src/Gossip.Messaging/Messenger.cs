@@ -201,7 +201,7 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <inheritdoc cref="Maps.MapExchange.WaitForRoomAsync"/>
     internal Task WaitForRoomAsync(CancellationToken cancellationToken) => _parts.Maps.WaitForRoomAsync(cancellationToken);
 
-    /// <inheritdoc cref="Snapshots.SnapshotLoop.Hurry"/>
+    /// <inheritdoc cref="Snapshots.SnapshotStop.Hurry"/>
     internal void Hurry() => _parts.Snapshots.Hurry();
 
     internal Task LoadSnapshotsAsync(CancellationToken cancellationToken) => _parts.Snapshots.LoadEarlyAsync(cancellationToken);

@@ -87,8 +87,8 @@ internal static class Program
         using var trace = new StringWriter(CultureInfo.InvariantCulture);
         trace.WriteLine(Run.Of(ScriptDrawer.Draw(seed), trace));
 
-        // The names of temporary and sealed files are random.
-        string text = Regex.Replace(trace.ToString(), @"\S+\.sealed\S*|\b\w{8}\.\w{3}\b", "file");
+        // The names of temporary and sealed files are random, and stack traces show the source.
+        string text = Regex.Replace(trace.ToString(), @"\S+\.sealed\S*|\b\w{8}\.\w{3}\b|\n +at .*", "file");
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
     }
 

@@ -44,8 +44,6 @@ internal sealed partial class MapReplica
         _entries.DiscardedOwn = _consistency.DiscardedOwnWrite;
     }
 
-    public Lock Gate => _gate;
-
     public string Name => _map.Name;
 
     /// <summary>Identifies this run of the process.</summary>

@@ -2,7 +2,7 @@ namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
 /// Decides whether an instance has to look for a snapshot before it serves, and whether it may take that over. It has no clock, lock or
-/// I/O: <see cref="SnapshotLoader"/> looks, and reports the result.
+/// I/O: <see cref="LoadPlan"/> looks, and reports the result.
 /// </summary>
 /// <remarks>
 /// To take over is to delete the snapshot in this folder, and to outdate those in others. Only the entries in memory are current then. So
@@ -37,7 +37,8 @@ internal sealed class Custody
     {
         if (_state is CustodyState.New or CustodyState.Returning)
         {
-            _state = !isStopping || hasOnlyCopy ? CustodyState.TakingOver : IsNew ? CustodyState.Aside : CustodyState.Sparing;
+            CustodyState leaving = IsNew ? CustodyState.Aside : CustodyState.Sparing;
+            _state = isStopping && !hasOnlyCopy ? leaving : CustodyState.TakingOver;
         }
 
         return _state == CustodyState.TakingOver || (_state == CustodyState.Held && !isStopping);

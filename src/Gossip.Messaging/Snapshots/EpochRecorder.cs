@@ -9,9 +9,10 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
-/// Keeps the highest of the <see cref="Epochs"/> in the registry. It is the first half of the id of an empty document, so it outlasts a change of the key.
+/// Keeps the highest of the <see cref="Epochs"/> in the registry. It is the first half of the id of an empty document, so it outlasts a
+/// change of the key.
 /// </summary>
-internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, IEpochStore registry, TimeProvider time, SnapshotLog log)
+internal sealed class EpochRecorder(MapReplica replica, SnapshotState state, IEpochStore registry, TimeProvider time, SnapshotLog log)
 {
     private const int Digits = 16;
 
@@ -28,9 +29,9 @@ internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, IEpoch
     {
         while (true)
         {
-            if (!steps.NeedsRegistry())
+            if (!replica.Read(() => state.NeedsRegistry))
             {
-                await steps.Due.WaitAsync(cancellationToken);
+                await state.RegistryDue.WaitAsync(cancellationToken);
             }
             else if (!await TryUpdateAsync(cancellationToken))
             {
@@ -58,7 +59,7 @@ internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, IEpoch
                     await registry.FlushAsync(cancellationToken);
                 }
 
-                steps.Recorded(epoch);
+                replica.Change(() => state.RecordedEpoch(epoch));
                 await RemoveAsync(documents.Where(document => EpochOf(document) < epoch), cancellationToken);
             }
 
@@ -72,10 +73,17 @@ internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, IEpoch
         return !_isFailing;
     }
 
-    private static long EpochOf(EpochDocument document) => document.Id.Length == 2 * Digits
-        && ulong.TryParse(document.Id.AsSpan(0, Digits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong epoch) && epoch < long.MaxValue / 2
-            ? (long)epoch
-            : 0;
+    private static long EpochOf(EpochDocument document)
+    {
+        if (document.Id.Length != 2 * Digits)
+        {
+            return 0;
+        }
+
+        ReadOnlySpan<char> digits = document.Id.AsSpan(0, Digits);
+        bool isNumber = ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong epoch);
+        return isNumber && epoch < long.MaxValue / 2 ? (long)epoch : 0;
+    }
 
     /// <summary>A document that stays does no harm, and is tried again with the next epoch.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Each driver has its own exceptions.")]
@@ -97,14 +105,15 @@ internal sealed class EpochRecorder(MapReplica replica, EpochSteps steps, IEpoch
     /// <summary>Returns the epoch to record.</summary>
     private long? Read(long latest)
     {
-        (long? due, bool isPassed) = steps.Read(latest);
-        if (isPassed)
+        (long? Due, bool IsPassed) read = default;
+        replica.Change(() => read = state.ReadEpoch(latest));
+        if (read.IsPassed)
         {
-            log.Silence.MayLackWrites(
+            log.Quorum.MayLackWrites(
                 $"the map '{replica.Name}'", "Another instance has started while the registry did not list this one.");
         }
 
-        return due;
+        return read.Due;
     }
 
     private void Fail(Exception exception, CancellationToken cancellationToken)

@@ -98,16 +98,18 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
     /// <returns>Whether it shows that instances have served without this one.</returns>
     public bool Read(long latest)
     {
-        bool isPassed = MayBePassed && Own.Recorded != 0 && latest > Own.Current && others.Count == 0;
+        bool wasAloneAndUnlisted = MayBePassed && others.Count == 0;
+        bool registryIsAhead = Own.Recorded != 0 && latest > Own.Current;
         MayBePassed = false;
         _found ??= latest;
         Own = IsUnread ? Own with { Oldest = latest } : Own;
-        if (Own.Current != 0 && (latest > Own.Current || Own.Oldest >= Own.Current))
+        bool isTooLow = latest > Own.Current || Own.Oldest >= Own.Current;
+        if (Own.Current != 0 && isTooLow)
         {
             Own = Own with { Current = Math.Max(latest, Own.Oldest) + Stride };
         }
 
-        return isPassed;
+        return wasAloneAndUnlisted && registryIsAhead;
     }
 
     /// <summary>The registry lists this instance again.</summary>

@@ -5,7 +5,9 @@ using Gossip.Messaging.Ports;
 
 namespace Gossip.Messaging.Snapshots;
 
-/// <summary>Finds out, while the application runs, whether the folder could take today's entries in time. Calls block, and come one at a time.</summary>
+/// <summary>
+/// Finds out, while the application runs, whether the folder could take today's entries in time. Calls block, and come one at a time.
+/// </summary>
 internal sealed class FolderCheck(MapReplica replica, SnapshotFolder folder)
 {
     private const double Megabyte = 1_000_000;

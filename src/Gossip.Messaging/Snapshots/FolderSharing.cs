@@ -7,7 +7,7 @@ namespace Gossip.Messaging.Snapshots;
 /// Finds out whether all instances save to this folder. If not, and there is no registry, nothing can tell an old snapshot from a current
 /// one. Each instance names an empty file of its folder, and the others look for it in theirs. Calls block.
 /// </summary>
-internal sealed class FolderSharing(ulong self, PartnerFiles partners, SnapshotFolder folder)
+internal sealed class FolderSharing(ulong self, SnapshotFolder folder)
 {
     private const string Ending = "folder";
 
@@ -19,23 +19,20 @@ internal sealed class FolderSharing(ulong self, PartnerFiles partners, SnapshotF
     /// <summary>Stays, because the next instance in this folder may run without ever meeting the others.</summary>
     private string Mark => $"{folder.Snapshot}.separate";
 
-    public void Compare()
+    /// <summary>Returns the id of this folder, and creates its file if it has none.</summary>
+    public ulong Name()
     {
-        if (partners.MustNameFolder())
-        {
-            ulong id = folder.FindWithId(Ending).Select(IdOf).FirstOrDefault(id => id != 0, self);
-            Create(PathOf(id));
-            partners.NameFolder(id);
-        }
+        ulong id = folder.FindWithId(Ending).Select(IdOf).FirstOrDefault(id => id != 0, self);
+        Create(PathOf(id));
+        return id;
+    }
 
-        foreach ((SnapshotPartner other, ulong id) in partners.ListFolders())
+    /// <summary>Looks for the file of another instance's folder, and leaves a mark if it is not here.</summary>
+    public void Compare(ulong id)
+    {
+        if (!folder.Disk.Exists(PathOf(id)))
         {
-            if (!folder.Disk.Exists(PathOf(id)))
-            {
-                Create(Mark);
-            }
-
-            partners.ComparedFolder(other);
+            Create(Mark);
         }
     }
 

@@ -4,10 +4,10 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>Reports, while the application runs, a folder that is too small, too slow or not shared.</summary>
-internal sealed class FolderWatch(
-    MapReplica replica, SnapshotSteps steps, SnapshotFolder folder, FolderSharing? sharing, TimeProvider time, SnapshotLog log)
+internal sealed class FolderWatch(MapReplica replica, SnapshotState state, SnapshotFolder folder, TimeProvider time, SnapshotLog log)
 {
     private readonly FolderCheck _check = new(replica, folder);
+    private readonly FolderSharing? _sharing = state.HasRegistry ? null : new(replica.Self, folder);
     private string? _unfit;
     private string? _separate;
 
@@ -17,9 +17,9 @@ internal sealed class FolderWatch(
         while (true)
         {
             await time.DelayAsync(SnapshotLoop.LookInterval, cancellationToken);
-            if (steps.GetProgress().IsRunning)
+            if (replica.Read(() => state.Stage) == SnapshotStage.Running)
             {
-                steps.Warn(await folder.Disk.RunAsync(Check));
+                state.FolderWarning = await folder.Disk.RunAsync(Check);
             }
         }
     }
@@ -27,7 +27,7 @@ internal sealed class FolderWatch(
     private string? Check()
     {
         _unfit = LogIfNew(_check.Run(), _unfit);
-        _separate = LogIfNew(sharing?.Warning, _separate);
+        _separate = LogIfNew(_sharing?.Warning, _separate);
         return _unfit ?? _separate;
     }
 

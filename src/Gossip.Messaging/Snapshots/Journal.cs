@@ -6,8 +6,8 @@ using Gossip.Security;
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
-/// The file to which one instance appends each change while all instances stop. It begins with its format, its valid length and its epoch. A record that
-/// a kill has cut short is left out, and any other damage is noticed. Each record has its hash, its length and its entries.
+/// The file to which one instance appends each change while all instances stop. It begins with its format, its valid length and its epoch.
+/// A record that a kill has cut short is left out, and any other damage is noticed. Each record has its hash, its length and its entries.
 /// </summary>
 internal sealed class Journal(IMapDisk disk, string path, MapClock clock, Keyring? keys)
 {

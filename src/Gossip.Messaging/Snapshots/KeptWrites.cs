@@ -40,7 +40,8 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
             }
         }
 
-        return Obstacle is null && (rule.Journal == 0 || InJournal >= offer);
+        bool ownJournalLacks = rule.Journal != 0 && InJournal < offer;
+        return Obstacle is null && !ownJournalLacks;
     }
 
     /// <summary>Returns what completes when the latest write is confirmed and kept.</summary>
@@ -55,7 +56,7 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
     /// <summary>Returns whether writes have to wait for the snapshot of another instance.</summary>
     public bool Binds(SnapshotPartner other)
     {
-        if (!other.HasLeftSave)
+        if (!other.HasLeftSnapshot)
         {
             return other.Place != JournalPlace.None;
         }
@@ -66,10 +67,10 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
 
     /// <summary>Begins a new epoch for each snapshot that an instance has left in another folder, if a write waits for that.</summary>
     /// <returns>Whether there was one.</returns>
-    public bool PassSavesOfEnded()
+    public bool PassSnapshotsOfEnded()
     {
         bool hasPassed = false;
-        while (AreWaiting && others.All.Find(other => other is { HasLeftSave: true, PassedBy: null } && CanPass(other)) is { } ended)
+        while (AreWaiting && others.All.Find(other => other is { HasLeftSnapshot: true, PassedBy: null } && CanPass(other)) is { } ended)
         {
             ended.PassedBy = epochs.Advance();
             hasPassed = true;
@@ -82,6 +83,7 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
     /// <param name="mayKeep">Whether this instance knows all snapshots. Otherwise it has to look into its folder first.</param>
     public void Pump(bool mayKeep)
     {
+        map.AssertLocked();
         while (_writes.TryPeek(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write)
             && write.Confirmed.IsCompleted)
         {
@@ -112,7 +114,11 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
         }
     }
 
-    private bool Lacks(SnapshotPartner other, long offer) => Binds(other) && !other.IsInGroupOf(rule) && other.Said.Kept < offer;
+    private bool Lacks(SnapshotPartner other, long offer)
+    {
+        bool needsOwnJournal = Binds(other) && !other.IsInGroupOf(rule);
+        return needsOwnJournal && other.Said.Kept < offer;
+    }
 
     private bool CanPass(SnapshotPartner other) => epochs.Own.Recorded != 0 && other.Said.Epoch.Recorded != 0;
 
@@ -129,7 +135,7 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
             return "All instances are stopping. The one that has saved has ended, and this one cannot use its folder.";
         }
 
-        if (ended is { HasLeftSave: true } && !CanPass(ended))
+        if (ended is { HasLeftSnapshot: true } && !CanPass(ended))
         {
             string end = ended.Peer.End == PeerEnd.Crashed ? "was killed" : "has ended";
             return $"All instances are stopping, and one that saves to another folder {end}. "

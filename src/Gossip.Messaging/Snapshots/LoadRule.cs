@@ -1,11 +1,10 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
 /// Decides whether a snapshot is loaded, and what an instance waits for before it takes the folder over. It has no clock, lock or I/O:
-/// <see cref="SnapshotLoader"/> looks, and reports the result. Times are in ticks.
+/// <see cref="LoadPlan"/> looks, and reports the result. Times are in ticks.
 /// </summary>
 internal sealed class LoadRule
 {
@@ -38,14 +37,20 @@ internal sealed class LoadRule
     }
 
     /// <summary>Returns whether the running instances have forgotten removals that a snapshot may lack.</summary>
-    public static bool LacksRemovals(LoadFacts facts, long epoch, long forgotten) =>
-        epoch != 0 && facts.IsNew && forgotten < facts.ForgottenByOthers;
+    public static bool LacksRemovals(LoadFacts facts, long epoch, long forgotten)
+    {
+        bool isChecked = epoch != 0 && facts.IsNew;
+        return isChecked && forgotten < facts.ForgottenByOthers;
+    }
 
     /// <summary>Returns whether a snapshot that is announced, and does not show yet, may be the only source of the entries.</summary>
     /// <param name="facts">The facts.</param>
     /// <param name="isExplained">Whether the entries of the last run were loaded, or their loss is logged.</param>
-    public static bool HeedsNote(LoadFacts facts, bool isExplained) =>
-        facts.OldestEpoch is not null && !(facts.IsNew && isExplained) && !facts.OtherHasLooked;
+    public static bool HeedsNote(LoadFacts facts, bool isExplained)
+    {
+        bool hasOtherSource = (facts.IsNew && isExplained) || facts.OtherHasLooked;
+        return facts.OldestEpoch is not null && !hasOtherSource;
+    }
 
     public bool MayRead(long now) => !(now - _lackedMemory < MemoryPause);
 
@@ -57,13 +62,22 @@ internal sealed class LoadRule
     /// <param name="facts">The facts before the folder was read.</param>
     /// <param name="now">The time.</param>
     /// <param name="isAnnounced">Whether the note tells of a snapshot that does not show.</param>
-    public bool WaitsForSave(LoadFacts facts, long now, bool isAnnounced)
+    public bool WaitsForSnapshot(LoadFacts facts, long now, bool isAnnounced)
     {
         _missingSince = isAnnounced ? _missingSince ?? now : null;
-        return facts.Stage == SnapshotStage.Running && (
-            (facts.IsFirst && now - _failingSince < Contact.Patience)
-            || now - _missingSince < ListingTime
-            || (facts is { MustLook: true, OldestEpoch: null } && WaitsForRegistry(now)));
+        if (facts.Stage != SnapshotStage.Running)
+        {
+            return false;
+        }
+
+        bool folderMayRecover = facts.IsFirst && now - _failingSince < Contact.Patience;
+        bool listingMayBeOld = now - _missingSince < ListingTime;
+        if (folderMayRecover || listingMayBeOld)
+        {
+            return true;
+        }
+
+        return facts is { MustLook: true, OldestEpoch: null } && WaitsForRegistry(now);
     }
 
     /// <summary>Returns the next step towards outdating the snapshots in other folders.</summary>
@@ -72,21 +86,24 @@ internal sealed class LoadRule
     /// <param name="now">The time.</param>
     public EpochStep NextForEpoch(LoadFacts before, LoadFacts facts, long now)
     {
-        if (!facts.UsesEpochs || !(facts.IsNew || facts.Stage == SnapshotStage.Running))
+        bool beginsToServe = facts.IsNew || facts.Stage == SnapshotStage.Running;
+        if (!facts.UsesEpochs || !beginsToServe)
         {
             return EpochStep.GoOn;
         }
 
         bool hasJudged = before.OldestEpoch is not null;
         bool isPatient = !before.IsEpochUnread && WaitsForRegistry(now);
-        if (AwaitedEpoch is null && (hasJudged || !isPatient))
+        bool mayBegin = hasJudged || !isPatient;
+        if (AwaitedEpoch is null && mayBegin)
         {
             return EpochStep.Begin;
         }
 
         bool isRecorded = !before.IsEpochUnread && facts.RecordedEpoch >= AwaitedEpoch;
-        bool otherNeedsSave = !before.HasWitness && facts.IsAnotherLoading;
-        if (!hasJudged || (isPatient && (!isRecorded || otherNeedsSave)))
+        bool otherNeedsSnapshot = !before.HasWitness && facts.IsAnotherLoading;
+        bool hasReasonToWait = !isRecorded || otherNeedsSnapshot;
+        if (!hasJudged || (isPatient && hasReasonToWait))
         {
             return EpochStep.Wait;
         }
@@ -137,16 +154,13 @@ internal readonly record struct LoadFacts
     /// <inheritdoc cref="Custody.MustLook"/>
     public bool MustLook { get; init; }
 
-    /// <inheritdoc cref="SnapshotState.HasWitness"/>
+    /// <inheritdoc cref="SnapshotPartners.HaveWitness"/>
     public bool HasWitness { get; init; }
 
     /// <summary>Whether another instance serves, and has no look into its folder ahead of it.</summary>
     public bool OtherHasLooked { get; init; }
 
-    /// <inheritdoc cref="SnapshotState.IsConfirmed"/>
-    public bool IsConfirmed { get; init; }
-
-    /// <inheritdoc cref="SnapshotState.ForgottenByOthers"/>
+    /// <summary>The time of the latest removal that another instance has forgotten.</summary>
     public long ForgottenByOthers { get; init; }
 
     /// <inheritdoc cref="Epochs.AreUsed"/>

@@ -1,48 +1,87 @@
 using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Ports;
 
 namespace Gossip.Messaging.Snapshots;
 
-/// <summary>The savers of a messenger: one for each map that all instances save together.</summary>
+/// <summary>
+/// Creates and connects the parts that keep a map through a full shutdown, for each map that all instances save together.
+/// </summary>
 internal sealed class MapSnapshots(MessengerContext context)
 {
     /// <summary>Replaced, never changed. Maps are created one at a time.</summary>
-    private volatile SnapshotLoop[] _all = [];
+    private volatile Kept[] _all = [];
 
     /// <inheritdoc cref="SnapshotState.Assumption"/>
-    public string? Assumption => _all.Select(saver => saver.Assumption).FirstOrDefault(text => text is not null);
+    public string? Assumption => _all.Select(kept => kept.State.Assumption).FirstOrDefault(text => text is not null);
 
-    /// <summary>Loads the snapshot of a map that is not open yet, and starts its loops.</summary>
+    /// <summary>
+    /// Loads the snapshot of a map that is not open yet, and starts its loops. Without links, its entries are not sent to instances that
+    /// load it too.
+    /// </summary>
     public void Add(ConfirmedMap map)
     {
         MapReplica replica = map.Replica;
         var log = new SnapshotLog(context.Logger, replica, context.Time);
-        var saver = new SnapshotLoop(map, context.Services.Disk, context.Time, log, context.Services.FindEpochStore(replica.Name, replica.Scope));
-        _all = [.. _all, saver];
-        context.StartLastingErrand("saving a map", saver.RunAsync);
-        context.StartLastingErrand("checking the folder of a map", saver.CheckFolderAsync);
-        context.StartLastingErrand("recording the epoch of a map", saver.RecordEpochsAsync);
+        var folder = new SnapshotFolder(replica, context.Services.Disk);
+        IEpochStore? registry = context.Services.FindEpochStore(replica.Name, replica.Scope);
+        bool usesEpochs = registry is not null && !IsIn(registry, folder);
+        var state = new SnapshotState(map, usesEpochs) { HasRegistry = registry is not null };
+        map.Keeper = state;
+
+        var loop = new SnapshotLoop(replica, state, folder, log, context.Time);
+        loop.Load();
+        EpochRecorder? recorder = usesEpochs ? new EpochRecorder(replica, state, registry!, context.Time, log) : null;
+        _all = [.. _all, new Kept(replica, state, folder, loop, recorder, new SnapshotStop(replica, state, loop, log, context.Time))];
+        context.StartLastingErrand("saving a map", loop.RunAsync);
+
+        // These two must not wait for the loop, nor it for them: a trial of the folder takes long, and the folder or the registry can hang.
+        context.StartLastingErrand("checking the folder of a map", new FolderWatch(replica, state, folder, context.Time, log).RunAsync);
+        context.StartLastingErrand("recording the epoch of a map", stopping => recorder?.RunAsync(stopping) ?? Task.CompletedTask);
     }
 
-    /// <inheritdoc cref="SnapshotLoop.LoadEarlyAsync"/>
+    /// <summary>
+    /// Asks the registry about each snapshot that waits for it, and loads that before there are links. Only before the loops run.
+    /// </summary>
     public Task LoadEarlyAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_all.Select(saver => saver.LoadEarlyAsync(cancellationToken)));
+        Task.WhenAll(_all.Select(kept => LoadEarlyAsync(kept, cancellationToken)));
 
-    /// <inheritdoc cref="SnapshotSteps.Drain"/>
-    public void Drain() => Array.ForEach(_all, saver => saver.Drain());
+    /// <summary>This instance has begun to stop. If all have, the maps are saved.</summary>
+    public void Drain() => Array.ForEach(_all, kept => kept.Replica.Change(() => kept.State.MoveTo(SnapshotStage.Stopping)));
 
-    /// <inheritdoc cref="SnapshotLoop.Hurry"/>
-    public void Hurry() => Array.ForEach(_all, saver => saver.Hurry());
+    /// <inheritdoc cref="SnapshotStop.Hurry"/>
+    public void Hurry() => Array.ForEach(_all, kept => kept.Stop.Hurry());
 
-    /// <inheritdoc cref="SnapshotLoop.FinishAsync"/>
+    /// <summary>Waits until each map is saved, or left to others.</summary>
+    /// <returns><see langword="false"/> if entries may be lost, which is logged as an error.</returns>
     public async Task<bool> FinishAsync()
     {
         bool areSaved = true;
-        foreach (SnapshotLoop saver in _all)
+        foreach (Kept kept in _all)
         {
-            areSaved &= await saver.FinishAsync();
+            areSaved &= await kept.Stop.FinishAsync();
         }
 
         return areSaved;
     }
+
+    /// <summary>All instances see the registry's own folder, so an old snapshot never stays there.</summary>
+    private static bool IsIn(IEpochStore registry, SnapshotFolder folder) =>
+        registry.FilePath is { } path && Path.GetDirectoryName(Path.GetFullPath(path)) == folder.Directory;
+
+    private static async Task LoadEarlyAsync(Kept kept, CancellationToken cancellationToken)
+    {
+        if (kept.Recorder is null || kept.Folder.GroupOf(kept.Folder.Snapshot) is [])
+        {
+            return;
+        }
+
+        if (await kept.Recorder.TryUpdateAsync(cancellationToken))
+        {
+            kept.Loop.Load();
+        }
+    }
+
+    private sealed record Kept(
+        MapReplica Replica, SnapshotState State, SnapshotFolder Folder, SnapshotLoop Loop, EpochRecorder? Recorder, SnapshotStop Stop);
 }

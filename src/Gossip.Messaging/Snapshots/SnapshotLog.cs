@@ -13,7 +13,7 @@ internal sealed partial class SnapshotLog(ILogger logger, MapReplica replica, Ti
 
     public MapLog Maps => new(logger);
 
-    public QuorumLog Silence => new(logger);
+    public QuorumLog Quorum => new(logger);
 
     /// <summary>Returns the message of a failure in the folder, with the cure if rights are missing.</summary>
     public static string Describe(Exception failure) => failure is not UnauthorizedAccessException ? failure.Message

@@ -44,7 +44,7 @@ internal sealed class SnapshotPartner(Peer peer)
     public bool IsFolderCompared { get; set; }
 
     /// <summary>Whether it has left a snapshot that no running instance can complete or delete.</summary>
-    public bool HasLeftSave => !Serves && Place == JournalPlace.Elsewhere;
+    public bool HasLeftSnapshot => !Serves && Place == JournalPlace.Elsewhere;
 
     /// <summary>Whether it has a journal in the folder of this instance, and goes on writing to it.</summary>
     public bool SharesFolder => Serves && Place == JournalPlace.Here;

@@ -1,7 +1,7 @@
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
-/// Decides what one instance does to save a map. It has no clock, lock or I/O: <see cref="SnapshotLoop"/> takes each step, and reports the
+/// Decides what one instance does to save a map. It has no clock, lock or I/O: <see cref="WritePlan"/> takes each step, and reports the
 /// result.
 /// </summary>
 /// <remarks>
@@ -25,7 +25,7 @@ internal sealed class SnapshotRule
     public static SnapshotStep Next(SnapshotPhase phase, SnapshotFacts facts)
     {
         bool hasJournal = phase is SnapshotPhase.Journaling or SnapshotPhase.Writing or SnapshotPhase.Saved;
-        if (facts.Has(SnapshotFacts.HasSuccessor) || facts.Has(SnapshotFacts.SparesSave))
+        if (facts.Has(SnapshotFacts.HasSuccessor) || facts.Has(SnapshotFacts.SparesSnapshot))
         {
             return hasJournal ? SnapshotStep.Withdraw : Ending(facts, SnapshotStep.End);
         }
@@ -147,7 +147,7 @@ internal enum SnapshotFacts
     HasSuccessor = 1 << 1,
 
     /// <summary>It leaves the snapshot to others: see <see cref="CustodyState.Aside"/> and <see cref="CustodyState.Sparing"/>.</summary>
-    SparesSave = 1 << 2,
+    SparesSnapshot = 1 << 2,
 
     /// <summary>It writes no more, and only the snapshot holds up its stop.</summary>
     IsEnding = 1 << 3,

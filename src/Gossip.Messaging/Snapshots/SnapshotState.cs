@@ -8,25 +8,24 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
-/// Connects a map to the rules for saving it: <see cref="SnapshotRule"/>, <see cref="Snapshots.Custody"/> and <see cref="KeptWrites"/>. It
-/// gives them their facts, and tells the other instances. It has no I/O, which <see cref="SnapshotLoop"/> and <see cref="SnapshotLoader"/>
-/// do. The map's lock guards it, so they reach it through <see cref="SnapshotSteps"/> and <see cref="LoadSteps"/>.
+/// Connects a map to the rules for its snapshot: <see cref="SnapshotRule"/>, <see cref="Snapshots.Custody"/> and <see cref="KeptWrites"/>.
+/// It gives them their facts, and tells the other instances. It has no I/O: the <see cref="LoadPlan"/> and the <see cref="WritePlan"/>
+/// report what was done. Guarded by <see cref="MapReplica"/>.
 /// </summary>
-internal sealed class SnapshotState : ISnapshotKeeper
+internal sealed partial class SnapshotState : ISnapshotKeeper
 {
     /// <summary>In ticks. An instance can miss another this long before it is behind itself.</summary>
     private const long Notice = 2 * Contact.Lease;
 
-    private const string SparesSave = "This instance is stopping, and the others have saved without it.";
-    private const string MissesSave =
+    private const string SparesSnapshot = "This instance is stopping, and the others have saved without it.";
+    private const string MissesSnapshot =
         "This instance is stopping, and another that it has lost touch with may have saved to another folder.";
 
-    private readonly Lock _gate;
+    private readonly MapReplica _replica;
     private readonly MapState _map;
     private readonly MapLinks _links;
     private readonly MapPartners _partners;
     private readonly MapConfirmations _confirmations;
-    private readonly Changes _caughtUp;
     private readonly SnapshotPartners _others = new();
     private readonly SnapshotRule _rule = new();
     private readonly Custody _custody = new();
@@ -41,18 +40,20 @@ internal sealed class SnapshotState : ISnapshotKeeper
     /// <summary>Whether the folder had a snapshot of others at the last look, which this instance has left there.</summary>
     private bool _hasSpared;
 
-    /// <summary>Why a snapshot in the folder could not be deleted, and why one in another folder may lack all further writes.</summary>
-    private string? _uncleared, _unreached;
+    /// <summary>Why a snapshot in the folder could not be deleted.</summary>
+    private string? _uncleared;
+
+    /// <summary>Why a snapshot in another folder may lack all further writes.</summary>
+    private string? _unreached;
     private volatile bool _isEpochAssumed;
 
-    public SnapshotState(KeptMap kept, Changes caughtUp, bool usesEpochs)
+    public SnapshotState(ConfirmedMap map, bool usesEpochs)
     {
-        _gate = kept.Gate;
-        _map = kept.Map;
-        _links = kept.Links;
-        _partners = kept.Partners;
-        _confirmations = kept.Confirmations;
-        _caughtUp = caughtUp;
+        _replica = map.Replica;
+        _map = map.State;
+        _links = map.Links;
+        _partners = map.Partners;
+        _confirmations = map.Confirmations;
         Epochs = new Epochs(_others.All, _map.Self) { AreUsed = usesEpochs };
         _writes = new KeptWrites(_map, _rule, _others, Epochs);
     }
@@ -87,58 +88,15 @@ internal sealed class SnapshotState : ISnapshotKeeper
     /// <inheritdoc cref="SnapshotStatus.Folder" path="/summary"/>
     public ulong Folder { get; private set; }
 
-    /// <summary>Whether the quorum lets this instance serve.</summary>
-    public bool IsCurrent => _map.Clock.Age < _partners.CurrentUntil;
+    /// <summary>Without a registry, nothing tells an old snapshot in another folder from a current one.</summary>
+    public bool HasRegistry { get; init; }
 
-    /// <summary>
-    /// Whether it is time to look into the folder. A running instance also looks now and then, for a snapshot that turns up late.
-    /// </summary>
-    public bool ShouldLook => IsCurrent && Custody != CustodyState.Aside && (MustLook || _uncleared is not null || Stage == SnapshotStage.Running);
-
-    /// <inheritdoc />
-    public string? BehindReason => MustLook && IsCurrent && _map.Clock.Age - Volatile.Read(ref _behindUntil) > Contact.Lease
-        ? $"This instance waits until it can read {_map.Options.File}{(Epochs.AreUsed ? ", and note its start in the registry" : "")}."
-        : null;
-
-    /// <inheritdoc />
-    public string? Warning => FolderWarning ?? Assumption;
-
-    /// <summary>What the <see cref="FolderWatch"/> has found.</summary>
+    /// <summary>What the <see cref="FolderWatch"/> has found. Can be set from any thread.</summary>
     public string? FolderWarning { get; set; }
-
-    /// <inheritdoc cref="SnapshotFacts.HasSuccessor"/>
-    public bool HasSuccessor => Stage == SnapshotStage.Running || _others.HaveSuccessor;
-
-    /// <summary>Whether it has entries, and knows of neither a successor nor a complete snapshot of another instance.</summary>
-    public bool MayHaveOnlyCopy => _hasEntries && !HasSuccessor && !Others.Exists(HasCurrentSave);
-
-    /// <inheritdoc cref="SnapshotPartners.HaveWitness"/>
-    public bool HasWitness => _others.HaveWitness;
-
-    /// <summary>
-    /// The epoch that the registry lacks. While all are stopping, this instance's snapshot must have it first, or a kill would leave no
-    /// current one.
-    /// </summary>
-    public long? EpochToRecord => Epochs.Own is var own && own.Recorded < own.Current && IsCurrent
-        && (Custody == CustodyState.TakingOver || HasSuccessor || (_rule.IsSaved && Epochs.Written >= own.Current))
-        ? own.Current
-        : null;
-
-    /// <summary>What this instance has had to assume in order to serve, if anything. Can be read from any thread.</summary>
-    public string? Assumption => _isEpochAssumed ? SnapshotLoader.RegistryFailed : null;
-
-    public bool NeedsRegistry => Epochs.AreUsed && (EpochToRecord is not null || Epochs.MayBePassed || (IsCurrent && Epochs.Oldest is null));
-
-    /// <summary>The time of the latest removal that another instance has forgotten.</summary>
-    public long ForgottenByOthers => _links.All.Select(link => link.Summary.Forgotten).Append(0).Max();
-
-    /// <summary>Whether every instance that serves has all that this one has loaded.</summary>
-    public bool IsConfirmed => _partners.Confirms(_map.Contents.Offers);
-
-    private bool MayServe => IsCurrent && !MustLook;
 
     public void MoveTo(SnapshotStage stage)
     {
+        _map.AssertLocked();
         if (stage <= Stage)
         {
             return;
@@ -189,31 +147,12 @@ internal sealed class SnapshotState : ISnapshotKeeper
             _rule.Placed(status.Group);
         }
 
-        if (Stage != SnapshotStage.Running || status.Journal != 0 || MustLook || !other.IsFolderCompared)
+        bool isQuiet = IsRunning && !MustLook;
+        bool hasFileToFind = status.Journal != 0 || !other.IsFolderCompared;
+        if (!isQuiet || hasFileToFind)
         {
             Due.Set();
         }
-    }
-
-    /// <summary>Returns what the <see cref="SnapshotLoop"/> does next.</summary>
-    /// <param name="known">The facts that only the saver knows.</param>
-    /// <param name="isPatient">Whether the others still get time to open their journals, and to complete their snapshots.</param>
-    public SnapshotStep Next(SnapshotFacts known, bool isPatient)
-    {
-        List<SnapshotPartner> writersElsewhere = Others.FindAll(other => other is { MayWrite: true, Place: JournalPlace.Elsewhere });
-        SnapshotFacts facts = known
-            | SnapshotFacts.MayServe.If(MayServe)
-            | SnapshotFacts.HasSuccessor.If(HasSuccessor)
-            | SnapshotFacts.SparesSave.If(Custody is CustodyState.Aside or CustodyState.Sparing)
-            | SnapshotFacts.StaysEmpty.If(_map.Contents.Shared.Hash == 0 && !Others.Exists(other => other.MayWrite))
-            | SnapshotFacts.IsHeeded.If(Journal != 0 && _others.Heed(Journal, _verdict))
-            | SnapshotFacts.HasTurn.If(_others.GiveTurn(_map.Self, isPatient)
-                && !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown }))
-            | SnapshotFacts.OtherHasSaved.If(Others.Exists(HasCurrentSave))
-            | SnapshotFacts.OtherHasSavedHere.If(Others.Exists(other => HasCurrentSave(other) && other.Place == JournalPlace.Here))
-            | SnapshotFacts.WriterIsSavingElsewhere.If(isPatient && writersElsewhere.Exists(other => !other.HasSaved))
-            | SnapshotFacts.WriterHasSavedElsewhere.If(writersElsewhere.Exists(other => other.HasSaved));
-        return SnapshotRule.Next(Phase, facts);
     }
 
     /// <inheritdoc cref="SnapshotRule.Opened"/>
@@ -233,7 +172,6 @@ internal sealed class SnapshotState : ISnapshotKeeper
     public ulong[] BeginSnapshot()
     {
         _rule.Began([Journal, .. Others.Where(other => other.SharesFolder).Select(other => other.Said.Journal)]);
-        Tell();
         return Group;
     }
 
@@ -259,6 +197,7 @@ internal sealed class SnapshotState : ISnapshotKeeper
     /// <summary>Takes what the journal lacks.</summary>
     public JournalBatch TakeChanges()
     {
+        _map.AssertLocked();
         MapChanges changes = _map.Contents.Shared.Unsaved ?? [];
         _map.Contents.Shared.Unsaved = [];
         long epoch = Math.Max(Epochs.Written, MayServe ? Epochs.ToWrite : 0);
@@ -282,31 +221,55 @@ internal sealed class SnapshotState : ISnapshotKeeper
 
     public void NameFolder(ulong id) => Folder = id;
 
-    /// <summary>
-    /// Returns whether another's journal is deleted. While all are stopping, that waits until this instance's own snapshot has replaced it.
-    /// </summary>
-    public bool IsInTheWay(SnapshotPartner other) => MayServe && other.Place == JournalPlace.Here
-        && (Stage == SnapshotStage.Running || (_rule.IsSaved && !other.Serves && _writes.AreWaiting && !Group.Contains(other.Said.Journal)));
+    /// <summary>Ends the writes that a change has settled, for a plan that has to know the result before it goes on.</summary>
+    public void Settle() => _replica.Settle();
+
+    /// <summary>A whole snapshot was loaded. It has the writes that this instance may have missed.</summary>
+    public void CloseGap() => _partners.CloseGap();
+
+    /// <summary>The registry has this epoch.</summary>
+    /// <returns>
+    /// The epoch to record, in the same step: one that began in between would not have been compared with the registry's. Also whether
+    /// this instance serves although others have served without it.
+    /// </returns>
+    public (long? Due, bool IsPassed) ReadEpoch(long latest)
+    {
+        _map.AssertLocked();
+        bool isPassed = Epochs.Read(latest) && !MustLook;
+        Due.Set();
+        return (EpochToRecord, isPassed);
+    }
+
+    public void RecordedEpoch(long epoch)
+    {
+        _map.AssertLocked();
+        Epochs.Record(epoch);
+        Due.Set();
+    }
 
     /// <inheritdoc cref="Custody.TryTakeOver"/>
-    /// <param name="hasFoundSave">Whether the folder has a whole snapshot of others.</param>
-    public bool TryTakeOver(bool hasFoundSave)
+    /// <param name="hasFoundSnapshot">Whether the folder has a whole snapshot of others.</param>
+    public bool TryTakeOver(bool hasFoundSnapshot)
     {
-        bool isLeftToOthers = IsNew && (!_hasEntries || Others.Exists(other => other.Serves || other.Said.Journal != 0));
-        return _custody.TryTakeOver(isStopping: Stage != SnapshotStage.Running, hasOnlyCopy: !hasFoundSave && !isLeftToOthers);
+        _map.AssertLocked();
+        bool otherMaySave = Others.Exists(other => other.Serves || other.Said.Journal != 0);
+        bool isLeftToOthers = IsNew && (!_hasEntries || otherMaySave);
+        return _custody.TryTakeOver(isStopping: !IsRunning, hasOnlyCopy: !hasFoundSnapshot && !isLeftToOthers);
     }
 
     /// <summary>A look into the folder has ended. It counts only if this instance has been current since it began.</summary>
     /// <param name="began">The <see cref="MapClock.Age"/> at its beginning.</param>
     /// <param name="failure">Why a snapshot could not be deleted, if one may be there.</param>
-    /// <param name="seesAllSaves">Whether all instances save to this folder.</param>
-    public void Looked(long began, string? failure, bool seesAllSaves)
+    /// <param name="seesAllSnapshots">Whether all instances save to this folder.</param>
+    public void Looked(long began, string? failure, bool seesAllSnapshots)
     {
         // While this instance has held the folder, no other can have saved without it.
-        _uncleared = MustLook || _uncleared is not null ? failure : null;
-        if (MustLook && !IsNew && Stage != SnapshotStage.Running && !seesAllSaves)
+        _uncleared = HasToLook ? failure : null;
+        bool hasReturned = MustLook && !IsNew;
+        bool mayMissSnapshot = hasReturned && !seesAllSnapshots;
+        if (mayMissSnapshot && !IsRunning)
         {
-            _unreached = MissesSave;
+            _unreached = MissesSnapshot;
         }
 
         if (began >= _behindUntil && IsCurrent)
@@ -314,7 +277,7 @@ internal sealed class SnapshotState : ISnapshotKeeper
             _custody.Hold();
         }
 
-        _caughtUp.Announce();
+        _replica.CaughtUp.Announce();
     }
 
     /// <inheritdoc />
@@ -341,7 +304,11 @@ internal sealed class SnapshotState : ISnapshotKeeper
             return;
         }
 
-        _behindSince = MustLook ? _behindSince : _lastCurrent;
+        if (!MustLook)
+        {
+            _behindSince = _lastCurrent;
+        }
+
         _custody.FallBehind();
         Volatile.Write(ref _behindUntil, age);
     }
@@ -354,15 +321,21 @@ internal sealed class SnapshotState : ISnapshotKeeper
             Follow(_partners.Verdict);
         }
 
-        if (Custody == CustodyState.Returning && IsCurrent && !_hasSpared && !_partners.HasGap && !Others.Exists(IsMissed))
+        bool isBack = Custody == CustodyState.Returning && IsCurrent;
+        if (isBack && !MayHaveMissedSnapshot())
         {
             _custody.Hold();
-            _caughtUp.Announce();
+            _replica.CaughtUp.Announce();
         }
 
-        if (_hasEntries != (_map.Contents.Shared.Count > 0) || (IsCurrent && _writes.PassSavesOfEnded()))
+        bool hasEntries = _map.Contents.Shared.Count > 0;
+        if (_hasEntries != hasEntries)
         {
-            _hasEntries = _map.Contents.Shared.Count > 0;
+            _hasEntries = hasEntries;
+            Due.Set();
+        }
+        else if (IsCurrent && _writes.PassSnapshotsOfEnded())
+        {
             Due.Set();
         }
 
@@ -372,8 +345,12 @@ internal sealed class SnapshotState : ISnapshotKeeper
             RegistryDue.Set();
         }
 
-        _hasSpared = Custody == CustodyState.Sparing || (_hasSpared && Custody == CustodyState.Returning);
-        _writes.Obstacle = _hasSpared ? SparesSave : _uncleared ?? _unreached;
+        if (Custody != CustodyState.Returning)
+        {
+            _hasSpared = Custody == CustodyState.Sparing;
+        }
+
+        _writes.Obstacle = _hasSpared ? SparesSnapshot : _uncleared ?? _unreached;
         _writes.Pump(mayKeep: !MustLook);
         Tell();
     }
@@ -381,45 +358,59 @@ internal sealed class SnapshotState : ISnapshotKeeper
     /// <inheritdoc />
     public void End() => _writes.End();
 
-    private bool HasCurrentSave(SnapshotPartner other) => other.HasSaved && other.Said.Epoch.Current >= Epochs.Own.Current;
-
-    /// <summary>
-    /// Returns whether another instance may have saved while this one was behind. One that was excused could not go on without this one.
-    /// </summary>
-    private bool IsMissed(SnapshotPartner other) => !other.Serves && !other.IsExcused && other.LastServed >= _behindSince - Notice;
+    private bool MayHaveMissedSnapshot()
+    {
+        bool mayLackWrites = _hasSpared || _partners.HasGap;
+        return mayLackWrites || Others.Exists(IsMissed);
+    }
 
     private void Follow(Verdict verdict)
     {
         long age = _map.Clock.Age;
-        if (verdict.IsListed && !_verdict.IsListed && !IsNew)
+        bool isListedAgain = verdict.IsListed && !_verdict.IsListed;
+        if (isListedAgain && !IsNew)
         {
             Epochs.NoteListed();
         }
 
         _verdict = verdict;
         _others.Follow(verdict, age);
-        Others.RemoveAll(other =>
-            other.Peer.Connection is null && other.LastServed < age - Notice && !_writes.Binds(other) && !(MustLook && IsMissed(other)));
+        Others.RemoveAll(other => IsGone(other, age) && !IsStillNeeded(other));
         if (MustLook && ShouldLook)
         {
             Due.Set();
         }
     }
 
+    private static bool IsGone(SnapshotPartner other, long age) => other.Peer.Connection is null && other.LastServed < age - Notice;
+
+    private bool IsStillNeeded(SnapshotPartner other) => _writes.Binds(other) || (MustLook && IsMissed(other));
+
+    /// <summary>Sends each other instance this one's status, if that has changed.</summary>
     private void Tell()
     {
-        Debug.Assert(_gate.IsHeldByCurrentThread, "Every change of the state ends here, under the lock of the map.");
-        SnapshotStage stage = Custody == CustodyState.Aside ? SnapshotStage.Closed
-            : Stage == SnapshotStage.Running && (MustLook || _uncleared is not null) ? SnapshotStage.Looking
-            : Stage;
+        _map.AssertLocked();
+        SnapshotStage stage = Stage;
+        if (Custody == CustodyState.Aside)
+        {
+            stage = SnapshotStage.Closed;
+        }
+        else if (IsRunning && HasToLook)
+        {
+            stage = SnapshotStage.Looking;
+        }
+
         foreach (MapLink link in _links.All)
         {
             SnapshotPartner other = _others.Find(link.Connection.Peer);
             ulong heeded = other.EarlierWrites is { IsCompleted: false } ? 0 : other.Said.Journal;
-            bool asks = other.Place != JournalPlace.None && !other.IsInGroupOf(_rule) && link.Dialogue.HasCompared;
-            long asked = asks ? Math.Min(link.Sent, _writes.Latest) : 0;
-            var status =
-                new SnapshotStatus(stage, Journal, Group, _rule.IsSaved, heeded, asked, other.Kept) { Epoch = Epochs.Own, Folder = Folder };
+            bool hasOwnSnapshot = other.Place != JournalPlace.None && !other.IsInGroupOf(_rule);
+            long asked = hasOwnSnapshot && link.Dialogue.HasCompared ? Math.Min(link.Sent, _writes.Latest) : 0;
+            var status = new SnapshotStatus(stage, Journal, Group, _rule.IsSaved, heeded, asked, other.Kept)
+            {
+                Epoch = Epochs.Own,
+                Folder = Folder,
+            };
             if (other.Told != (link.Connection, status) && link.Connection.Abilities.HasFlag(Abilities.Saving))
             {
                 other.Told = (link.Connection, status);

@@ -68,5 +68,5 @@ internal sealed class LoadRuleTests
     }
 
     private int SecondsOfWait(LoadFacts facts, bool isAnnounced = false) =>
-        Enumerable.Range(0, 60).First(seconds => !_rule.WaitsForSave(facts, seconds * Second, isAnnounced));
+        Enumerable.Range(0, 60).First(seconds => !_rule.WaitsForSnapshot(facts, seconds * Second, isAnnounced));
 }

@@ -24,7 +24,7 @@ internal sealed class SnapshotRuleTests
 
     [TestCase(Journaling, HasSuccessor, Withdraw)]
     [TestCase(Saved, HasSuccessor | IsEnding, Withdraw)]
-    [TestCase(Journaling, SparesSave, Withdraw)]
+    [TestCase(Journaling, SparesSnapshot, Withdraw)]
     [TestCase(Saved, IsBroken | MayServe, Withdraw)]
     [TestCase(Writing, IsBroken, Wait)]
     [TestCase(Saved, IsEnding | WriterHasSavedElsewhere, WithdrawAndEnd)]
@@ -34,7 +34,7 @@ internal sealed class SnapshotRuleTests
         Assert.That(SnapshotRule.Next(phase, facts), Is.EqualTo(step));
 
     [TestCase(Idle, HasSuccessor, End)]
-    [TestCase(Idle, SparesSave, End)]
+    [TestCase(Idle, SparesSnapshot, End)]
     [TestCase(Idle, MayServe | OtherHasSaved | OtherHasSavedHere, End)]
     [TestCase(Idle, MayServe | OtherHasSaved, OpenJournal)]
     [TestCase(Idle, MayServe | StaysEmpty, ClearAndEnd)]

@@ -1,0 +1,92 @@
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// One piece of blocking work in the folder. A plan asks for it, the <see cref="FolderWorker"/> does it and sets its results, and the plan
+/// reads those when it goes on.
+/// </summary>
+internal abstract record FolderWork
+{
+    /// <summary>Why the work has failed; <see langword="null"/> if it has not. The failure is logged already.</summary>
+    public string? Failure { get; set; }
+
+    /// <summary>Reads which journals the snapshot in the folder names.</summary>
+    public sealed record ReadGroup : FolderWork
+    {
+        public ulong[] Group { get; set; } = [];
+    }
+
+    /// <summary>Reads a snapshot and its journals, unless the facts show that it is not current. The map gets nothing yet.</summary>
+    public sealed record ReadSnapshot(string Path, LoadFacts Facts, SnapshotVersion Loaded, bool MayRead) : FolderWork
+    {
+        public SnapshotReading Result { get; set; } = new(ReadOutcome.Missing);
+    }
+
+    /// <summary>Renames the snapshots that could not be read.</summary>
+    public sealed record SetAside(string Reason) : FolderWork
+    {
+        public bool HasMoved { get; set; }
+    }
+
+    /// <summary>Deletes the snapshot, and one that is under way.</summary>
+    /// <param name="EvenWithoutSnapshot">Whether journals and drafts are looked for although there is no snapshot.</param>
+    /// <param name="MustFlush">Whether another instance may have deleted a snapshot, and not flushed the folder.</param>
+    public sealed record Clear(bool EvenWithoutSnapshot, bool MustFlush) : FolderWork;
+
+    public sealed record ReadNote : FolderWork
+    {
+        public string? Note { get; set; }
+    }
+
+    /// <summary>Replaces the note, or with <see langword="null"/>, deletes it.</summary>
+    public sealed record WriteNote(string? Note) : FolderWork;
+
+    /// <inheritdoc cref="FolderSharing.Name"/>
+    public sealed record NameFolder : FolderWork
+    {
+        public ulong Id { get; set; }
+    }
+
+    /// <inheritdoc cref="FolderSharing.Compare"/>
+    public sealed record CompareFolder(ulong Id) : FolderWork;
+
+    /// <summary>Reads the <see cref="FolderSharing.Warning"/>.</summary>
+    public sealed record ReadSharing : FolderWork
+    {
+        public string? Warning { get; set; }
+    }
+
+    /// <summary>Looks for the journal of another instance.</summary>
+    public sealed record FindJournal(ulong Id, bool WasHere) : FolderWork
+    {
+        public bool IsSeen { get; set; }
+
+        /// <summary>Whether the folder does not show it, and the snapshot there names it.</summary>
+        public bool IsNamed { get; set; }
+    }
+
+    /// <inheritdoc cref="SnapshotFolder.DeleteJournal"/>
+    public sealed record DeleteJournal(ulong Id) : FolderWork;
+
+    public sealed record CreateJournal(ulong Id, long Epoch) : FolderWork;
+
+    /// <summary>Appends to this instance's journal.</summary>
+    public sealed record Append(JournalBatch Batch) : FolderWork
+    {
+        /// <summary>Whether another instance has deleted the journal.</summary>
+        public bool IsDeleted { get; set; }
+    }
+
+    /// <inheritdoc cref="SnapshotFiles.Check"/>
+    public sealed record CheckFiles(ulong Journal, SnapshotProgress Progress) : FolderWork
+    {
+        public FilesState Result { get; set; }
+    }
+
+    /// <summary>Begins to write the snapshot on its own thread, so that writes go on meanwhile.</summary>
+    /// <param name="Group">The journals that it needs.</param>
+    /// <param name="MakesRoom">Whether a snapshot that cannot be loaded is deleted first.</param>
+    public sealed record BeginSnapshot(ulong[] Group, bool MakesRoom) : FolderWork
+    {
+        public Task<SnapshotResult>? Writing { get; set; }
+    }
+}

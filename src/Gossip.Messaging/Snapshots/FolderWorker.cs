@@ -1,0 +1,146 @@
+using Gossip.Messaging.Maps;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// Does each <see cref="FolderWork"/>, and decides nothing. Calls block, come one at a time, and do not hold the map's lock.
+/// </summary>
+/// <param name="replica">The map.</param>
+/// <param name="folder">Its files.</param>
+/// <param name="sharing">Finds out whether all instances use this folder.</param>
+/// <param name="log">Gets the failures.</param>
+/// <param name="written">Is set when the thread that writes a snapshot has ended.</param>
+internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, FolderSharing sharing, SnapshotLog log, Signal written)
+{
+    /// <summary>In bytes. A longer journal is replaced by a new snapshot.</summary>
+    private const long LongestJournal = 256 << 20;
+
+    private readonly SnapshotReader _reader = new(replica, folder, log);
+    private readonly SnapshotFiles _files = new(folder);
+    private Journal? _journal;
+    private long _partsWritten;
+
+    /// <summary>Whether a power failure could still bring back a snapshot that this instance or another has deleted.</summary>
+    private bool _mustFlush;
+
+    /// <summary>Rises while a snapshot advances. Can be read from any thread.</summary>
+    public long PartsWritten => Interlocked.Read(ref _partsWritten);
+
+    /// <summary>The thread that has written the latest snapshot, or still does.</summary>
+    public Task Writing { get; private set; } = Task.CompletedTask;
+
+    public void Do(FolderWork work) => work.Failure = log.Try(() => Dispatch(work));
+
+    private void Dispatch(FolderWork work)
+    {
+        switch (work)
+        {
+            case FolderWork.ReadGroup read:
+                read.Group = folder.GroupOf(folder.Snapshot);
+                break;
+            case FolderWork.ReadSnapshot read:
+                _reader.Read(read);
+                break;
+            case FolderWork.SetAside aside:
+                _reader.SetAside(aside);
+                break;
+            case FolderWork.Clear clear:
+                Clear(clear);
+                break;
+            case FolderWork.ReadNote read:
+                read.Note = folder.ReadNote();
+                break;
+            case FolderWork.WriteNote write:
+                folder.WriteNote(write.Note);
+                break;
+            case FolderWork.NameFolder name:
+                name.Id = sharing.Name();
+                break;
+            case FolderWork.CompareFolder compare:
+                sharing.Compare(compare.Id);
+                break;
+            case FolderWork.ReadSharing read:
+                read.Warning = sharing.Warning;
+                break;
+            case FolderWork.FindJournal find:
+                FindJournal(find);
+                break;
+            case FolderWork.DeleteJournal delete:
+                folder.DeleteJournal(delete.Id);
+                break;
+            case FolderWork.CreateJournal create:
+                CreateJournal(create);
+                break;
+            case FolderWork.Append append:
+                Append(append);
+                break;
+            case FolderWork.CheckFiles check:
+                check.Result = _journal!.Length >= LongestJournal ? FilesState.Broken : _files.Check(check.Journal, check.Progress);
+                break;
+            case FolderWork.BeginSnapshot begin:
+                BeginSnapshot(begin);
+                break;
+            default:
+                throw new ArgumentException($"{work.GetType().Name} is unknown.", nameof(work));
+        }
+    }
+
+    private void Clear(FolderWork.Clear clear)
+    {
+        _mustFlush |= clear.MustFlush;
+        if (clear.EvenWithoutSnapshot || folder.Sources.Any(folder.Disk.Exists))
+        {
+            _mustFlush = true;
+
+            // The snapshot goes first, or an instance that starts would take it for withdrawn.
+            Array.ForEach(folder.Sources, folder.Disk.Delete);
+            Array.ForEach(folder.FindLeftOvers(), path => log.Try(() => folder.Disk.Delete(path)));
+        }
+
+        if (_mustFlush)
+        {
+            folder.Flush();
+            _mustFlush = false;
+        }
+    }
+
+    private void FindJournal(FolderWork.FindJournal find)
+    {
+        find.IsSeen = folder.HasAll(find.Id);
+        find.IsNamed = !find.IsSeen && folder.GroupOf(folder.Snapshot).Contains(find.Id);
+        if (find is { WasHere: true, IsSeen: false })
+        {
+            folder.Flush(); // writes will no longer wait for it, and the instance that deleted it may not have got this far
+        }
+    }
+
+    private void CreateJournal(FolderWork.CreateJournal create)
+    {
+        var journal = new Journal(folder.Disk, folder.JournalOf(create.Id), replica.Clock, replica.Options.FileKeyring);
+        journal.Create(create.Epoch);
+        _journal = journal;
+        _files.Opened(create.Id);
+    }
+
+    private void Append(FolderWork.Append append)
+    {
+        try
+        {
+            _journal!.Append(append.Batch.Changes, append.Batch.Epoch);
+        }
+        catch (FileNotFoundException)
+        {
+            append.IsDeleted = true;
+        }
+    }
+
+    private void BeginSnapshot(FolderWork.BeginSnapshot begin)
+    {
+        begin.Writing = folder.Disk.RunAsync(
+            () => folder.WriteSnapshot(replica.Save(), begin.Group, begin.MakesRoom, () => Interlocked.Increment(ref _partsWritten)),
+            isLong: true);
+        begin.Writing.GetAwaiter().OnCompleted(written.Set);
+        Writing = begin.Writing;
+    }
+}

@@ -1,0 +1,186 @@
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <content>What the rules and the plans ask. Nothing here changes the state.</content>
+internal sealed partial class SnapshotState
+{
+    /// <summary>Whether the quorum lets this instance serve.</summary>
+    public bool IsCurrent => _map.Clock.Age < _partners.CurrentUntil;
+
+    /// <summary>
+    /// Whether it is time to look into the folder. A running instance also looks now and then, for a snapshot that turns up late.
+    /// </summary>
+    public bool ShouldLook
+    {
+        get
+        {
+            bool mayLook = IsCurrent && Custody != CustodyState.Aside;
+            return mayLook && (HasToLook || IsRunning);
+        }
+    }
+
+    /// <inheritdoc />
+    public string? BehindReason
+    {
+        get
+        {
+            bool waitsForFolder = MustLook && IsCurrent;
+            bool hasWaitedLong = _map.Clock.Age - Volatile.Read(ref _behindUntil) > Contact.Lease;
+            string registry = Epochs.AreUsed ? ", and note its start in the registry" : "";
+            return waitsForFolder && hasWaitedLong ? $"This instance waits until it can read {_map.Options.File}{registry}." : null;
+        }
+    }
+
+    /// <inheritdoc />
+    public string? Warning => FolderWarning ?? Assumption;
+
+    /// <summary>What this instance has had to assume in order to serve, if anything. Can be read from any thread.</summary>
+    public string? Assumption => _isEpochAssumed ? LoadPlan.RegistryFailed : null;
+
+    /// <summary>Whether the <see cref="EpochRecorder"/> has work.</summary>
+    public bool NeedsRegistry
+    {
+        get
+        {
+            if (!Epochs.AreUsed)
+            {
+                return false;
+            }
+
+            bool mustRead = Epochs.MayBePassed || (IsCurrent && Epochs.Oldest is null);
+            return mustRead || EpochToRecord is not null;
+        }
+    }
+
+    /// <summary>Whether every instance that serves has all that this one has loaded.</summary>
+    public bool IsConfirmed => _partners.Confirms(_map.Contents.Offers);
+
+    /// <summary>Whether this instance can end without touching the folder.</summary>
+    public bool HasNothingToDo => Journal == 0 && Next(SnapshotFacts.IsEnding, isPatient: false) == SnapshotStep.End;
+
+    public LoadFacts LoadFacts
+    {
+        get
+        {
+            _map.AssertLocked();
+            return new LoadFacts
+            {
+                Stage = Stage,
+                Journal = Journal,
+                IsNew = IsNew,
+                MustLook = MustLook,
+                HasWitness = _others.HaveWitness,
+                OtherHasLooked = Others.Exists(other => other is { Serves: true, Said.Stage: not SnapshotStage.Looking }),
+                ForgottenByOthers = _links.All.Select(link => link.Summary.Forgotten).Append(0).Max(),
+                UsesEpochs = Epochs.AreUsed,
+                OldestEpoch = Epochs.Oldest,
+                RecordedEpoch = Epochs.Own.Recorded,
+                IsEpochUnread = Epochs.IsUnread,
+                IsAnotherLoading = Epochs.IsAnotherLoading,
+            };
+        }
+    }
+
+    public SnapshotProgress Progress
+    {
+        get
+        {
+            _map.AssertLocked();
+            return new SnapshotProgress
+            {
+                Phase = Phase,
+                Group = Group,
+                MayServe = MayServe,
+                HasChangedNothing = Custody == CustodyState.New && !IsCurrent,
+                MayHaveOnlyCopy = MayHaveOnlyCopy,
+                IsAlone = Others.TrueForAll(other => other.Peer.Connection is null),
+                IsWriter = Group is [] || Group[0] == Journal,
+                HasLostMember = Others.Exists(other => Group.Contains(other.FormerJournal)),
+                HasLostWriter = Phase == SnapshotPhase.Writing && Others.Exists(IsLostWriter),
+            };
+        }
+    }
+
+    /// <summary>Whether it has entries, and knows of neither a successor nor a complete snapshot of another instance.</summary>
+    public bool MayHaveOnlyCopy => _hasEntries && !IsKeptByOthers;
+
+    private bool IsKeptByOthers => HasSuccessor || Others.Exists(HasCurrentSnapshot);
+
+    private bool IsRunning => Stage == SnapshotStage.Running;
+
+    private bool MayServe => IsCurrent && !MustLook;
+
+    /// <summary>Whether the folder may have a snapshot that this instance has not taken over, or could not delete.</summary>
+    private bool HasToLook => MustLook || _uncleared is not null;
+
+    /// <inheritdoc cref="SnapshotFacts.HasSuccessor"/>
+    private bool HasSuccessor => IsRunning || _others.HaveSuccessor;
+
+    /// <summary>
+    /// The epoch that the registry lacks. While all are stopping, this instance's snapshot must have it first, or a kill would leave no
+    /// current one.
+    /// </summary>
+    private long? EpochToRecord
+    {
+        get
+        {
+            EpochStatus own = Epochs.Own;
+            if (own.Recorded >= own.Current || !IsCurrent)
+            {
+                return null;
+            }
+
+            bool goesOnServing = Custody == CustodyState.TakingOver || HasSuccessor;
+            bool isInSnapshot = _rule.IsSaved && Epochs.Written >= own.Current;
+            return goesOnServing || isInSnapshot ? own.Current : null;
+        }
+    }
+
+    /// <summary>Returns the step that the <see cref="SnapshotRule"/> asks for.</summary>
+    /// <param name="known">The facts that only the <see cref="WritePlan"/> knows.</param>
+    /// <param name="isPatient">Whether the others still get time to open their journals, and to complete their snapshots.</param>
+    public SnapshotStep Next(SnapshotFacts known, bool isPatient)
+    {
+        _map.AssertLocked();
+        List<SnapshotPartner> writersElsewhere = Others.FindAll(other => other is { MayWrite: true, Place: JournalPlace.Elsewhere });
+        bool knowsAllPlaces = !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown });
+        SnapshotFacts facts = known
+            | SnapshotFacts.MayServe.If(MayServe)
+            | SnapshotFacts.HasSuccessor.If(HasSuccessor)
+            | SnapshotFacts.SparesSnapshot.If(Custody is CustodyState.Aside or CustodyState.Sparing)
+            | SnapshotFacts.StaysEmpty.If(_map.Contents.Shared.Hash == 0 && !Others.Exists(other => other.MayWrite))
+            | SnapshotFacts.IsHeeded.If(Journal != 0 && _others.Heed(Journal, _verdict))
+            | SnapshotFacts.HasTurn.If(knowsAllPlaces && _others.GiveTurn(_map.Self, isPatient))
+            | SnapshotFacts.OtherHasSaved.If(Others.Exists(HasCurrentSnapshot))
+            | SnapshotFacts.OtherHasSavedHere.If(Others.Exists(other => HasCurrentSnapshot(other) && other.Place == JournalPlace.Here))
+            | SnapshotFacts.WriterIsSavingElsewhere.If(isPatient && writersElsewhere.Exists(other => !other.HasSaved))
+            | SnapshotFacts.WriterHasSavedElsewhere.If(writersElsewhere.Exists(other => other.HasSaved));
+        return SnapshotRule.Next(Phase, facts);
+    }
+
+    /// <summary>
+    /// Returns whether another's journal is deleted. While all are stopping, that waits until this instance's own snapshot has replaced it.
+    /// </summary>
+    public bool IsInTheWay(SnapshotPartner other)
+    {
+        if (!MayServe || other.Place != JournalPlace.Here)
+        {
+            return false;
+        }
+
+        bool isReplaced = _rule.IsSaved && !Group.Contains(other.Said.Journal);
+        bool holdsUpWrites = !other.Serves && _writes.AreWaiting;
+        return IsRunning || (isReplaced && holdsUpWrites);
+    }
+
+    private bool IsLostWriter(SnapshotPartner other) => other.Peer.Connection is null && other.Said.Journal == Group[0];
+
+    private bool HasCurrentSnapshot(SnapshotPartner other) => other.HasSaved && other.Said.Epoch.Current >= Epochs.Own.Current;
+
+    /// <summary>
+    /// Returns whether another instance may have saved while this one was behind. One that was excused could not go on without this one.
+    /// </summary>
+    private bool IsMissed(SnapshotPartner other) =>
+        other is { Serves: false, IsExcused: false } && other.LastServed >= _behindSince - Notice;
+}

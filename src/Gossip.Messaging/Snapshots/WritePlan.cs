@@ -1,0 +1,296 @@
+using Gossip.Messaging.Maps;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// Plans the work for the steps that the <see cref="SnapshotRule"/> asks for: the journal, the snapshot, and their withdrawal. Guarded by
+/// <see cref="MapReplica"/>.
+/// </summary>
+internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPlan loading, SnapshotFolder folder, SnapshotLog log)
+{
+    /// <summary>In ticks. How long an instance waits for the journals and snapshots of others.</summary>
+    private const long Patience = TimeSpan.TicksPerSecond;
+
+    /// <summary>In ticks. How long it waits after a failure.</summary>
+    private const long Pause = TimeSpan.TicksPerSecond / 4;
+
+    private JournalBatch? _unwritten;
+    private Task<SnapshotResult>? _writing;
+
+    /// <summary>The id of the latest journal.</summary>
+    private ulong _journal = replica.Self;
+
+    /// <summary>The <see cref="MapClock.Age"/> at which that was opened, or has failed.</summary>
+    private long _attempted;
+
+    /// <summary>Whether it is unknown if this instance's snapshot is in its place.</summary>
+    private bool _isSpoilt;
+
+    /// <summary>What this round has found: see <see cref="SnapshotFacts.IsBroken"/>.</summary>
+    private bool _isBroken;
+    private bool _isGivenUp;
+
+    /// <summary>Why the latest attempt has failed; <see langword="null"/> if none has since a snapshot was placed.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Whether the last step is taken.</summary>
+    public bool HasEnded { get; private set; }
+
+    private bool HasJournal => state.Journal != 0;
+
+    private long SinceAttempt => replica.Clock.Age - _attempted;
+
+    /// <summary>Plans one round.</summary>
+    /// <param name="isEnding">See <see cref="SnapshotFacts.IsEnding"/>.</param>
+    public IEnumerable<FolderWork> Round(bool isEnding) => EndSnapshot().Concat(CheckFiles()).Concat(Append()).Concat(TakeStep(isEnding));
+
+    /// <summary>No further snapshot begins. Returns how far the present one is.</summary>
+    public SnapshotPhase GiveUp()
+    {
+        _isGivenUp = true;
+        return state.Phase;
+    }
+
+    private IEnumerable<FolderWork> EndSnapshot()
+    {
+        if (_writing is not { IsCompleted: true, Result: var result })
+        {
+            yield break;
+        }
+
+        _writing = null;
+        IEnumerable<FolderWork> plan = result switch
+        {
+            _ when !HasJournal => [],
+            { IsPlaced: true } => Place(),
+            { Failure: { } failure } => Fail(log.Report(failure), mayBeNamed: result.MayBePlaced),
+            _ => Withdraw(isStep: false), // another instance has deleted a journal
+        };
+        foreach (FolderWork work in plan)
+        {
+            yield return work;
+        }
+    }
+
+    private IEnumerable<FolderWork> Place()
+    {
+        Failure = null;
+        yield return new FolderWork.WriteNote(replica.Count > 0 ? SnapshotNotes.Saved : null);
+        state.Placed(state.Group);
+        log.Saved(replica.Name, replica.Count, folder.Snapshot, TimeSpan.FromTicks(SinceAttempt).TotalSeconds);
+    }
+
+    private IEnumerable<FolderWork> CheckFiles()
+    {
+        _isBroken = HasJournal && _isSpoilt;
+        if (!HasJournal || _isSpoilt)
+        {
+            yield break;
+        }
+
+        var check = new FolderWork.CheckFiles(_journal, state.Progress);
+        yield return check;
+        _isBroken = check.Result == FilesState.Broken;
+        if (check.Result == FilesState.Placed)
+        {
+            state.Placed(check.Progress.Group);
+        }
+    }
+
+    private IEnumerable<FolderWork> Append()
+    {
+        if (!HasJournal)
+        {
+            yield break;
+        }
+
+        _unwritten ??= state.TakeChanges();
+        var append = new FolderWork.Append(_unwritten);
+        if (!append.Batch.IsEmpty)
+        {
+            yield return append;
+        }
+
+        if (append.IsDeleted)
+        {
+            _isBroken = true;
+        }
+        else if (append.Failure is { } failure)
+        {
+            state.AppendFailed(failure);
+        }
+        else
+        {
+            _unwritten = null;
+            state.Appended(append.Batch);
+        }
+    }
+
+    private IEnumerable<FolderWork> TakeStep(bool isEnding)
+    {
+        bool mayTryAgain = SinceAttempt >= Pause && !state.Others.Exists(other => other.SharesFolder);
+        SnapshotFacts known =
+            SnapshotFacts.IsEnding.If(isEnding) | SnapshotFacts.IsBroken.If(_isBroken) | SnapshotFacts.MayTryAgain.If(mayTryAgain);
+        SnapshotStep step = state.Next(known, isPatient: SinceAttempt < Patience);
+        IEnumerable<FolderWork> plan = step switch
+        {
+            // A snapshot that was withdrawn gives up at its next part. The next one would use the same draft.
+            SnapshotStep.OpenJournal when _writing is null => OpenJournal(),
+            SnapshotStep.WriteSnapshot when !_isGivenUp => BeginSnapshot(),
+            SnapshotStep.Withdraw or SnapshotStep.WithdrawAndEnd => Withdraw(isStep: true),
+            SnapshotStep.ClearAndEnd => ClearAndEnd(),
+            _ => [],
+        };
+        foreach (FolderWork work in plan)
+        {
+            yield return work;
+        }
+
+        HasEnded |= step == SnapshotStep.End || (step == SnapshotStep.WithdrawAndEnd && !HasJournal);
+    }
+
+    private IEnumerable<FolderWork> OpenJournal()
+    {
+        _journal++;
+        _attempted = replica.Clock.Age;
+        state.Epochs.Written = state.Epochs.ToWrite;
+        var create = new FolderWork.CreateJournal(_journal, state.Epochs.Written);
+        yield return create;
+        if (create.Failure is null)
+        {
+            _isSpoilt = false;
+            state.Opened(_journal);
+            state.Due.Set();
+            yield break;
+        }
+
+        foreach (FolderWork work in Fail(create.Failure, mayBeNamed: false))
+        {
+            yield return work;
+        }
+    }
+
+    private IEnumerable<FolderWork> BeginSnapshot()
+    {
+        ulong[] group = state.BeginSnapshot();
+
+        // An instance without a link with this one may have saved.
+        foreach (FolderWork work in loading.Load())
+        {
+            yield return work;
+        }
+
+        if (Failure is null && replica.Count > 0)
+        {
+            yield return new FolderWork.WriteNote(SnapshotNotes.Killed);
+        }
+
+        var begin = new FolderWork.BeginSnapshot(group, MakesRoom: Failure is not null);
+        yield return begin;
+        _writing = begin.Writing;
+        Failure = begin.Failure ?? Failure;
+    }
+
+    /// <summary>A journal that a snapshot may name, and that cannot be deleted, stays open. Writes go on waiting for it.</summary>
+    private IEnumerable<FolderWork> Fail(string reason, bool mayBeNamed)
+    {
+        Failure = reason;
+        _attempted = replica.Clock.Age;
+        var delete = new FolderWork.DeleteJournal(_journal);
+        yield return delete;
+        if (delete.Failure is not null && mayBeNamed)
+        {
+            _isSpoilt = true;
+        }
+        else
+        {
+            Forget(hasFailed: true);
+        }
+
+        if (replica.Count > 0 && !state.Others.Exists(other => other.HasSaved))
+        {
+            yield return new FolderWork.WriteNote(SnapshotNotes.Failed(reason));
+        }
+    }
+
+    /// <summary>An empty map needs no file. But the folder may have a snapshot of others by now, which fills the map.</summary>
+    private IEnumerable<FolderWork> ClearAndEnd()
+    {
+        foreach (FolderWork work in loading.Load())
+        {
+            yield return work;
+        }
+
+        if (loading.Failure is not null)
+        {
+            Failure = log.Report(new IOException($"{folder.Snapshot} cannot be read."));
+            yield break;
+        }
+
+        if (replica.Hash != 0 || _writing is not null)
+        {
+            yield break;
+        }
+
+        foreach (FolderWork work in Withdraw(isStep: true))
+        {
+            yield return work;
+        }
+
+        if (HasJournal)
+        {
+            yield break;
+        }
+
+        FolderWork[] steps = [new FolderWork.Clear(EvenWithoutSnapshot: true, MustFlush: false), new FolderWork.WriteNote(null)];
+        foreach (FolderWork work in steps)
+        {
+            yield return work;
+            if (work.Failure is not null)
+            {
+                Failure = work.Failure;
+                yield break;
+            }
+        }
+
+        HasEnded = true;
+    }
+
+    /// <summary>Deletes the journal, so that no snapshot which names it can be loaded. If that fails, the journal stays open.</summary>
+    /// <param name="isStep">Whether the rule has asked for it, so that a failure is one of the attempt.</param>
+    private IEnumerable<FolderWork> Withdraw(bool isStep)
+    {
+        if (!HasJournal)
+        {
+            yield break;
+        }
+
+        var delete = new FolderWork.DeleteJournal(_journal);
+        yield return delete;
+        if (delete.Failure is not null)
+        {
+            Failure = isStep ? delete.Failure : Failure;
+            yield break;
+        }
+
+        Forget(hasFailed: false);
+        state.Due.Set();
+        if (replica.Count == 0)
+        {
+            yield break;
+        }
+
+        var placed = new FolderWork.ReadGroup();
+        yield return placed;
+        if (placed.Group.Contains(_journal))
+        {
+            yield return new FolderWork.WriteNote(SnapshotNotes.Left);
+        }
+    }
+
+    private void Forget(bool hasFailed)
+    {
+        _unwritten = null;
+        state.Withdrew(hasFailed);
+    }
+}

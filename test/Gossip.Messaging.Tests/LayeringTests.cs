@@ -1,0 +1,90 @@
+using System.Reflection;
+using Gossip.TestSupport.Layering;
+
+namespace Gossip.Messaging.Tests;
+
+/// <summary>The folders of the messenger depend on each other in one direction only (docs/design/architecture.md).</summary>
+public sealed class LayeringTests
+{
+    private const string Root = "Gossip.Messaging";
+
+    /// <summary>From the ground up. A folder uses only those in earlier rows.</summary>
+    private static readonly string[][] Floors =
+    [
+        ["Ports"],
+        ["Links"],
+        ["Quorums", "Topics", "Requests", "Maps", "Streams"],
+        ["Sharding", "ConfirmedWrites", "Keys"],
+        ["Snapshots"],
+        ["Hosting"],
+    ];
+
+    /// <summary>The types that stand on all folders. Of the folders, only Hosting knows them.</summary>
+    private static readonly string[] Face = ["Messenger", "MessengerParts", "LifeCycle", "Confirmations"];
+
+    private static readonly Type[] Types = typeof(Messenger).Assembly.GetTypes();
+
+    [Test]
+    public void A_folder_uses_only_those_below_it()
+    {
+        string[] wrong =
+        [
+            .. from type in Types
+               let folder = FolderOf(type)
+               where folder is not (null or "Hosting")
+               from used in UsedTypes.Of(type).Where(Types.Contains)
+               where IsFace(used) || IsNotBelow(FolderOf(used), folder)
+               select $"{type.FullName} uses {used.FullName}",
+        ];
+
+        Assert.That(wrong, Is.Empty);
+    }
+
+    [Test]
+    public void Every_folder_has_its_floor() =>
+        Assert.That(Types.Select(FolderOf).OfType<string>().Distinct(), Is.EquivalentTo(Floors.SelectMany(names => names)));
+
+    [Test]
+    public void Only_the_adapter_names_the_package_for_hosting()
+    {
+        Assembly hosting = typeof(Gossip.Hosting.GossipHostingOptions).Assembly;
+
+        IEnumerable<string?> users = Types.Where(type => UsedTypes.Of(type).Any(used => used.Assembly == hosting))
+            .Select(type => UsedTypes.Outermost(type).Name).Distinct();
+
+        IEnumerable<string?> adapter = Repository.Files("src/Gossip.Messaging/Hosting", "*.cs").Select(Path.GetFileNameWithoutExtension);
+        Assert.That(users, Is.Not.Empty.And.SubsetOf(adapter));
+    }
+
+    [Test]
+    public void No_lock_is_handed_to_another_folder()
+    {
+        string[] shared =
+        [
+            .. from type in Types
+               where type == UsedTypes.Outermost(type)
+               from member in type.GetMembers(UsedTypes.Declared)
+               where IsSharedLock(member)
+               select $"{type.Name}.{member.Name}",
+        ];
+
+        Assert.That(shared, Is.EqualTo(["Shards..ctor"]), "only this public type gets one, from its own folder");
+    }
+
+    private static bool IsSharedLock(MemberInfo member) => member switch
+    {
+        FieldInfo field => field.FieldType == typeof(Lock) && !field.IsPrivate,
+        MethodInfo method when method.ReturnType == typeof(Lock) => true,
+        MethodBase method => method.GetParameters().Any(parameter => parameter.ParameterType == typeof(Lock)),
+        _ => false,
+    };
+
+    private static bool IsFace(Type type) => type.Namespace == Root && Face.Contains(UsedTypes.Outermost(type).Name);
+
+    private static bool IsNotBelow(string? used, string user) => used is not null && used != user && FloorOf(used) >= FloorOf(user);
+
+    private static int FloorOf(string folder) => Array.FindIndex(Floors, names => names.Contains(folder));
+
+    private static string? FolderOf(Type type) =>
+        type.Namespace is { } name && name.StartsWith($"{Root}.", StringComparison.Ordinal) ? name[(Root.Length + 1)..] : null;
+}
