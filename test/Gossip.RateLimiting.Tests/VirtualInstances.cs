@@ -28,7 +28,7 @@ internal sealed class VirtualInstances : IDisposable
 
     public VirtualCluster Cluster { get; }
 
-    public TestSupport.Hosting.RecordedLog Log { get; } = new();
+    public RecordedLog Log { get; } = new();
 
     /// <summary>The instances that get requests, oldest first.</summary>
     public List<VirtualInstance> Serving { get; } = [];

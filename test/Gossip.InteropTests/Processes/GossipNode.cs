@@ -25,7 +25,7 @@ internal sealed class GossipNode : IParticipant
     public string Address => Cluster.LocalMember.EndPoint.ToString();
 
     /// <inheritdoc />
-    public string Transcript => _log.Text;
+    public string Transcript => _log.Transcript;
 
     /// <summary>The node itself.</summary>
     public Cluster Cluster { get; }
@@ -99,7 +99,7 @@ internal sealed class GossipNode : IParticipant
         {
             await foreach (NodeEvent nodeEvent in Cluster.WatchAsync())
             {
-                _log.Write($"event {nodeEvent}");
+                _log.Note($"event {nodeEvent}");
                 Events.Add(nodeEvent);
             }
         }
