@@ -17,20 +17,10 @@ public sealed class MetricsTests
         messengers.Advance(1);
 
         var measured = new Dictionary<(string Instrument, object? Node), long>();
-        using var listener = new MeterListener
-        {
-            InstrumentPublished = (instrument, listener) =>
-            {
-                if (instrument.Meter.Name == MessengerMetrics.MeterName && instrument.Meter.Tags!.Contains(mine))
-                {
-                    listener.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => Add(instrument, value));
-        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => Add(instrument, value));
-        listener.Start();
-        listener.RecordObservableInstruments();
+        using var metrics = new MetricRecorder(
+            instrument => instrument.Meter.Name == MessengerMetrics.MeterName && instrument.Meter.Tags!.Contains(mine),
+            measurement => Add(measurement.Instrument, (long)measurement.Value));
+        metrics.Observe();
 
         Assert.That(measured, Does.ContainKey(("gossip.messaging.links", (object?)"node-0")));
         Assert.That(measured[("gossip.messaging.links", "node-0")], Is.EqualTo(2));

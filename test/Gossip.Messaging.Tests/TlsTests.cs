@@ -74,7 +74,7 @@ public sealed class TlsTests
     public async Task Packets_share_the_link_of_two_members_except_while_it_is_busy([Values] bool hasKey, [Values] bool isReliable)
     {
         string name = $"alice-{Guid.NewGuid():N}";
-        using var measured = new TlsMeasurements(name);
+        using var measured = MetricRecorder.OfMeter("Gossip", name);
         GossipOptions quiet = GossipOptions.Wan() with { PushPullInterval = TimeSpan.Zero, Keyring = hasKey ? new Keyring(new byte[32]) : null };
         var transport = new TlsTransport(_authority.Options(name) with { LinkIdleTimeout = TimeSpan.FromSeconds(2) });
         await using Cluster alice = await Cluster.StartAsync(quiet with { NodeName = name, Transport = transport }), bob = await StartAsync("bob", quiet);
@@ -103,7 +103,7 @@ public sealed class TlsTests
                 await alice.PingAsync(bob.LocalMember, _limit.Token);
                 await Task.Delay(20, _limit.Token);
             }
-            while (measured["gossip.tls.links"] != links);
+            while (measured.Sum("gossip.tls.links") != links);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Net;
 using System.Threading.RateLimiting;
 using Gossip.RateLimiting.Tests.Samples;
@@ -170,18 +169,9 @@ public sealed class MiddlewareTests : IAsyncDisposable
         await StartAsync(1, limiters => limiters.AddGossipFixedWindowLimiter("api", ThirtyADay));
         await SendAsync(1);
         Dictionary<string, long> values = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Meter.Name == "Gossip.RateLimiting" && instrument.Meter.Tags!.Any(tag => Equals(tag.Value, $"{_name}-0")))
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => values[instrument.Name] = value);
-        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => values[instrument.Name] = value);
-        listener.Start();
-        listener.RecordObservableInstruments();
+        using var metrics = MetricRecorder.OfMeter(
+            "Gossip.RateLimiting", $"{_name}-0", measurement => values[measurement.Instrument.Name] = (long)measurement.Value);
+        metrics.Observe();
 
         IEnumerable<string> documented = Repository.Read("docs/reference/telemetry.md").Split('\n')
             .Where(line => line.StartsWith("| `gossip.ratelimit.", StringComparison.Ordinal)).Select(row => row.Split('`')[1]);

@@ -57,7 +57,6 @@ public sealed partial class ComparisonTests
         using var authority = new TestAuthority();
         using X509Certificate2 ofServer = authority.Issue("shop"), ofClient = authority.Issue("ada");
         var witness = new Witness();
-        using var meters = new MeterListener();
         await using var farm = new Farm
         {
             Configure = builder => builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, listener =>
@@ -66,14 +65,7 @@ public sealed partial class ComparisonTests
         };
         (WebApplication owner, WebApplication entry) = await farm.StartPairAsync();
         IMeterFactory ofEntry = entry.Get<IMeterFactory>();
-        meters.InstrumentPublished = (instrument, listener) =>
-        {
-            if (instrument.Meter.Scope == ofEntry)
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        meters.Start();
+        using var meters = new MetricRecorder(instrument => instrument.Meter.Scope == ofEntry);
         List<(string Name, string Case)> differences = [];
 
         foreach (string[] conversation in Conversations)

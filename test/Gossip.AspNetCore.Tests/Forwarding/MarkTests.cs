@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using Gossip.AspNetCore.Forwarding;
@@ -98,18 +97,7 @@ public sealed class MarkTests
     {
         string name = $"{Guid.NewGuid()}";
         ConcurrentQueue<object?> outcomes = [];
-        using var meters = new MeterListener
-        {
-            InstrumentPublished = (instrument, listener) =>
-            {
-                if (instrument.Name == "gossip.forwarding.requests" && instrument.Meter.Tags!.Any(tag => Equals(tag.Value, name)))
-                {
-                    listener.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        meters.SetMeasurementEventCallback<long>((_, _, tags, _) => outcomes.Enqueue(tags[0].Value));
-        meters.Start();
+        using var meters = MetricRecorder.OfNode(name, "gossip.forwarding.requests", request => outcomes.Enqueue(request.Tags[0].Value));
         await using var farm = new Farm();
         (WebApplication owner, WebApplication entry) = (await farm.StartAsync("owner"), await farm.StartAsync(name));
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using Gossip.Caching.Distributed;
 using Gossip.Caching.Tests.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
@@ -71,17 +70,10 @@ public sealed class WaitTelemetryTests
     {
         var mine = new KeyValuePair<string, object?>("test", Guid.NewGuid());
         ConcurrentQueue<string> measured = [];
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument is { Name: "gossip.cache.write.duration", Meter.Name: Source } && instrument.Meter.Tags!.Contains(mine))
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<double>(
-            (_, _, tags, _) => measured.Enqueue(string.Join(' ', tags.ToArray().Select(tag => tag.Value))));
-        listener.Start();
+        using var metrics = new MetricRecorder(
+            instrument => instrument is { Name: "gossip.cache.write.duration", Meter.Name: Source }
+                && instrument.Meter.Tags!.Contains(mine),
+            write => measured.Enqueue(string.Join(' ', write.Tags.Select(tag => tag.Value))));
         await using var hosts = new CacheHosts();
         IHost host = await hosts.StartAsync(services => services
             .Configure<GossipOptions>(options => options.MetricTags = [mine])

@@ -442,18 +442,13 @@ public sealed class FolderRegistryTests
     private static Dictionary<string, int> Observe(string node)
     {
         var values = new Dictionary<string, int>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
+        using var metrics = MetricRecorder.OfMeter("Gossip.Hosting", node, gauge => values[gauge.Instrument.Name] = (int)gauge.Value);
+        foreach (Instrument instrument in metrics.Instruments)
         {
-            if (instrument.Meter is { Name: "Gossip.Hosting", Tags: { } tags } && tags.Contains(new("gossip.node", node)))
-            {
-                Assert.That(Repository.Read("docs/reference/telemetry.md"), Does.Contain($"| `{instrument.Name}` |"));
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => values[instrument.Name] = value);
-        listener.Start();
-        listener.RecordObservableInstruments();
+            Assert.That(Repository.Read("docs/reference/telemetry.md"), Does.Contain($"| `{instrument.Name}` |"));
+        }
+
+        metrics.Observe();
         return values;
     }
 

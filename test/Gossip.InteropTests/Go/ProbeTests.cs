@@ -40,7 +40,8 @@ internal sealed class ProbeTests : MemberlistTest
         await SeeEachOtherAsync(node, other, s_severalProbes);
 
         transport.Mute(other.Name);
-        using var probes = new MetricLog(node.Name, "gossip.probes", "gossip.outcome");
+        var probes = new EventLog<string>();
+        using var metrics = MetricRecorder.OfNode(node.Name, "gossip.probes", probe => probes.Add(probe.Tag("gossip.outcome")));
 
         // Every other probe is of the member that hears nothing; without help three of six would fail.
         await Eventually.Async(

@@ -62,7 +62,7 @@ public sealed class TcpOnlyTests
     [Test]
     public void A_flood_of_packets_is_refused_in_part_and_does_not_end_the_link()
     {
-        using var readings = new MetricReadings("flooding");
+        using var readings = MetricRecorder.OfNode("flooding");
         using VirtualCluster cluster = Settled(1);
         VirtualNode sender = cluster.AddNode("flooding");
         cluster.Run(() => sender.JoinAsync(cluster.Nodes[0]));

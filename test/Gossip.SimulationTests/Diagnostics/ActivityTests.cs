@@ -131,7 +131,7 @@ public sealed class ActivityTests
     public void A_refused_merge_is_an_error_on_both_sides_and_counted_as_refused()
     {
         using var activities = new RecordedActivities("refuser", "refused");
-        using var readings = new MetricReadings("refuser");
+        using var readings = MetricRecorder.OfNode("refuser");
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode refuser = cluster.AddNode("refuser", options => options with { MergePolicy = new MergePolicy(_ => "two masters") });
         VirtualNode refused = cluster.AddNode("refused");

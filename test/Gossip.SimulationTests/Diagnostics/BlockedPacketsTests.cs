@@ -17,7 +17,7 @@ public sealed class BlockedPacketsTests
     [Test]
     public void A_node_whose_packets_are_blocked_stays_alive_and_reports_it()
     {
-        using var readings = new MetricReadings("blocked");
+        using var readings = MetricRecorder.OfNode("blocked");
         using var log = new RecordedLog();
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode blocked = cluster.AddNode("blocked", options => BehindTheWall(options) with { LoggerFactory = log });

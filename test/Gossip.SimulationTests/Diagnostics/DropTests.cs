@@ -13,7 +13,7 @@ public sealed class DropTests
     [Test]
     public void Dropped_packets_are_counted_by_kind()
     {
-        using var readings = new MetricReadings("flooded");
+        using var readings = MetricRecorder.OfNode("flooded");
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode node = cluster.AddNode("flooded", options => options with { Limits = new() { HandoffQueueDepth = 16, InboxDepth = 10 } });
         InMemoryTransport stranger = cluster.Stranger();
@@ -38,7 +38,7 @@ public sealed class DropTests
     [Test]
     public void Ten_minutes_of_junk_are_logged_once_per_interval_with_exact_counts()
     {
-        using var readings = new MetricReadings("under-fire");
+        using var readings = MetricRecorder.OfNode("under-fire");
         using var log = new RecordedLog();
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode node = cluster.AddNode("under-fire", options => options with { LoggerFactory = log });

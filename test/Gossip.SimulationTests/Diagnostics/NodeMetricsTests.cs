@@ -10,7 +10,7 @@ public sealed class NodeMetricsTests
     [Test]
     public void Members_are_counted_by_what_is_believed_of_them()
     {
-        using var readings = new MetricReadings("counts-members");
+        using var readings = MetricRecorder.OfNode("counts-members");
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode node = cluster.AddNode("counts-members");
         VirtualNode[] others = [cluster.AddNode(), cluster.AddNode(), cluster.AddNode(), cluster.AddNode()];
@@ -33,8 +33,8 @@ public sealed class NodeMetricsTests
     [Test]
     public void A_stalled_member_is_counted_as_a_false_alarm_and_counts_its_refutation()
     {
-        using var readings = new MetricReadings("alarmed");
-        using var ofStalled = new MetricReadings("stood-still");
+        using var readings = MetricRecorder.OfNode("alarmed");
+        using var ofStalled = MetricRecorder.OfNode("stood-still");
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode node = cluster.AddNode("alarmed");
         VirtualNode stalled = cluster.AddNode("stood-still");
@@ -59,8 +59,8 @@ public sealed class NodeMetricsTests
     [Test]
     public void Joins_exchanges_probes_and_packets_are_counted_on_both_sides()
     {
-        using var ofSeed = new MetricReadings("counted-seed");
-        using var ofJoiner = new MetricReadings("counted-joiner");
+        using var ofSeed = MetricRecorder.OfNode("counted-seed");
+        using var ofJoiner = MetricRecorder.OfNode("counted-joiner");
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode seed = cluster.AddNode("counted-seed");
         VirtualNode joiner = cluster.AddNode("counted-joiner");

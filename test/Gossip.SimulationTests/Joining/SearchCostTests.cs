@@ -24,12 +24,12 @@ public sealed class SearchCostTests
         cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
         lost.Crash(CrashKind.ProcessLost);
         cluster.Advance(TimeSpan.FromMinutes(5));
-        using var tries = new TryCounter(counted, "gossip.heal.tries");
+        using var tries = MetricRecorder.OfNode(counted, "gossip.heal.tries");
 
         cluster.Advance(TimeSpan.FromHours(1));
 
-        TestContext.Out.WriteLine($"{tries.Count} tries an hour of one of {nodes + 1} nodes");
-        Assert.That(tries.Count, Is.InRange(fewest, most));
+        TestContext.Out.WriteLine($"{tries.Total} tries an hour of one of {nodes + 1} nodes");
+        Assert.That(tries.Total, Is.InRange(fewest, most));
     }
 
     [Test]
@@ -41,11 +41,11 @@ public sealed class SearchCostTests
         seed.Crash(CrashKind.ProcessLost);
         cluster.AddNode(alone, options => options with { Seeds = [$"{seed.EndPoint}"] });
         cluster.Advance(TimeSpan.FromMinutes(2));
-        using var tries = new TryCounter(alone, "gossip.join.tries");
+        using var tries = MetricRecorder.OfNode(alone, "gossip.join.tries");
 
         cluster.Advance(TimeSpan.FromHours(1));
 
-        TestContext.Out.WriteLine($"{tries.Count} tries an hour");
-        Assert.That(tries.Count, Is.InRange(140, 180));
+        TestContext.Out.WriteLine($"{tries.Total} tries an hour");
+        Assert.That(tries.Total, Is.InRange(140, 180));
     }
 }

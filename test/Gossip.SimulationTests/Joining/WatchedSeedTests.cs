@@ -79,12 +79,12 @@ public sealed class WatchedSeedTests
         using var cluster = new VirtualCluster(seed: 1);
         Seeds provider = Add(cluster, alone, "10.9.9.1:1", "10.9.9.2:1", "10.9.9.3:1");
         cluster.Advance(Long);
-        using var tries = new TryCounter(alone, "gossip.join.tries");
+        using var tries = MetricRecorder.OfNode(alone, "gossip.join.tries");
 
         provider.Now = ["10.9.9.2:1", "10.9.9.1:1"];
         cluster.Advance(TimeSpan.FromHours(1));
 
-        Assert.That(tries.Count, Is.InRange(80, 180), "as many as of a node whose seeds stay as they are");
+        Assert.That(tries.Total, Is.InRange(80, 180), "as many as of a node whose seeds stay as they are");
         Assert.That(provider.Asked, Has.Count.GreaterThan(2500), "and once a second it was asked");
     }
 

@@ -32,8 +32,8 @@ public sealed class BroadcastLoadTests
     [Test]
     public void A_full_queue_is_counted_and_logged_at_both_ends()
     {
-        using var sender = new MetricReadings("full-node-0");
-        using var receiver = new MetricReadings("full-node-1");
+        using var sender = MetricRecorder.OfNode("full-node-0");
+        using var receiver = MetricRecorder.OfNode("full-node-1");
         using var audience = new Audience(2, relays: false, configure: options =>
             options with { NodeName = $"full-{options.NodeName}", Limits = new() { BroadcastQueueDepth = 20 } });
 
@@ -72,7 +72,7 @@ public sealed class BroadcastLoadTests
     public void A_member_that_does_not_read_misses_broadcasts_and_fetches_the_state()
     {
         var state = new CountedState();
-        using var metrics = new MetricReadings("deaf");
+        using var metrics = MetricRecorder.OfNode("deaf");
         using var audience = new Audience(2, relays: true, configure: new CountedState().Use);
         audience.Join("deaf", options => state.Use(options) with { Limits = new() { InboxDepth = 10 } });
         int merges = state.Merges;

@@ -57,8 +57,8 @@ public sealed class SlowReaderTests
     [Test]
     public void Sender_and_reader_log_and_count_a_long_wait()
     {
-        using var sender = new MetricReadings("waiting-node-0");
-        using var reader = new MetricReadings("laggard");
+        using var sender = MetricRecorder.OfNode("waiting-node-0");
+        using var reader = MetricRecorder.OfNode("laggard");
         using var audience = new Audience(1, relays: false, configure: options =>
             options with { NodeName = $"waiting-{options.NodeName}" });
         JoinSlow(audience, "laggard", reads: 50, depth: 10);
@@ -179,7 +179,7 @@ public sealed class SlowReaderTests
     public void A_reader_behind_a_relay_counts_exactly_what_it_misses()
     {
         const int Count = 8000;
-        using var metrics = new MetricReadings("far");
+        using var metrics = MetricRecorder.OfNode("far");
         using var audience = new Audience(2, relays: true, configure: options =>
             options with { Limits = new() { BroadcastQueueDepth = 1000 } });
         VirtualNode far = JoinSlow(audience, "far", reads: 100, depth: 100);

@@ -1,55 +1,34 @@
-using System.Diagnostics.Metrics;
+using System.Collections.Concurrent;
 
 namespace Gossip.TestSupport.Doubles;
 
 /// <summary>Counts what one node drops, by reason, as any user of the meter can.</summary>
 internal sealed class DropCounter : IDisposable
 {
-    private readonly Dictionary<string, long> _byReason = [];
-    private readonly MeterListener _listener = new();
+    private readonly ConcurrentDictionary<string, long> _byReason = new();
+    private readonly MetricRecorder _recorder;
 
-    public DropCounter(string nodeName)
+    /// <param name="nodeName">At which node; no node of another test may be called the same.</param>
+    public DropCounter(string nodeName) => _recorder = MetricRecorder.OfNode(nodeName, "gossip.messages.dropped", Count);
+
+    public long Total => _byReason.Values.Sum();
+
+    /// <summary>The reasons for which something was dropped.</summary>
+    public IReadOnlyList<string> Faults => [.. _byReason.Where(drops => drops.Value > 0).Select(drops => drops.Key)];
+
+    public long this[string reason] => _byReason.GetValueOrDefault(reason);
+
+    /// <summary>Waits until packets have been dropped.</summary>
+    /// <param name="number">How many.</param>
+    /// <param name="within">How long at most.</param>
+    public Task WaitForAsync(int number, TimeSpan within) =>
+        Eventually.Async(() => Total >= number, within, $"{number} packets are counted as dropped");
+
+    public void Dispose() => _recorder.Dispose();
+
+    private void Count(RecordedMeasurement drops)
     {
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            bool isOfNode = instrument.Meter.Tags?.Any(tag => tag.Value is string name && name == nodeName) == true;
-            if (isOfNode && instrument.Name == "gossip.messages.dropped")
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        _listener.SetMeasurementEventCallback<long>((_, count, tags, _) =>
-        {
-            lock (_byReason)
-            {
-                string reason = (string)tags[0].Value!;
-                _byReason[reason] = _byReason.GetValueOrDefault(reason) + count;
-            }
-        });
-        _listener.Start();
+        long count = (long)drops.Value;
+        _byReason.AddOrUpdate(drops.Tag("gossip.reason"), count, (_, before) => before + count);
     }
-
-    public long Total
-    {
-        get
-        {
-            lock (_byReason)
-            {
-                return _byReason.Values.Sum();
-            }
-        }
-    }
-
-    public long this[string reason]
-    {
-        get
-        {
-            lock (_byReason)
-            {
-                return _byReason.GetValueOrDefault(reason);
-            }
-        }
-    }
-
-    public void Dispose() => _listener.Dispose();
 }

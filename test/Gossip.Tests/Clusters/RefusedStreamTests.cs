@@ -60,11 +60,11 @@ public sealed class RefusedStreamTests
     {
         var clock = new SkippingClock(WaitForRoom);
         string name = $"target-{Guid.NewGuid():N}";
-        using var measured = new TlsMeasurements(name);
+        using var measured = MetricRecorder.OfMeter("Gossip", name);
         await using Cluster target = await StartAsync(name, options => options with { Limits = new() { MaximumPushPulls = 1 }, TimeProvider = clock });
         await using Cluster joiner = await StartAsync("joiner", options => options with { StateExchange = LargeState(), EnableCompression = false });
         using TcpClient occupant = await ConnectAsync(target, [(byte)MessageType.PushPull], cancellationToken);
-        await Eventually.Async(() => measured["gossip.push_pull.active"] == 1);
+        await Eventually.Async(() => measured.Sum("gossip.push_pull.active") == 1);
         clock.Skip();
 
         JoinFailedException? failure = await FailureOfJoinAsync(joiner, target, cancellationToken);

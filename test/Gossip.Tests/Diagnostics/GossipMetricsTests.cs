@@ -9,31 +9,20 @@ namespace Gossip.Tests.Diagnostics;
 public sealed class GossipMetricsTests : IDisposable
 {
     private readonly List<string> _measured = [];
-    private readonly MeterListener _listener = new();
+    private readonly MetricRecorder _recorder;
     private readonly GossipMetrics _metrics;
     private readonly string _node = TestContext.CurrentContext.Test.ID;
 
     public GossipMetricsTests()
     {
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            // Other tests run nodes of their own at the same time.
-            if (instrument.Meter.Name == "Gossip" && instrument.Meter.Tags!.Any(tag => tag.Key == "gossip.node" && (string?)tag.Value == _node))
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Note(instrument, value, tags));
-        _listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => Note(instrument, value, tags));
-        _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Note(instrument, value, tags));
-        _listener.Start();
+        _recorder = MetricRecorder.OfMeter("Gossip", _node, Note);
         _metrics = new GossipMetrics(_node);
     }
 
     public void Dispose()
     {
         _metrics.Dispose();
-        _listener.Dispose();
+        _recorder.Dispose();
     }
 
     [Test]
@@ -156,19 +145,11 @@ public sealed class GossipMetricsTests : IDisposable
     [Test]
     public void The_applications_tags_are_on_everything_measured()
     {
-        var tags = new List<KeyValuePair<string, object?>>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Meter.Tags?.Contains(new("gossip.node", "tagged")) == true)
-            {
-                tags.AddRange(instrument.Meter.Tags.Where(tag => tag.Key == "region"));
-            }
-        };
-        listener.Start();
+        using var recorder = MetricRecorder.OfNode("tagged");
 
         using var metrics = new GossipMetrics("tagged", [new("region", "north")]);
 
+        var tags = recorder.Instruments.SelectMany(instrument => instrument.Meter.Tags!).Where(tag => tag.Key == "region").ToList();
         Assert.That(tags, Has.Count.GreaterThan(10).And.All.EqualTo(new KeyValuePair<string, object?>("region", "north")));
     }
 
@@ -178,7 +159,7 @@ public sealed class GossipMetricsTests : IDisposable
         NodeGauges gauges = Some.Gauges();
         _metrics.Observe(gauges);
 
-        _listener.RecordObservableInstruments();
+        _recorder.Observe();
 
         string[] alerts =
             ["gossip.false_alarms 0 ", "gossip.messages.dropped 0 ", "gossip.broadcasts.missed 0", "gossip.broadcasts.wait.time 0"];
@@ -204,7 +185,7 @@ public sealed class GossipMetricsTests : IDisposable
         _metrics.Observe(Some.Gauges());
 
         _metrics.Dispose();
-        _listener.RecordObservableInstruments();
+        _recorder.Observe();
 
         Assert.That(_measured, Is.Empty);
     }
@@ -250,11 +231,10 @@ public sealed class GossipMetricsTests : IDisposable
         metrics.PushPullEnded(ExchangeRole.Responder, join: true, ExchangeOutcome.Completed, TimeSpan.FromMilliseconds(1));
     }
 
-    private void Note<T>(Instrument instrument, T value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
-        where T : struct
+    private void Note(RecordedMeasurement measurement)
     {
-        string line = FormattableString.Invariant($"{instrument.Name} {value}");
-        foreach ((string key, object? tag) in tags)
+        string line = FormattableString.Invariant($"{measurement.Instrument.Name} {measurement.Value}");
+        foreach ((string key, object? tag) in measurement.Tags)
         {
             line += $" {key}={tag}";
         }

@@ -64,22 +64,8 @@ public sealed class MetricsDocumentationTests
     private static Dictionary<Instrument, HashSet<string>> Measure()
     {
         string node = $"{Guid.NewGuid()}";
-        var seen = new Dictionary<Instrument, HashSet<string>>();
-        using var listener = new MeterListener
-        {
-            InstrumentPublished = (instrument, listener) =>
-            {
-                if (instrument.Meter.Tags?.Any(tag => Equals(tag.Value, node)) == true)
-                {
-                    seen.Add(instrument, []);
-                    listener.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        listener.SetMeasurementEventCallback<int>((instrument, _, tags, _) => Note(seen[instrument], tags));
-        listener.SetMeasurementEventCallback<long>((instrument, _, tags, _) => Note(seen[instrument], tags));
-        listener.SetMeasurementEventCallback<double>((instrument, _, tags, _) => Note(seen[instrument], tags));
-        listener.Start();
+        List<RecordedMeasurement> measurements = [];
+        using var recorder = MetricRecorder.OfNode(node, onMeasured: measurements.Add);
         using var metrics = new GossipMetrics(node);
         metrics.Observe(Some.Gauges());
         foreach (MethodInfo count in typeof(GossipMetrics).GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly))
@@ -90,7 +76,9 @@ public sealed class MetricsDocumentationTests
             }
         }
 
-        listener.RecordObservableInstruments();
+        recorder.Observe();
+        var seen = recorder.Instruments.ToDictionary(instrument => instrument, _ => new HashSet<string>());
+        measurements.ForEach(measurement => Note(seen[measurement.Instrument], measurement.Tags));
         return seen;
     }
 

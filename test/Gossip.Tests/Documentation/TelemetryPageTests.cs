@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Reflection;
 using Gossip.Diagnostics;
 using Gossip.Members;
@@ -75,21 +74,10 @@ public sealed class TelemetryPageTests
     {
         string name = $"{Guid.NewGuid()}";
         var queues = new List<string>();
-        using var listener = new MeterListener
-        {
-            InstrumentPublished = (instrument, listener) =>
-            {
-                if (instrument.Name == "gossip.queue.length" && instrument.Meter.Tags?.Any(tag => Equals(tag.Value, name)) == true)
-                {
-                    listener.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        listener.SetMeasurementEventCallback<int>((_, _, tags, _) => queues.Add((string)tags[0].Value!));
-        listener.Start();
+        using var metrics = MetricRecorder.OfNode(name, "gossip.queue.length", length => queues.Add((string)length.Tags[0].Value!));
         using var cluster = new Simulation.VirtualCluster(seed: 1);
         cluster.AddNode(name);
-        listener.RecordObservableInstruments();
+        metrics.Observe();
         return [.. queues];
     }
 }

@@ -10,7 +10,7 @@ public sealed class TlsMetricsDocumentationTests
     public void Every_measurement_is_listed_and_nothing_else()
     {
         string node = $"{Guid.NewGuid()}";
-        using var measured = new TlsMeasurements(node);
+        using var measured = MetricRecorder.OfMeter("Gossip", node);
         using var metrics = new TlsMetrics(node);
         metrics.Observe(() => 0, () => 0);
 
@@ -18,6 +18,6 @@ public sealed class TlsMetricsDocumentationTests
             .Where(row => row[0].StartsWith("`gossip.tls.", StringComparison.Ordinal))
             .Select(row => row[0].Trim('`'));
 
-        Assert.That(listed, Is.EquivalentTo(measured.Names));
+        Assert.That(listed, Is.EquivalentTo(measured.Instruments.Select(instrument => instrument.Name)));
     }
 }

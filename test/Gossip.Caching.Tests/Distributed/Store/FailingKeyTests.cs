@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Gossip.Caching.Distributed;
 using Gossip.Caching.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
@@ -93,17 +92,9 @@ internal sealed class FailingKeyTests
     private static long Dropped()
     {
         long dropped = 0;
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, self) =>
-        {
-            if (instrument.Name == "gossip.cache.renewals.dropped")
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((_, value, _, _) => dropped += value);
-        listener.Start();
-        listener.RecordObservableInstruments();
+        using var metrics = new MetricRecorder(
+            instrument => instrument.Name == "gossip.cache.renewals.dropped", measurement => dropped += (long)measurement.Value);
+        metrics.Observe();
         return dropped;
     }
 }

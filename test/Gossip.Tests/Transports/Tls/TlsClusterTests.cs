@@ -77,7 +77,7 @@ public sealed class TlsClusterTests
     public async Task A_node_refused_for_too_many_handshakes_joins_a_moment_later(CancellationToken cancellationToken)
     {
         string name = $"seed-{Guid.NewGuid():N}";
-        using var measured = new TlsMeasurements(name);
+        using var measured = MetricRecorder.OfMeter("Gossip", name);
         var transport = new TlsTransport(Unhurried.Tls(_authority.Options(name)) with { MaximumHandshakes = 2 });
         Cluster seed = await StartAsync(transport, Unhurried.Node() with { NodeName = name });
 
@@ -92,7 +92,7 @@ public sealed class TlsClusterTests
         Task<JoinResult> joining = joiner.JoinAsync([$"{seed.LocalMember.EndPoint}"], cancellationToken);
         await Eventually.Async(() => transport.Statistics.ConnectionsRefused > 0);
         occupant.Close();
-        await Eventually.Async(() => measured["gossip.tls.handshake.failures hung_up"] == 1);
+        await Eventually.Async(() => measured.Sum("gossip.tls.handshake.failures", "hung_up") == 1);
         await Eventually.Async(() =>
         {
             time.Advance(TimeSpan.FromMilliseconds(50));

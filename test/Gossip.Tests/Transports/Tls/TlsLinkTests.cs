@@ -12,13 +12,13 @@ namespace Gossip.Tests.Transports.Tls;
 public sealed class TlsLinkTests : TlsFixture
 {
     private string _name = null!;
-    private TlsMeasurements _measured = null!;
+    private MetricRecorder _measured = null!;
 
     [SetUp]
     public void Measure()
     {
         _name = $"alice-{Guid.NewGuid():N}";
-        _measured = new TlsMeasurements(_name);
+        _measured = MetricRecorder.OfMeter("Gossip", _name);
     }
 
     [TearDown]
@@ -35,8 +35,8 @@ public sealed class TlsLinkTests : TlsFixture
         await DeliverAsync(alice, bob, AddressOf("", bob), [4]);
 
         Assert.That(source, Is.EqualTo(alice.LocalEndPoints[0]));
-        Assert.That(_measured["gossip.tls.handshakes"], Is.EqualTo(1));
-        Assert.That(_measured["gossip.tls.links"], Is.EqualTo(1));
+        Assert.That(_measured.Sum("gossip.tls.handshakes"), Is.EqualTo(1));
+        Assert.That(_measured.Sum("gossip.tls.links"), Is.EqualTo(1));
     }
 
     [Test]
@@ -48,10 +48,10 @@ public sealed class TlsLinkTests : TlsFixture
         bob.TrySendPacket([2], AddressOf(_name, alice));
         await Task.WhenAll(ReceiveAsync(alice), ReceiveAsync(bob));
 
-        await EventuallyAsync(() => _measured["gossip.tls.links"] == 1);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 1);
         await DeliverAsync(bob, alice, AddressOf(_name, alice), [3]);
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [4]);
-        Assert.That(_measured["gossip.tls.handshakes"], Is.AtMost(2));
+        Assert.That(_measured.Sum("gossip.tls.handshakes"), Is.AtMost(2));
     }
 
     [Test]
@@ -62,7 +62,7 @@ public sealed class TlsLinkTests : TlsFixture
 
         alice.TrySendPacket([2], AddressOf("carol", bob));
 
-        await EventuallyAsync(() => _measured["gossip.tls.handshake.failures wrong_name"] == 1);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.handshake.failures", "wrong_name") == 1);
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [3]);
     }
 
@@ -77,14 +77,14 @@ public sealed class TlsLinkTests : TlsFixture
         await using RawTlsPeer stuck = await accepting;
 
         byte[] large = new byte[60_000];
-        await EventuallyAsync(() => !alice.TrySendPacket(large, stuckAddress) && _measured["gossip.tls.packets.queued"] >= 16);
+        await EventuallyAsync(() => !alice.TrySendPacket(large, stuckAddress) && _measured.Sum("gossip.tls.packets.queued") >= 16);
         for (int count = 0; count < 10_000; count++)
         {
             alice.TrySendPacket(large, stuckAddress);
         }
 
-        Assert.That(_measured["gossip.tls.packets.dropped queue_full"], Is.GreaterThan(9_000));
-        Assert.That(_measured["gossip.tls.packets.queued"], Is.LessThanOrEqualTo(17));
+        Assert.That(_measured.Sum("gossip.tls.packets.dropped", "queue_full"), Is.GreaterThan(9_000));
+        Assert.That(_measured.Sum("gossip.tls.packets.queued"), Is.LessThanOrEqualTo(17));
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [1]);
     }
 
@@ -111,7 +111,7 @@ public sealed class TlsLinkTests : TlsFixture
             {
                 TlsTransport peer = await StartAsync($"peer-{number}");
                 await DeliverAsync(alice, peer, AddressOf($"peer-{number}", peer), [(byte)number]);
-                Assert.That(_measured["gossip.tls.links"], Is.LessThanOrEqualTo(2));
+                Assert.That(_measured.Sum("gossip.tls.links"), Is.LessThanOrEqualTo(2));
             }
         }
     }
@@ -122,13 +122,13 @@ public sealed class TlsLinkTests : TlsFixture
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = time }), bob = await StartAsync("bob");
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [1]);
-        await EventuallyAsync(() => _measured["gossip.tls.links"] == 1);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 1);
 
         time.Advance(TimeSpan.FromMinutes(3));
 
-        await EventuallyAsync(() => _measured["gossip.tls.links"] == 0);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 0);
         await DeliverAsync(alice, bob, AddressOf("bob", bob), [2]);
-        Assert.That(_measured["gossip.tls.handshakes"], Is.EqualTo(2));
+        Assert.That(_measured.Sum("gossip.tls.handshakes"), Is.EqualTo(2));
     }
 
     [Test]
@@ -156,7 +156,7 @@ public sealed class TlsLinkTests : TlsFixture
         Task<RawTlsPeer> accepting = RawTlsPeer.WelcomeAsync(listener, "silent", Authority.Issue("silent"), Deadline);
         alice.TrySendPacket([0], address);
         await using RawTlsPeer first = await accepting;
-        await EventuallyAsync(() => _measured["gossip.tls.links"] == 1);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 1);
 
         Assert.That(await ReadAsync(first.Stream, 6), Is.EqualTo(new byte[] { 0, 4, 9, 0, 1, 0 }), "a packet");
         time.Advance(TimeSpan.FromSeconds(1));
@@ -195,8 +195,8 @@ public sealed class TlsLinkTests : TlsFixture
             Assert.That(await ReadAsync(listener.Stream, 3), Is.EqualTo(answer));
         }
 
-        Assert.That(_measured["gossip.tls.handshakes"], Is.EqualTo(1));
-        Assert.That(_measured["gossip.tls.links"], Is.EqualTo(1));
+        Assert.That(_measured.Sum("gossip.tls.handshakes"), Is.EqualTo(1));
+        Assert.That(_measured.Sum("gossip.tls.links"), Is.EqualTo(1));
     }
 
     [Test]
@@ -207,12 +207,12 @@ public sealed class TlsLinkTests : TlsFixture
         var address = new NodeAddress("gone", FreePort.Next());
 
         Assert.That(alice.TrySendPacket([1], address), Is.True);
-        await EventuallyAsync(() => _measured["gossip.tls.handshake.failures unreachable"] == 1);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.handshake.failures", "unreachable") == 1);
         await EventuallyAsync(() => !alice.TrySendPacket([1], address));
 
         time.Advance(TimeSpan.FromSeconds(2));
         await EventuallyAsync(() => alice.TrySendPacket([1], address));
-        await EventuallyAsync(() => _measured["gossip.tls.handshake.failures unreachable"] == 2);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.handshake.failures", "unreachable") == 2);
     }
 
     [Test]
@@ -233,9 +233,9 @@ public sealed class TlsLinkTests : TlsFixture
         }
 
         // Its own make room, not those of others.
-        await EventuallyAsync(() => _measured["gossip.tls.links"] == 5);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 5);
         await DeliverAsync(bob, alice, AddressOf(_name, alice), [2]);
-        Assert.That(_measured["gossip.tls.handshakes"], Is.EqualTo(9));
+        Assert.That(_measured.Sum("gossip.tls.handshakes"), Is.EqualTo(9));
         await alice.DisposeAsync().AsTask().WaitAsync(Deadline);
         await Task.WhenAll(stuck.Select(peer => peer.DisposeAsync().AsTask()));
     }
@@ -252,7 +252,7 @@ public sealed class TlsLinkTests : TlsFixture
         Assert.That((await ReceiveAsync(alice)).Payload, Is.EqualTo(new byte[] { 42 }));
 
         time.Advance(TimeSpan.FromHours(1));
-        await EventuallyAsync(() => _measured["gossip.tls.links"] == 0);
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 0);
         Assert.That(
             async () =>
             {
