@@ -39,8 +39,7 @@ public sealed class Dotnet11Tests
         await using WebInstance next = Start();
         await next.WaitUntilReadyAsync();
         await nginx.BalanceAsync([next]);
-        await old.Process.SignalAsync("TERM");
-        Assert.That(await old.Process.ExitAsync(Patience.Limit), Is.Zero);
+        await old.StopAsync();
 
         await pages.WaitForCircuitAsync(otherThan: old.Process.Id);
         Assert.That(await pages.ClickAsync(), Is.EqualTo(2), "a reload would count from 0 again");

@@ -81,7 +81,7 @@ public sealed class ExistingProjectTests
 
         await Eventually.Async(async () => await GetAsync(first, "value") != value);
 
-        Task<string> GetAsync(WebInstance instance, string path) => client.GetStringAsync(new Uri(instance.Address, path));
+        Task<string> GetAsync(WebInstance instance, string path) => client.GetStringAsync(new Uri(instance.Url, path));
 
         WebInstance Start() => new(program, Path.Combine(_workspace, nameof(Web)), Path.Combine(_workspace, "home"), ("ASPNETCORE_ENVIRONMENT", "Development"));
     }

@@ -91,16 +91,16 @@ public sealed class NativeWebTests
         await GetAsync(second, "change");
         await Eventually.Async(async () => await GetAsync(first, "page") != page && await GetAsync(first, "value") != value);
 
-        using HttpResponseMessage negotiation = await browser.PostAsync(new Uri(first.Address, "news/negotiate?negotiateVersion=1"), null);
+        using HttpResponseMessage negotiation = await browser.PostAsync(new Uri(first.Url, "news/negotiate?negotiateVersion=1"), null);
         string token = $"{JsonNode.Parse(await negotiation.Content.ReadAsStringAsync())!["connectionToken"]}";
         Assert.That(await GetAsync(second, $"news?id={token}"), Is.Empty, "the first poll, which is passed on");
 
         await GetAsync(first, "once");
-        using HttpResponseMessage again = await browser.GetAsync(new Uri(second.Address, "once"));
+        using HttpResponseMessage again = await browser.GetAsync(new Uri(second.Url, "once"));
         Assert.That(again.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
         await Eventually.Async(() => $"{first.Process.Transcript}{second.Process.Transcript}".Contains("The job has run.", StringComparison.Ordinal), "one of them runs the job");
 
-        Task<string> GetAsync(WebInstance instance, string path) => browser.GetStringAsync(new Uri(instance.Address, path));
+        Task<string> GetAsync(WebInstance instance, string path) => browser.GetStringAsync(new Uri(instance.Url, path));
 
         WebInstance Start() => new(Path.Combine(published, "Site"), source, home: Path.Combine(workspace, "home"), ("ASPNETCORE_ENVIRONMENT", "Development"));
     }

@@ -28,9 +28,9 @@ public sealed class ReadmeTests
         await WaitForAsync(second.Process, "Application started");
 
         using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        Assert.That(await browser.GetStringAsync(first.Address), Is.EqualTo($"Visit 1, served by process {first.Process.Id}"));
-        Assert.That(await browser.GetStringAsync(second.Address), Is.EqualTo($"Visit 2, served by process {second.Process.Id}"));
-        Assert.That(await browser.GetStringAsync(new Uri(first.Address, "cluster")), Does.Contain("<title>Cluster</title>"));
+        Assert.That(await browser.GetStringAsync(first.Url), Is.EqualTo($"Visit 1, served by process {first.Process.Id}"));
+        Assert.That(await browser.GetStringAsync(second.Url), Is.EqualTo($"Visit 2, served by process {second.Process.Id}"));
+        Assert.That(await browser.GetStringAsync(new Uri(first.Url, "cluster")), Does.Contain("<title>Cluster</title>"));
 
         WebInstance Start() => new(program, _workspace, Path.Combine(_workspace, "home"), ("ASPNETCORE_ENVIRONMENT", "Development"));
     }

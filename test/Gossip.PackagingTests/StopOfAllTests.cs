@@ -70,17 +70,16 @@ public sealed class StopOfAllTests
             try
             {
                 await Task.WhenAll(release.Select(instance => instance.WaitUntilReadyAsync()));
-                _ = isFirst ? await browser.GetStringAsync(new Uri(release[0].Address, "buy")) : "";
+                _ = isFirst ? await browser.GetStringAsync(new Uri(release[0].Url, "buy")) : "";
                 foreach (WebInstance instance in release)
                 {
-                    await Eventually.Async(async () => !isFirst || await browser.GetStringAsync(instance.Address) == "ann: apples", "the first instances have met");
-                    Assert.That(await browser.GetStringAsync(instance.Address), Is.EqualTo(isFirst ? "ann: apples" : expected));
+                    await Eventually.Async(async () => !isFirst || await browser.GetStringAsync(instance.Url) == "ann: apples", "the first instances have met");
+                    Assert.That(await browser.GetStringAsync(instance.Url), Is.EqualTo(isFirst ? "ann: apples" : expected));
                 }
 
                 foreach (WebInstance instance in release)
                 {
-                    await instance.Process.SignalAsync("TERM");
-                    Assert.That(await instance.Process.ExitAsync(Patience.Limit), Is.Zero);
+                    await instance.StopAsync();
                 }
             }
             finally

@@ -23,7 +23,7 @@ public sealed class TemplateTests
         foreach (WebInstance instance in new[] { first, second })
         {
             await instance.WaitUntilReadyAsync();
-            await Eventually.Async(async () => (await client.GetStringAsync(instance.Address)).EndsWith(" is one of 2 instances.", StringComparison.Ordinal));
+            await Eventually.Async(async () => (await client.GetStringAsync(instance.Url)).EndsWith(" is one of 2 instances.", StringComparison.Ordinal));
         }
 
         if (OperatingSystem.IsLinux())
@@ -32,7 +32,7 @@ public sealed class TemplateTests
             Assert.That(mapped.Where(line => line.EndsWith("/Gossip.dll", StringComparison.Ordinal)), Is.Not.Empty.And.All.Contains("/runtimes/linux-"));
         }
 
-        string name = (await client.GetStringAsync(second.Address)).Split(' ')[0];
+        string name = (await client.GetStringAsync(second.Url)).Split(' ')[0];
         await second.Process.SignalAsync("TERM");
         Assert.That(await second.Process.ExitAsync(Patience), Is.Zero);
         await first.Process.Output.WaitForAsync(line => line.EndsWith($" {name} left", StringComparison.Ordinal), Patience, "the first sees that the second left");

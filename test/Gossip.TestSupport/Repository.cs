@@ -21,6 +21,13 @@ internal static class Repository
         orderby relative
         select relative;
 
+    /// <summary>The full path of a file that the build of these tests has made of a sample, in the same configuration.</summary>
+    public static string BuiltSample(string sample, string file)
+    {
+        var output = new DirectoryInfo(AppContext.BaseDirectory);
+        return Path.Combine(Root, "docs", "samples", sample, "bin", output.Parent!.Name, output.Name, file);
+    }
+
     private static string FindRoot()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Gossip.ChaosTests.Relay;
 
 namespace Gossip.ChaosTests.Deployments;
@@ -10,16 +9,11 @@ internal sealed class SiteClient : IDisposable
     public const int Port = 8080;
 
     private readonly HttpClient _http;
-    private readonly string _namespace;
-    private readonly IPAddress _address;
 
     public SiteClient(string name, string networkNamespace, IPAddress address)
     {
         Name = name;
-        _namespace = networkNamespace;
-        _address = address;
-        _http = new HttpClient(
-            new SocketsHttpHandler { UseProxy = false, UseCookies = false, ConnectCallback = (_, token) => ConnectAsync(token) });
+        _http = new HttpClient(NamespaceHttp.Handler(networkNamespace, new IPEndPoint(address, Port)));
     }
 
     public string Name { get; }
@@ -55,19 +49,4 @@ internal sealed class SiteClient : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
-
-    private async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken)
-    {
-        Socket socket = NamespaceSockets.Create(_namespace, 1, AddressFamily.InterNetwork, SocketType.Stream)[0];
-        try
-        {
-            await socket.ConnectAsync(_address, Port, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 }

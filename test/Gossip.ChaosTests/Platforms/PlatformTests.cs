@@ -67,7 +67,7 @@ internal sealed class PlatformTests : ChaosTest
 
         await WorkTogetherAsync(sites, [new(hosts[0].Address, 20010), new(hosts[1].Address, 20014), new(hosts[2].Address, 20016)]);
         Assert.That(await otherSlot.GetAsync("/members"), Is.EqualTo($"{hosts[0].Address}:20050"));
-        await first.LogsAsync($"The registry is the folder {production}/data/gossip. It depends on HOME");
+        await first.WaitForLineAsync($"The registry is the folder {production}/data/gossip. It depends on HOME");
 
         await sites[2].StopAsync();
         await first.ShowsAsync("/departed", "Left");
@@ -123,7 +123,7 @@ internal sealed class PlatformTests : ChaosTest
     private async Task<SiteProcess> StartAsync(Host host, params string[] variables)
     {
         SiteProcess site = Keep(new SiteProcess(host, _etc, _cookies, [$"GOSSIP_KEY={_key}", .. variables]));
-        await site.LogsAsync("Application started");
+        await site.WaitForLineAsync("Application started");
         return site;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ChatClient(HubConnection connection) : IAsyncDisposable
 
     public static async Task<ChatClient> ConnectAsync(RunningInstance server, string user)
     {
-        HubConnection connection = new HubConnectionBuilder().WithUrl(new Uri(server.Address, $"/chat?user={user}"), options =>
+        HubConnection connection = new HubConnectionBuilder().WithUrl(new Uri(server.Url, $"/chat?user={user}"), options =>
         {
             options.Transports = HttpTransportType.WebSockets;
             options.SkipNegotiation = true;

@@ -30,22 +30,22 @@ public sealed class BlazorTests
         Task<WebInstance> StartHereAsync() => StartAsync(home, ("ASPNETCORE_ENVIRONMENT", "Development"));
         WebInstance first = await StartHereAsync();
         await first.WaitUntilReadyAsync();
-        await ada.RegisterAsync(first.Address);
-        await ada.LogInAsync(first.Address);
-        await ada.AddItemAsync(first.Address);
+        await ada.RegisterAsync(first.Url);
+        await ada.LogInAsync(first.Url);
+        await ada.AddItemAsync(first.Url);
 
         WebInstance second = await StartHereAsync();
         await second.WaitUntilReadyAsync();
 
         foreach (WebInstance instance in new[] { second, first, second })
         {
-            await ada.AddItemAsync(instance.Address);
+            await ada.AddItemAsync(instance.Url);
         }
 
         await ChangePriceAsync(through: first, [first, second]);
-        await ada.CountAsync(second.Address);
+        await ada.CountAsync(second.Url);
         await first.Process.KillAsync();
-        await ada.AddItemAsync(second.Address);
+        await ada.AddItemAsync(second.Url);
     }
 
     [Test]
@@ -121,14 +121,14 @@ public sealed class BlazorTests
 
         foreach (WebInstance instance in instances)
         {
-            Assert.That((await ReadAsync(instance)).Price, Is.EqualTo($"{_price}"), $"the price at {instance.Address}");
+            Assert.That((await ReadAsync(instance)).Price, Is.EqualTo($"{_price}"), $"the price at {instance.Url}");
         }
 
-        async Task SetAsync() => (await client.PutAsync(new Uri(through.Address, $"prices/{++_price}"), null)).EnsureSuccessStatusCode().Dispose();
+        async Task SetAsync() => (await client.PutAsync(new Uri(through.Url, $"prices/{++_price}"), null)).EnsureSuccessStatusCode().Dispose();
 
         async Task<(string Price, bool IsCached)> ReadAsync(WebInstance instance)
         {
-            using HttpResponseMessage page = await client.GetAsync(new Uri(instance.Address, "prices"));
+            using HttpResponseMessage page = await client.GetAsync(new Uri(instance.Url, "prices"));
             return (await page.EnsureSuccessStatusCode().Content.ReadAsStringAsync(), page.Headers.Age is not null);
         }
     }

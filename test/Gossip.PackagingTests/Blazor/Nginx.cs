@@ -68,7 +68,7 @@ internal sealed class Nginx : IAsyncDisposable
         .Single(block => block.Text.Contains("proxy_pass", StringComparison.Ordinal)).Text.Split('\n')
         .SelectMany(line => line.Trim().Split(' ') switch
         {
-            ["server", "10.0.0.1:8080", var settings] => instances.Select(instance => $"server {instance.Address.Authority} {settings}"),
+            ["server", "10.0.0.1:8080", var settings] => instances.Select(instance => $"server {instance.Url.Authority} {settings}"),
             ["server", not "{", ..] => [],
             ["listen", ..] => [$"listen {Address.Authority};", $$"""location = /generation { return 200 "{{++_generation}}"; }"""],
             _ => [line],

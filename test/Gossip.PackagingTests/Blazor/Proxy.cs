@@ -52,7 +52,7 @@ internal sealed class Proxy : IAsyncDisposable
             WebInstance instance = instances[(turn + skipped) % instances.Length];
             if (await instance.IsReadyAsync())
             {
-                await _server.Services.GetRequiredService<IHttpForwarder>().SendAsync(context, $"{instance.Address}", _client, KeepHostAsync);
+                await _server.Services.GetRequiredService<IHttpForwarder>().SendAsync(context, $"{instance.Url}", _client, KeepHostAsync);
                 return;
             }
         }

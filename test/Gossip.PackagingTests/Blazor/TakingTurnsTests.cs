@@ -94,8 +94,7 @@ public sealed class TakingTurnsTests
 
     private static async Task StopAsync(WebInstance instance)
     {
-        await instance.Process.SignalAsync("TERM");
-        Assert.That(await instance.Process.ExitAsync(Patience.Limit), Is.Zero);
+        await instance.StopAsync();
     }
 
     /// <summary>The instance stays in the list of nginx for now.</summary>

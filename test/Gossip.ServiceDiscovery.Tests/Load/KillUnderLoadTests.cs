@@ -16,13 +16,13 @@ public sealed class KillUnderLoadTests
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AfterDetection = TimeSpan.FromSeconds(5);
 
-    private readonly List<WebServiceProcess> _instances = [];
+    private readonly List<WebProcess> _instances = [];
     private readonly HostFixture _hosts = new();
 
     [TearDown]
     public async Task TearDown()
     {
-        foreach (WebServiceProcess instance in _instances)
+        foreach (WebProcess instance in _instances)
         {
             await instance.DisposeAsync();
         }
@@ -84,6 +84,6 @@ public sealed class KillUnderLoadTests
         services.AddHttpClient("web", http => http.BaseAddress = new Uri("http://web")).AddServiceDiscovery();
     });
 
-    private static string[] UrlsOf(IEnumerable<WebServiceProcess> instances) =>
+    private static string[] UrlsOf(IEnumerable<WebProcess> instances) =>
         [.. instances.Select(instance => $"http://{instance.Url.Authority}").Order(StringComparer.Ordinal)];
 }

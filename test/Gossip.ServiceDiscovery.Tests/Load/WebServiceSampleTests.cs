@@ -24,7 +24,7 @@ public sealed class WebServiceSampleTests
                 .ConfigureHosting(hosting => hosting.ClusterName = "sample");
             services.AddGossipServiceDiscovery();
         });
-        await using WebServiceProcess sample = await WebServiceProcess.StartAsync(
+        await using WebProcess sample = await WebServiceProcess.StartAsync(
             "sample", $"{peer.Cluster().LocalMember.EndPoint}", "sample", "--Gossip:ProbeInterval=00:00:20", "--Gossip:ProbeTimeout=00:00:10");
         await Resolved.ToAsync(peer, "http://web", $"http://{sample.Url.Authority}");
         using var http = new HttpClient { BaseAddress = sample.Url, Timeout = HostFixture.Enough };

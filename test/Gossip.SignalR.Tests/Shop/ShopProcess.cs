@@ -1,65 +1,45 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Gossip.SignalR.Tests.Shop;
 
 /// <summary>docs/samples/Shop, as its reader runs it: a front and three instances, each in a process of its own.</summary>
-internal sealed partial class ShopProcess : IAsyncDisposable
+internal sealed partial class ShopProcess : WebProcess
 {
-    private readonly Process _front;
-    private readonly ConcurrentDictionary<string, int> _instances = new();
-    private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ShopProcess(string address)
+        : base("the shop", ChildProcess.Start(Command(TemporaryFolder.Create("shop"), "--urls", address)))
+    {
+        Url = new Uri(address);
+    }
 
-    private ShopProcess(Process front) => _front = front;
-
-    public string Address { get; private init; } = "";
+    /// <summary>The front's address, without a slash at its end.</summary>
+    public string Address => Url.GetLeftPart(UriPartial.Authority);
 
     public static async Task<ShopProcess> StartAsync()
     {
-        string address = $"http://{FreePort.Next()}";
-        var shop = new ShopProcess(new Process
-        {
-            StartInfo = Command(TemporaryFolder.Create("shop"), "--urls", address),
-        })
-        {
-            Address = address,
-        };
-        shop._front.OutputDataReceived += (_, line) => shop.Read(line.Data ?? "");
-        shop._front.Start();
-        shop._front.BeginOutputReadLine();
-        await shop._open.Task.WaitAsync(Patience.Limit);
+        var shop = new ShopProcess($"http://{FreePort.Next()}");
+        await shop.Process.Output.WaitForAsync(
+            line => line.StartsWith("Open ", StringComparison.Ordinal), Patience.Limit, "the shop opens");
         return shop;
     }
 
     /// <summary>Ends an instance, as kill -9 does.</summary>
     public void Kill(string instance)
     {
-        using Process process = Process.GetProcessById(_instances[instance]);
+        using var process = System.Diagnostics.Process.GetProcessById(ProcessIdOf(instance));
         process.Kill();
     }
 
     /// <summary>Asks an instance to stop, as kill does.</summary>
-    public Task StopAsync(string instance) => ChildProcess.RunAsync(new ProcessStartInfo("sh", ["-c", $"kill {_instances[instance]}"]), Patience.Limit);
+    public Task StopAsync(string instance) => ChildProcess.RunAsync(new ProcessStartInfo("sh", ["-c", $"kill {ProcessIdOf(instance)}"]), Patience.Limit);
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Kills the front and its instances. The test's output gets their log.</summary>
+    public override async ValueTask DisposeAsync()
     {
-        _front.Kill(entireProcessTree: true);
-        await _front.WaitForExitAsync();
-        _front.Dispose();
-    }
-
-    private void Read(string line)
-    {
-        TestContext.Progress.WriteLine(line);
-        if (InstanceRuns().Match(line) is { Success: true } runs)
-        {
-            _instances[runs.Groups[1].Value] = int.Parse(runs.Groups[2].Value, System.Globalization.CultureInfo.InvariantCulture);
-        }
-        else if (line.StartsWith("Open ", StringComparison.Ordinal))
-        {
-            _open.TrySetResult();
-        }
+        await Process.KillTreeAsync();
+        await base.DisposeAsync();
+        await TestContext.Out.WriteLineAsync(Transcript);
     }
 
     /// <summary>Returns what the shop's launch profile starts. Only processes with the same folder find each other.</summary>
@@ -71,16 +51,13 @@ internal sealed partial class ShopProcess : IAsyncDisposable
     };
 
     /// <summary>Returns the program that was built together with these tests.</summary>
-    private static string Program()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        string output = Path.Combine("bin", folder.Parent!.Name, folder.Name);
-        while (!File.Exists(Path.Combine(folder.FullName, "Gossip.sln")))
-        {
-            folder = folder.Parent!;
-        }
+    private static string Program() => Repository.BuiltSample("Shop", OperatingSystem.IsWindows() ? "Shop.exe" : "Shop");
 
-        return Path.Combine(folder.FullName, "docs", "samples", "Shop", output, OperatingSystem.IsWindows() ? "Shop.exe" : "Shop");
+    /// <summary>Returns the id of the latest process that the front has started for an instance.</summary>
+    private int ProcessIdOf(string instance)
+    {
+        Match runs = Process.Output.ToList().Select(line => InstanceRuns().Match(line)).Last(match => match.Groups[1].Value == instance);
+        return int.Parse(runs.Groups[2].Value, CultureInfo.InvariantCulture);
     }
 
     [GeneratedRegex(@"^(shop-\d) runs as process (\d+)")]

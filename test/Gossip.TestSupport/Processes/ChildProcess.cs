@@ -101,6 +101,13 @@ internal sealed class ChildProcess : IAsyncDisposable
         await _exit;
     }
 
+    /// <summary>SIGKILL for it and its descendants.</summary>
+    public async Task KillTreeAsync()
+    {
+        _process.Kill(entireProcessTree: true);
+        await _exit;
+    }
+
     /// <summary>SIGSTOP for a while, then SIGCONT.</summary>
     /// <param name="duration">How long.</param>
     public async Task PauseAsync(TimeSpan duration)

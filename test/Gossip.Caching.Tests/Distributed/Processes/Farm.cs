@@ -34,7 +34,7 @@ internal sealed class Farm(int size) : IAsyncDisposable
 
     /// <summary>What was done to the processes, and what they logged, by time.</summary>
     public string Transcript => string.Join(
-        '\n', _all.SelectMany(instance => instance.Process.Transcript.Split('\n').Select(line => $"{line} [{instance}]")).Concat(_history).Order(StringComparer.Ordinal));
+        '\n', _all.SelectMany(instance => instance.Transcript.Split('\n').Select(line => $"{line} [{instance}]")).Concat(_history).Order(StringComparer.Ordinal));
 
     private CounterProcess[] Running => [.. _all.Where(instance => !instance.Process.HasExited)];
 
@@ -98,7 +98,7 @@ internal sealed class Farm(int size) : IAsyncDisposable
     {
         foreach (CounterProcess instance in _all)
         {
-            await instance.Process.DisposeAsync();
+            await instance.DisposeAsync();
         }
     }
 
@@ -150,7 +150,7 @@ internal sealed class Farm(int size) : IAsyncDisposable
             CounterProcess victim = spare[choice % spare.Length];
             Note($"{victim} is killed while it {(victim.IsEnding ? "drains" : victim.IsReady ? "serves" : "starts")}");
             victim.IsEnding = true;
-            await victim.Process.KillAsync();
+            await victim.KillAsync();
             Kills++;
         }
         else

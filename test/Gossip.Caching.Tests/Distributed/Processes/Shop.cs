@@ -62,7 +62,7 @@ internal sealed class Shop : IAsyncDisposable
     {
         CounterProcess[] serving = Serving;
         Array.ForEach(serving, instance => instance.IsEnding = true);
-        return Task.WhenAll(serving.Select(instance => instance.Process.KillAsync()));
+        return Task.WhenAll(serving.Select(instance => instance.KillAsync()));
     }
 
     /// <summary>Waits until each customer has made more visits without a failure.</summary>
@@ -72,7 +72,7 @@ internal sealed class Shop : IAsyncDisposable
         return Eventually.Async(() => _customers.Zip(before).All(pair => pair.First.Visits >= pair.Second + visits), "the customers are served");
     }
 
-    public Task LoggedAsync(string text) => Eventually.Async(() => Serving.Any(instance => instance.Process.Transcript.Contains(text, StringComparison.Ordinal)), text);
+    public Task LoggedAsync(string text) => Eventually.Async(() => Serving.Any(instance => instance.Transcript.Contains(text, StringComparison.Ordinal)), text);
 
     /// <summary>Ends the traffic, lets the idle customer return, replays all ended logins, and asserts that no answer was wrong.</summary>
     public async Task VerifyAsync()
@@ -120,8 +120,8 @@ internal sealed class Shop : IAsyncDisposable
         await _closing.CancelAsync();
         foreach (CounterProcess instance in _all)
         {
-            TestContext.Out.WriteLine($"{instance}\n{instance.Process.Transcript}");
-            await instance.Process.DisposeAsync();
+            TestContext.Out.WriteLine($"{instance}\n{instance.Transcript}");
+            await instance.DisposeAsync();
         }
 
         await (_traffic ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
