@@ -3,13 +3,13 @@ namespace Gossip.Messaging.Tests;
 /// <summary>Random clusters with partitions, broken links, pauses, stops, crashes, restarts and short jobs, while members publish, subscribe and unsubscribe.</summary>
 public sealed class TopicExplorerTests
 {
-    private const string FirstSeed = "GOSSIP_TOPIC_SEED";
+    private const string FirstSeed = "GOSSIP_SEED";
 
     [Test]
     [Category("Medium")]
     public void No_message_is_repeated_reordered_or_missed_silently()
     {
-        int first = int.TryParse(Environment.GetEnvironmentVariable(FirstSeed), out int seed) ? seed : 1;
+        int first = Seeds.Current;
         for (int i = 0; i < 40; i++)
         {
             Explore(first + i);
