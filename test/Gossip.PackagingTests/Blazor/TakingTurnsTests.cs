@@ -47,8 +47,8 @@ public sealed class TakingTurnsTests
             _running.Remove(old);
             await DeployAsync(nginx, count: 1);
             await (old.Process.Id == circuit
-                ? SeeAsync("the stop of the circuit's instance", () => StopAsync(old), () => pages.WaitForCircuitAsync(otherThan: circuit), ++clicks)
-                : StopAsync(old));
+                ? SeeAsync("the stop of the circuit's instance", () => old.StopAsync(), () => pages.WaitForCircuitAsync(otherThan: circuit), ++clicks)
+                : old.StopAsync());
             await pages.ChatAsync();
         }
 
@@ -86,15 +86,10 @@ public sealed class TakingTurnsTests
         await nginx.BalanceAsync([first]);
         await nginx.CutAsync();
         await pages.WaitUntilOfflineAsync();
-        await StopAsync(second);
+        await second.StopAsync();
         await pages.GoOnlineAsync();
         await pages.WaitForCircuitAsync(otherThan: second.Process.Id);
         Assert.That(await pages.ClickAsync(), Is.EqualTo(3), "a circuit that was disconnected before the stop was saved");
-    }
-
-    private static async Task StopAsync(WebInstance instance)
-    {
-        await instance.StopAsync();
     }
 
     /// <summary>The instance stays in the list of nginx for now.</summary>
