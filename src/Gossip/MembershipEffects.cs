@@ -4,6 +4,7 @@ using Gossip.Dissemination;
 using Gossip.Events;
 using Gossip.Members;
 using Gossip.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Gossip;
 
@@ -16,6 +17,7 @@ internal sealed class MembershipEffects(
     private bool _hasRefuted;
     private bool _hasReturned;
     private bool _hasWithheld;
+    private bool _wasSuspected;
 
     public void BroadcastAlive(Member member, TaskCompletionSource? sent = null) => announcements.Alive(member, sent);
 
@@ -97,7 +99,10 @@ internal sealed class MembershipEffects(
         node.Health.Add(1);
         if (node.Diagnostics.Throttle.Allows(LogCause.Refuted, out LeftOut leftOut))
         {
-            node.Diagnostics.Log.Refuted(node.Local.Incarnation, node.Local.EndPoint, leftOut);
+            // A start in a small container is often slow enough for one suspicion.
+            LogLevel level = _wasSuspected ? LogLevel.Warning : LogLevel.Information;
+            _wasSuspected = true;
+            node.Diagnostics.Log.Refuted(level, node.Local.Incarnation, node.Local.EndPoint, leftOut);
         }
     }
 

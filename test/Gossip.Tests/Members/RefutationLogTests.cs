@@ -1,0 +1,27 @@
+using Gossip.Diagnostics;
+using Gossip.Events;
+using Gossip.Members;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Tests.Members;
+
+public sealed class RefutationLogTests
+{
+    [Test]
+    public void Only_a_repeated_suspicion_of_this_node_is_a_warning()
+    {
+        using var log = new RecordedLog();
+        GossipOptions options = GossipOptions.Lan() with { LoggerFactory = log };
+        var local = new LocalNode("a", RuleFixture.At("a"), [], RuleFixture.Versions);
+        var node = new NodeContext(options, local, new MemberTable(capacity: 1), new NodeDiagnostics(options));
+        using GossipMetrics metrics = node.Diagnostics.Metrics;
+        var events = new EventHub(node.Table, node.Time);
+        var effects = new MembershipEffects(node, announcements: null, detection: null, events, new Mailboxes(options));
+
+        effects.Refuted(isOfFormerLife: false);
+        effects.Refuted(isOfFormerLife: false);
+
+        Assert.That(
+            log.Entries.Where(entry => entry.Id == 16).Select(entry => entry.Level), Is.EqualTo([LogLevel.Information, LogLevel.Warning]));
+    }
+}
