@@ -1,5 +1,4 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -177,7 +176,9 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     {
         LogLevel level = loading.WasReminded ? LogLevel.Warning : LogLevel.Information;
         loading.WasReminded = true;
-        context.Log.StillWaits(level, Math.Round(context.Time.GetElapsedTime(since).TotalSeconds), Describe(loading));
+        double seconds = Math.Round(context.Time.GetElapsedTime(since).TotalSeconds);
+        string missing = Describe(loading);
+        context.Log.StillWaits(level, seconds, missing);
     }
 
     /// <summary>Many silent seeds can make the first attempt take minutes. The wait for them ends with the patience.</summary>

@@ -1,5 +1,4 @@
 using Gossip.Messaging.Hosting;
-using Gossip.Messaging.Maps;
 using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;

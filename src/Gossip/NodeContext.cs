@@ -2,7 +2,6 @@ using System.Text;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
-using Gossip.Scheduling;
 using Gossip.Security;
 using Gossip.Transports;
 using Gossip.Wire;

@@ -1,5 +1,5 @@
 /*
- * The rule for silence, for the model checker Spin. Steps, states and conditions have the names that they have in the code of this
+ * The quorum, for the model checker Spin. Steps, states and conditions have the names that they have in the code of this
  * folder. docs/design/quorum.md says what the model leaves out, and docs/contributing/exploration.md how to run it.
  *
  * Instances are numbered by age, and a set of them is a bit mask. Time is only an order: a lease never ends for its giver before it ends for its holder, and

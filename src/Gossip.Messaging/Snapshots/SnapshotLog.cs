@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Diagnostics;
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Quorums;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Snapshots;

@@ -174,7 +174,7 @@ internal sealed class Instance
         void RemoveAddress() => _transport.Pipes.ToList().ForEach(pipe => pipe.CutOff());
     }
 
-    private IHost Build()
+    private TimedHost Build()
     {
         HostApplicationBuilder builder =
             Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = "Shop" });
