@@ -18,7 +18,7 @@ internal sealed class Instance
 
     private readonly Site _site;
     private readonly InMemoryTransport _transport;
-    private readonly IHost _host;
+    private readonly TimedHost _host;
     private readonly IClusterAccessor _node;
     private readonly IHostApplicationLifetime _lifetime;
     private Messenger? _messenger;
