@@ -1,4 +1,5 @@
 using Gossip.Messaging.Hosting;
+using Gossip.Messaging.Ports;
 using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;
@@ -27,7 +28,8 @@ public sealed partial class Messenger : IAsyncDisposable
     {
         options = (options ?? new MessengerOptions()) with { };
         options.Validate();
-        _parts = new MessengerParts(new MessengerContext(node, options, options.Services ?? HostServices.Standalone, scheduler, randomSeed));
+        IHostServices services = options.Services ?? HostServices.Standalone;
+        _parts = new MessengerParts(new MessengerContext(node, options, services, scheduler, randomSeed));
         _stopping = new Lazy<Task>(() => _parts.Context.Host.RunAsideAsync(StopAsync));
         AnswerReports();
     }

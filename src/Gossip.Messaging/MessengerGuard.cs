@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 
 namespace Gossip.Messaging;
@@ -6,7 +7,7 @@ namespace Gossip.Messaging;
 internal static class MessengerGuard
 {
     /// <summary>In bytes as UTF-8.</summary>
-    private const int MaximumNameLength = Messenger.MaximumNameLength;
+    public const int MaximumNameLength = 512;
 
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -22,5 +23,15 @@ internal static class MessengerGuard
         }
     }
 
-    public static void ThrowIfStopped(bool hasStopped) => ObjectDisposedException.ThrowIf(hasStopped, typeof(Messenger));
+    /// <summary>Returns the failure of a call that was waiting when the messenger stopped.</summary>
+    public static ObjectDisposedException Stopped() => new("Messenger");
+
+    [SuppressMessage("Maintainability", "CA1513", Justification = "The parts do not know the type of the messenger.")]
+    public static void ThrowIfStopped(bool hasStopped)
+    {
+        if (hasStopped)
+        {
+            throw new ObjectDisposedException("Gossip.Messaging.Messenger");
+        }
+    }
 }

@@ -47,12 +47,16 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
         var diagnostics = new MapDiagnostics(context.Logger, _metrics, context.Time);
-        Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(context.Instance, context.Time, context.Services, serializer, diagnostics)
+        Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(
+            context.Instance, context.Time, context.Services, serializer, diagnostics)
         {
             Changes = Peers.Changes,
             Confirm = (replica, parts) => new ConfirmedMap(replica, parts, _leases) { Keep = Snapshots.Add },
             Opened = map => Life.Load(
-                $"the entries of the map '{map.Name}'", timeout => LoadAsync(map, timeout), map.Options.ConfirmWrites, () => map.BehindReason),
+                $"the entries of the map '{map.Name}'",
+                timeout => LoadAsync(map, timeout),
+                map.Options.ConfirmWrites,
+                () => map.BehindReason),
             WaitUntilLinkedAsync = LinkedAsync,
             UsesFiles = Context.Options.UsesFiles,
         };

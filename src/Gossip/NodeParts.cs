@@ -147,7 +147,8 @@ internal sealed class JoiningParts
     {
         var seeds = new KnownSeeds(node);
         var introductions = new Introductions(node.Options.GossipToTheDeadTime, node.Time);
-        var members = new ExchangedMembers(node, network.Pause, membership.Absent, membership.News, membership.Admission, mailboxes.Membership)
+        var members = new ExchangedMembers(
+            node, network.Pause, membership.Absent, membership.News, membership.Admission, mailboxes.Membership)
         {
             Syncer = mailboxes.Syncer,
             Draining = mailboxes.Draining.Writer,
@@ -225,7 +226,8 @@ internal sealed class ReceptionParts
         GossipLimits limits = node.Options.Limits;
         PushPullTurns = new Allowance(limits.MaximumPushPulls);
         Streams = new SourceAdmission(limits.MaximumStreams, limits.MaximumStreamsOfOneSource, network.Addresses.Contains);
-        var pings = new PingHandler(node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News)
+        var pings = new PingHandler(
+            node, network.Sender, detection.IndirectPinger, network.Pinger.Pending, network.Instances, membership.News)
         {
             Repair = repair,
         };

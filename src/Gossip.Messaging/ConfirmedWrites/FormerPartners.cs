@@ -5,7 +5,7 @@ using Gossip.Messaging.Quorums;
 namespace Gossip.Messaging.ConfirmedWrites;
 
 /// <summary>
-/// All that only members of commit f2e1d58 need. They have no quorum: a map's questions are their leases, and they go on without a member
+/// All that only members of version 0.3 need. They have no quorum: a map's questions are their leases, and they go on without a member
 /// that is silent for 700 ms. One that drains gets no new links, so a newcomer waits until it has ended. Guarded by
 /// <see cref="MapReplica"/>.
 /// </summary>
@@ -13,7 +13,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
 {
     private readonly List<Partner> _all = [];
 
-    /// <summary>The instances that each member's writes wait for. A later version names only those of f2e1d58.</summary>
+    /// <summary>The instances that each member's writes wait for. A later version names only those of 0.3.</summary>
     private readonly Dictionary<Connection, ulong[]> _named = [];
     private (ulong[] Instances, MapLink[] Links) _told = ([], []);
     private volatile string? _behindReason;

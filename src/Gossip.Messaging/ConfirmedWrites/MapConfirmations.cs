@@ -64,7 +64,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
     {
         while (_writes.TryDequeue(out (long Offer, long Since, TaskCompletionSource Done) write))
         {
-            write.Done.TrySetException(new ObjectDisposedException(nameof(Messenger)));
+            write.Done.TrySetException(MessengerGuard.Stopped());
         }
     }
 

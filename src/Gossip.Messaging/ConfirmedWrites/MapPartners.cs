@@ -121,7 +121,7 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
         quorum.Report.Update(Verdict.BehindReason ?? Former.BehindReason, Verdict.Awake);
     }
 
-    /// <summary>Members of commit f2e1d58 have no quorum, and can shorten the time that the verdict gives.</summary>
+    /// <summary>Members of version 0.3 have no quorum, and can shorten the time that the verdict gives.</summary>
     private long FindCurrentUntil()
     {
         bool pauseLosesWrites = Former.Pump(Verdict, _isStarted, parts.Loading);

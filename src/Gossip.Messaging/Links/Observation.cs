@@ -24,7 +24,8 @@ internal enum Presence
 /// <param name="Silence">For how long there has been no sign of it, including pauses of this process.</param>
 /// <param name="IsGivenUp">Whether the wait for it is over.</param>
 internal readonly record struct Observation(
-    long HeldUntil, long GrantedUntil, Presence Presence = Presence.MayBeRunning, long StoppedAt = 0, long Silence = 0, bool IsGivenUp = false)
+    long HeldUntil, long GrantedUntil, Presence Presence = Presence.MayBeRunning, long StoppedAt = 0,
+    long Silence = 0, bool IsGivenUp = false)
 {
     /// <summary>Since when it had not run before it was found paused, or before it ended.</summary>
     public long? StalledAt { get; init; }

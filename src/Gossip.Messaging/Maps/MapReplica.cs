@@ -112,7 +112,8 @@ internal sealed partial class MapReplica
     public ulong Hash => Read(() => _map.Contents.Shared.Hash);
 
     /// <summary>The number of keys that wait to be sent, and of remembered removals, for tests.</summary>
-    internal (int Waiting, int Removals) Backlog => Read(() => (_links.All.Sum(link => link.WaitingCount), _map.Contents.Shared.RemovalCount));
+    internal (int Waiting, int Removals) Backlog =>
+        Read(() => (_links.All.Sum(link => link.WaitingCount), _map.Contents.Shared.RemovalCount));
 
     /// <summary>What readers see of a key. Can be called from any thread, and does not wait.</summary>
     public MapEntry? Find(string key) => _map.Contents.Find(key) is { } entry && !HasExpired(entry) ? entry : null;

@@ -119,7 +119,7 @@ internal enum MapMessage : byte
     /// <summary>Follows that: the sender's time for stamps, and whether it has caught up itself.</summary>
     Answer = 11,
 
-    /// <summary>The instances of commit f2e1d58 that the sender's writes wait for.</summary>
+    /// <summary>The instances of version 0.3 that the sender's writes wait for.</summary>
     Partners = 12,
 
     /// <summary>The sender has no such map, or does not confirm its writes, or not yet.</summary>

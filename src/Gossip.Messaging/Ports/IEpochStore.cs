@@ -1,6 +1,8 @@
 namespace Gossip.Messaging.Ports;
 
-/// <summary>The empty documents in the registry whose ids hold the epochs of one map. Calls throw what the registry's driver throws.</summary>
+/// <summary>
+/// The empty documents in the registry whose ids hold the epochs of one map. Calls throw what the registry's driver throws.
+/// </summary>
 internal interface IEpochStore
 {
     /// <summary>Names the registry, for the log.</summary>

@@ -37,7 +37,9 @@ internal interface IMapDisk
     /// <summary>Returns the free bytes; <see langword="null"/> if that is unknown.</summary>
     long? GetFreeSpace(string folder);
 
-    /// <summary>Writes a file atomically, first under the name of a draft. Returns whether <paramref name="write"/> still wanted it.</summary>
+    /// <summary>
+    /// Writes a file atomically, first under the name of a draft. Returns whether <paramref name="write"/> still wanted it.
+    /// </summary>
     bool Replace(string path, string draft, bool isPrivate, Func<Stream, bool> write);
 
     /// <summary>Encrypts parts, so that they open only for the same purpose.</summary>

@@ -4,8 +4,8 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Quorums;
 
 /// <summary>
-/// Pings a silent peer on new connections. If its machine accepts them and nothing answers, its process is paused. If it answers, a fault of the network
-/// is over, and the two need not wait until TCP or the membership try again.
+/// Pings a silent peer on new connections. If its machine accepts them and nothing answers, its process is paused. If it answers, a fault
+/// of the network is over, and the two need not wait until TCP or the membership try again.
 /// </summary>
 internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases leases)
 {

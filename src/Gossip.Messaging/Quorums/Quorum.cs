@@ -365,7 +365,8 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     private void TellChange(long now, bool isCurrent)
     {
-        OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0) | (isCurrent ? OwnState.Serving : 0)
+        OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0)
+            | (isCurrent ? OwnState.Serving : 0)
             | (_withdrawal is null ? 0 : OwnState.Withdrawn) | (_rule.Vote == VoteState.New ? OwnState.New : 0);
         Dictionary<ulong, (long, Regard)> others = [];
         foreach (Voter voter in _rule.Voters.Where(voter => voter.RegardAt(now) != Regard.None))

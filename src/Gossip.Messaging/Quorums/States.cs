@@ -9,7 +9,7 @@ internal enum ServiceState
     /// <summary>It has a majority again, and compares its copy with each supporter.</summary>
     CatchingUp,
 
-    /// <summary>It is current to have every write that has returned.</summary>
+    /// <summary>It is current: it has every write that has returned.</summary>
     Serving,
 }
 
@@ -37,7 +37,9 @@ internal enum VoterState
     /// <summary>It counts against this instance while it does not support it.</summary>
     Counted,
 
-    /// <summary>It paused or ended while it supported this instance. It cannot go on without this one, so it counts for neither side.</summary>
+    /// <summary>
+    /// It paused or ended while it supported this instance. It cannot go on without this one, so it counts for neither side.
+    /// </summary>
     Excused,
 
     /// <summary>It has ended, and this instance has served since.</summary>

@@ -8,7 +8,7 @@ internal sealed record Verdict
     /// <summary>Until then, this instance has every confirmed write, and may serve.</summary>
     public long CurrentUntil { get; init; }
 
-    /// <summary>Why it is behind, as a sentence; <see langword="null"/> if it is.</summary>
+    /// <summary>Why it is behind, as a sentence; <see langword="null"/> if it is current.</summary>
     public string? BehindReason { get; init; }
 
     /// <summary>Why it may have lacked writes when it last began to serve, as a sentence. Each such event has its own object.</summary>

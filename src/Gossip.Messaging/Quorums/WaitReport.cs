@@ -3,7 +3,9 @@ using Gossip.Messaging.Links;
 
 namespace Gossip.Messaging.Quorums;
 
-/// <summary>Tells the log and the health check why something shared is not served. A round trip or two of waiting is not worth telling.</summary>
+/// <summary>
+/// Tells the log and the health check why something shared is not served. A round trip or two of waiting is not worth telling.
+/// </summary>
 /// <param name="log">The log.</param>
 /// <param name="what">What is shared.</param>
 internal sealed class WaitReport(QuorumLog log, string what)

@@ -103,7 +103,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
             _isClosed = true;
             foreach (Waiting waiting in _waiting.Values)
             {
-                waiting.Answer.TrySetException(new ObjectDisposedException(nameof(Messenger)));
+                waiting.Answer.TrySetException(MessengerGuard.Stopped());
             }
         }
 

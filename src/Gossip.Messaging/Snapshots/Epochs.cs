@@ -62,7 +62,8 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
     public long ToWrite => Own.Recorded == 0 ? 0 : others.Where(IsHeard).Select(LimitOf).Append(Own.Current).Min();
 
     /// <summary>Whether another instance has yet to load its snapshot, which may be the same file.</summary>
-    public bool IsAnotherLoading => others.Exists(other => other is { Serves: true, Said: { Stage: SnapshotStage.Looking, Epoch.Current: 0 } });
+    public bool IsAnotherLoading =>
+        others.Exists(other => other is { Serves: true, Said: { Stage: SnapshotStage.Looking, Epoch.Current: 0 } });
 
     /// <summary>It differs between instances, so that two which do not know of each other never arrive at the same epoch.</summary>
     private long Stride => LeastStride + (long)(self % LeastStride);

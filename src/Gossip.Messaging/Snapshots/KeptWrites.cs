@@ -109,7 +109,7 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
     {
         while (_writes.TryDequeue(out (long Offer, long Since, Task Confirmed, TaskCompletionSource Done) write))
         {
-            write.Done.TrySetException(write.Confirmed.Exception?.InnerException ?? new ObjectDisposedException(nameof(Messenger)));
+            write.Done.TrySetException(write.Confirmed.Exception?.InnerException ?? MessengerGuard.Stopped());
         }
     }
 

@@ -13,7 +13,8 @@ internal sealed class SnapshotPartners
     /// <summary>
     /// Whether one serves, and is not stopping. One that does not save says nothing, and counts until it accepts no more writes.
     /// </summary>
-    public bool HaveSuccessor => All.Exists(other => other is { MayWrite: true, Said.Stage: SnapshotStage.Unknown or SnapshotStage.Running });
+    public bool HaveSuccessor =>
+        All.Exists(other => other is { MayWrite: true, Said.Stage: SnapshotStage.Unknown or SnapshotStage.Running });
 
     /// <summary>Whether one has looked into the folder, and serves.</summary>
     public bool HaveWitness => All.Exists(other => other is { Serves: true, Said.Stage: SnapshotStage.Running });

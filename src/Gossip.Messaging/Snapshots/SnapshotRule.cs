@@ -6,8 +6,8 @@ namespace Gossip.Messaging.Snapshots;
 /// </summary>
 /// <remarks>
 /// When no instance goes on serving, each opens a journal. Once the others heed it, one instance for each folder writes the snapshot. From
-/// then on the snapshot is whole, in whatever order they are killed. It is given up only for a successor that serves, or for another
-/// snapshot that is complete.
+/// then on the snapshot is whole, in whatever order they are killed. It is withdrawn only for a successor that serves, for another
+/// snapshot that is complete, or to replace it when it is broken. The <see cref="StopRule"/> says how long a stop waits for it.
 /// </remarks>
 internal sealed class SnapshotRule
 {
@@ -48,7 +48,8 @@ internal sealed class SnapshotRule
             SnapshotPhase.Failed when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSaved) => SnapshotStep.End,
             SnapshotPhase.Failed when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.MayTryAgain) => SnapshotStep.OpenJournal,
             SnapshotPhase.Journaling when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSavedHere) => SnapshotStep.End,
-            SnapshotPhase.Journaling when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.IsHeeded | SnapshotFacts.HasTurn) => SnapshotStep.WriteSnapshot,
+            SnapshotPhase.Journaling when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.IsHeeded | SnapshotFacts.HasTurn) =>
+                SnapshotStep.WriteSnapshot,
             SnapshotPhase.Saved when facts.Has(SnapshotFacts.WriterIsSavingElsewhere) => SnapshotStep.Wait,
             SnapshotPhase.Saved when facts.Has(SnapshotFacts.WriterHasSavedElsewhere) => Ending(facts, SnapshotStep.WithdrawAndEnd),
             SnapshotPhase.Saved => Ending(facts, SnapshotStep.End),
@@ -83,7 +84,8 @@ internal sealed class SnapshotRule
     /// <summary>Like <see cref="Withdrew"/>, because the journal could not be created, or the snapshot could not be written.</summary>
     public void Failed() => MoveTo(SnapshotPhase.Failed, journal: 0, []);
 
-    private static SnapshotStep Ending(SnapshotFacts facts, SnapshotStep step) => facts.Has(SnapshotFacts.IsEnding) ? step : SnapshotStep.Wait;
+    private static SnapshotStep Ending(SnapshotFacts facts, SnapshotStep step) =>
+        facts.Has(SnapshotFacts.IsEnding) ? step : SnapshotStep.Wait;
 
     private void MoveTo(SnapshotPhase phase, ulong journal, ulong[] group)
     {

@@ -14,7 +14,8 @@ namespace Gossip.Messaging.Snapshots;
 /// <param name="Heeded">The receiver's journal, once all writes of the sender have ended that began without regard to it.</param>
 /// <param name="Asked">The sender's <see cref="MapContents.Offers"/> up to which it waits for the receiver's journal.</param>
 /// <param name="Kept">The latest <paramref name="Asked"/> of the receiver that the sender's journal has.</param>
-internal readonly record struct SnapshotStatus(SnapshotStage Stage, ulong Journal, ulong[] Group, bool IsSaved, ulong Heeded, long Asked, long Kept)
+internal readonly record struct SnapshotStatus(
+    SnapshotStage Stage, ulong Journal, ulong[] Group, bool IsSaved, ulong Heeded, long Asked, long Kept)
 {
     public static SnapshotStatus Unknown => default(SnapshotStatus) with { Group = [] };
 
@@ -24,7 +25,8 @@ internal readonly record struct SnapshotStatus(SnapshotStage Stage, ulong Journa
     public ulong Folder { get; init; }
 
     public static SnapshotStatus Read(ref MapReader reader) => new(
-        (SnapshotStage)reader.ReadByte(), reader.ReadUInt64(), ReadGroup(ref reader), reader.ReadByte() != 0, reader.ReadUInt64(), reader.ReadInt64(), reader.ReadInt64())
+        (SnapshotStage)reader.ReadByte(), reader.ReadUInt64(), ReadGroup(ref reader), reader.ReadByte() != 0,
+        reader.ReadUInt64(), reader.ReadInt64(), reader.ReadInt64())
     {
         Epoch = reader.IsAtEnd ? default : new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64()),
         Folder = reader.IsAtEnd ? 0 : reader.ReadUInt64(),

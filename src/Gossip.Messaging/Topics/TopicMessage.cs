@@ -14,7 +14,7 @@ internal readonly ref struct TopicMessage(ReadOnlySpan<byte> bytes)
     public const int HeaderLength = 1 + (2 * sizeof(ulong));
 
     /// <summary>The maximum length of a topic's name, in bytes of UTF-8.</summary>
-    public const int MaximumNameLength = 512;
+    public const int MaximumNameLength = MessengerGuard.MaximumNameLength;
 
     /// <summary>The maximum length of the address and the name of a member, in bytes of UTF-8.</summary>
     private const int LongestMember = 2048;

@@ -68,8 +68,9 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
     }
 
     /// <summary>
-    /// Waits for an ack as long as a fixed timeout would, then until all relays have sent a nack. A node that receives all nacks did not miss
-    /// the ack because it is slow or badly connected itself. The stream gets twice as long as a packet, since it takes two round trips.
+    /// Waits for an ack as long as a fixed timeout would, then until all relays have sent a nack. A node that receives all nacks did not
+    /// miss the ack because it is slow or badly connected itself. The stream gets twice as long as a packet, since it takes two round
+    /// trips.
     /// </summary>
     private async ValueTask<bool> WaitForAnswersAsync(PendingProbe probe, int relays, bool overStream, TimeSpan timeout, TimeSpan rest)
     {
@@ -82,7 +83,9 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
 
     private static TimeSpan AtMost(TimeSpan most, TimeSpan time) => time < most ? time : most;
 
-    /// <summary>Pings over a stream. A failure may end the wait for the ack early; a success does not, since the ack may still come.</summary>
+    /// <summary>
+    /// Pings over a stream. A failure may end the wait for the ack early; a success does not, since the ack may still come.
+    /// </summary>
     private async Task<StreamAnswer> PingOverStreamAsync(Member target, PendingProbe probe, TimeSpan timeout, CancellationToken ending)
     {
         StreamAnswer answer = await pinger.Streams.PingAsync(target.Address, probe.SequenceNumber, timeout, ending);

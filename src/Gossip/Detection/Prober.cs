@@ -87,7 +87,9 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Reads the channel, and returns the next member of the round. Only for this loop, and for tests that stand in for it.</summary>
+    /// <summary>
+    /// Reads the channel, and returns the next member of the round. Only for this loop, and for tests that stand in for it.
+    /// </summary>
     internal Member? NextInRound()
     {
         while (_newcomers.Reader.TryRead(out string? name))

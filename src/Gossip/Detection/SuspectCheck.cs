@@ -64,7 +64,8 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, Errands erra
         await _turns.TakeAsync(s_turn, cancellationToken);
         try
         {
-            if (record.Suspicion != suspicion || !node.Load.TryCheck() || !await pinger.AnswersAccusationAsync(record.Current, cancellationToken))
+            if (record.Suspicion != suspicion || !node.Load.TryCheck()
+                || !await pinger.AnswersAccusationAsync(record.Current, cancellationToken))
             {
                 return false;
             }

@@ -21,7 +21,9 @@ internal static class GossipRule
         return gossips && (hasMessages || !yields);
     }
 
-    /// <summary>Returns the wait for the first tick, so that nodes that have heard the same update do not all send at the same time.</summary>
+    /// <summary>
+    /// Returns the wait for the first tick, so that nodes that have heard the same update do not all send at the same time.
+    /// </summary>
     /// <param name="interval">The time between ticks.</param>
     /// <param name="share">A random number below 1.</param>
     public static TimeSpan FirstTick(TimeSpan interval, double share) =>

@@ -38,7 +38,8 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     public void NoteLateness(TimeSpan lateness) => _lateness.Add(lateness);
 
     /// <summary>
-    /// Notes the end of a wait on the thread pool. The work of a large cluster can keep the pool busy, which the prober's timers do not show.
+    /// Notes the end of a wait on the thread pool. The work of a large cluster can keep the pool busy, which the prober's timers do not
+    /// show.
     /// </summary>
     public void NoteWait(long due)
     {

@@ -5,12 +5,14 @@ using System.Collections.Concurrent;
 namespace Gossip.Scheduling;
 
 /// <summary>
-/// Runs the loops of one node one at a time, in the order in which work arrives, as the simulator does. The work that a packet causes runs on the
-/// thread that received it: waking another thread for each packet would double the cost of an idle node.
+/// Runs the loops of one node one at a time, in the order in which work arrives, as the simulator does. The work that a packet causes runs
+/// on the thread that received it: waking another thread for each packet would double the cost of an idle node.
 /// </summary>
 internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
 {
-    /// <summary>After this many tasks in a row the receiving thread looks at its socket again, and the thread pool may run the rest.</summary>
+    /// <summary>
+    /// After this many tasks in a row the receiving thread looks at its socket again, and the thread pool may run the rest.
+    /// </summary>
     private const int MostOnReceivingThread = 64;
 
     [ThreadStatic]
@@ -40,7 +42,9 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
 
     /// <summary>From now on, passes to another thread what it would pass to the thread pool, also what waits there.</summary>
     /// <param name="post">Passes work to that thread.</param>
-    /// <param name="isTurnOver">Asked after each task there. If the thread has other work to do, the remaining tasks are posted again.</param>
+    /// <param name="isTurnOver">
+    /// Asked after each task there. If the thread has other work to do, the remaining tasks are posted again.
+    /// </param>
     public void MoveTo(Action<IThreadPoolWorkItem> post, Func<bool> isTurnOver)
     {
         _isTurnOver = isTurnOver;
@@ -52,7 +56,8 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     public static void EnterReceivingThread() => t_receives = true;
 
     /// <summary>
-    /// Runs more of the tasks that this receiving thread has left to the thread pool, unless the pool runs them now. The pool may be blocked.
+    /// Runs more of the tasks that this receiving thread has left to the thread pool, unless the pool runs them now. The pool may be
+    /// blocked.
     /// </summary>
     /// <returns>Whether there are still more.</returns>
     public static bool Continue()
@@ -74,8 +79,8 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     }
 
     /// <summary>
-    /// Also runs on the receiving thread what waits for the thread pool. When the application blocks the pool's threads, this node still answers
-    /// pings.
+    /// Also runs on the receiving thread what waits for the thread pool. When the application blocks the pool's threads, this node still
+    /// answers pings.
     /// </summary>
     protected override void QueueTask(Task task)
     {

@@ -9,10 +9,14 @@ namespace Gossip.Synchronization;
 /// </summary>
 internal sealed class PushPullSchedule
 {
-    /// <summary>Extra exchanges follow each other at most this many times faster: after a second, with the 30 s of a local network.</summary>
+    /// <summary>
+    /// Extra exchanges follow each other at most this many times faster: after a second, with the 30 s of a local network.
+    /// </summary>
     private const int ExtrasPerInterval = 30;
 
-    /// <summary>The most exchanges in a row that claim this node's name. If one node replaces the other, the old one is soon gone.</summary>
+    /// <summary>
+    /// The most exchanges in a row that claim this node's name. If one node replaces the other, the old one is soon gone.
+    /// </summary>
     private const int MostClaims = 120;
 
     private readonly GossipOptions _options;

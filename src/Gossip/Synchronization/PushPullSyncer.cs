@@ -5,7 +5,8 @@ namespace Gossip.Synchronization;
 
 /// <summary>
 /// Exchanges the whole state with one member whenever the <see cref="PushPullSchedule"/> says so. This carries the application's state,
-/// and repairs the views of nodes that send no digest (protocol section 10). A join is a push/pull too, but the joiner makes it.
+/// and repairs the views of nodes that send no digest (protocol section 10). Three others make their own push/pulls: the joiner for a join
+/// or to heal, <see cref="StateCatchUp"/> after missed broadcasts, and <see cref="FirstMerge"/>.
 /// </summary>
 internal sealed class PushPullSyncer(NodeContext node, SyncMailbox mailbox, PushPullExchange exchange, RepairMailbox repair, Random random)
 {

@@ -7,7 +7,7 @@ namespace Gossip.Synchronization;
 /// <param name="HasReturned">Whether this node is back after a restart or a long pause.</param>
 internal readonly record struct SyncRequests(NodeAddress? Partner, bool HasReturned);
 
-/// <summary>The channel of the <see cref="PushPullSyncer"/>. Its messages merge into one, so it is never full and drops none.</summary>
+/// <summary>The channel of the <see cref="PushPullSyncer"/>. It is never full: its messages merge, and the latest partner counts.</summary>
 internal sealed class SyncMailbox
 {
     private readonly Signal _filled = new();
