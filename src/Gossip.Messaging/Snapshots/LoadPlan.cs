@@ -63,6 +63,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
             bool hasLoadedEntries = false;
             failures.Add(read.Failure);
             failures.Add(log.Try(() => hasLoadedEntries = Take(path, read.Result)));
+            read.Result.Content?.Release();
             foreach (FolderWork work in hasLoadedEntries ? WarnIfUnchecked(read.Result) : [])
             {
                 yield return work;
@@ -93,6 +94,11 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         if (before.Journal != 0)
         {
             yield return placed;
+        }
+
+        if (placed.Failure is not null)
+        {
+            yield break;
         }
 
         bool isOwn = before.Journal != 0 && placed.Group.Contains(before.Journal);
@@ -162,7 +168,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         SnapshotAge age = LoadRule.Judge(facts, reading.HasJournals, reading.Epoch);
         bool lacksRemovals = reading.Content!.Image is { } image && LoadRule.LacksRemovals(facts, reading.Epoch, image.Forgotten);
         _isOutdated = age == SnapshotAge.Outdated || lacksRemovals;
-        return age == SnapshotAge.Current && !lacksRemovals;
+        return !_isOutdated;
     }
 
     /// <returns>Whether the snapshot had entries.</returns>
@@ -179,6 +185,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         }
         catch (OutOfMemoryException exception)
         {
+            content.Release();
             _rule.NoteLackOfMemory(Now);
             throw new InsufficientMemoryException(SnapshotReader.LacksMemory, exception);
         }

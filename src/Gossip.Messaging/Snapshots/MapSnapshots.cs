@@ -22,7 +22,7 @@ internal sealed class MapSnapshots(MessengerContext context)
     public void Add(ConfirmedMap map)
     {
         MapReplica replica = map.Replica;
-        var log = new SnapshotLog(context.Logger, replica, context.Time);
+        var log = new SnapshotLog(new DeferredLogger(context.Logger, map.State), replica, context.Time);
         var folder = new SnapshotFolder(replica, context.Services.Disk);
         IEpochStore? registry = context.Services.FindEpochStore(replica.Name, replica.Scope);
         bool usesEpochs = registry is not null && !IsIn(registry, folder);

@@ -29,6 +29,13 @@ internal sealed class SnapshotContent(MapReplica replica, SnapshotFolder folder)
     /// <inheritdoc cref="MapFormat.Read" path="/exception"/>
     public void ReadSnapshot(Stream file, MapFormat format) => Image = format.Read(file, IsWanted);
 
+    /// <summary>Gives the memory back, which a load that has run out of it needs in order to go on.</summary>
+    public void Release()
+    {
+        Image = null;
+        Changes.Clear();
+    }
+
     private void Take(MapEntry entry, MapOffer kind) =>
         Changes.Merge(kind == MapOffer.Shared ? replica.FindSameOrLater(entry) ?? entry : entry, kind);
 

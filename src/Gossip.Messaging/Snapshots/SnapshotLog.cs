@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>The log messages about saving one map, with stable event ids.</summary>
-internal sealed partial class SnapshotLog(ILogger logger, MapReplica replica, TimeProvider timeProvider)
+internal sealed partial class SnapshotLog(DeferredLogger logger, MapReplica replica, TimeProvider timeProvider)
 {
     private readonly LineThrottle _folderFailed = new(TimeSpan.FromMinutes(1), timeProvider);
 
@@ -17,6 +17,9 @@ internal sealed partial class SnapshotLog(ILogger logger, MapReplica replica, Ti
     /// <summary>Returns the message of a failure in the folder, with the cure if rights are missing.</summary>
     public static string Describe(Exception failure) => failure is not UnauthorizedAccessException ? failure.Message
         : $"{failure.Message} The process runs as the user '{Environment.UserName}'. Let that user write to the folder, with chown or icacls, or with fsGroup in Kubernetes.";
+
+    /// <inheritdoc cref="DeferredLogger.Flush"/>
+    public void Flush() => logger.Flush();
 
     /// <summary>Does work in the folder that is repeated later. A failure is logged at most once a minute.</summary>
     /// <returns>Why it has failed; <see langword="null"/> if it has not.</returns>

@@ -14,6 +14,7 @@ internal sealed class SnapshotLoop
     private readonly MapReplica _replica;
     private readonly SnapshotState _state;
     private readonly SnapshotFolder _folder;
+    private readonly SnapshotLog _log;
     private readonly TimeProvider _time;
     private readonly FolderWorker _worker;
     private readonly PartnerPlan _partners;
@@ -31,6 +32,7 @@ internal sealed class SnapshotLoop
         _replica = replica;
         _state = state;
         _folder = folder;
+        _log = log;
         _time = time;
         _worker = new FolderWorker(replica, folder, new FolderSharing(replica.Self, folder), log, state.Due);
         _partners = new PartnerPlan(state);
@@ -124,11 +126,19 @@ internal sealed class SnapshotLoop
         return _replica.Read(() => _writing.HasEnded);
     }
 
+    /// <summary>A plan that throws, for lack of memory, ends only its round.</summary>
     private void Do(IEnumerable<FolderWork> plan)
+    {
+        _log.Try(() => Follow(plan));
+        _log.Flush();
+    }
+
+    private void Follow(IEnumerable<FolderWork> plan)
     {
         using var agenda = new SnapshotAgenda(_replica, plan);
         while (agenda.Ready is { } work)
         {
+            _log.Flush();
             _worker.Do(work);
             agenda.Advance();
         }
