@@ -4,7 +4,6 @@ using Gossip.Dissemination;
 using Gossip.Events;
 using Gossip.Members;
 using Gossip.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Gossip;
 
@@ -97,12 +96,15 @@ internal sealed class MembershipEffects(
         }
 
         node.Health.Add(1);
-        if (node.Diagnostics.Throttle.Allows(LogCause.Refuted, out LeftOut leftOut))
+        if (!_wasSuspected)
         {
             // A start in a small container is often slow enough for one suspicion.
-            LogLevel level = _wasSuspected ? LogLevel.Warning : LogLevel.Information;
             _wasSuspected = true;
-            node.Diagnostics.Log.Refuted(level, node.Local.Incarnation, node.Local.EndPoint, leftOut);
+            node.Diagnostics.Log.FirstRefuted(node.Local.Incarnation);
+        }
+        else if (node.Diagnostics.Throttle.Allows(LogCause.Refuted, out LeftOut leftOut))
+        {
+            node.Diagnostics.Log.Refuted(node.Local.Incarnation, node.Local.EndPoint, leftOut);
         }
     }
 

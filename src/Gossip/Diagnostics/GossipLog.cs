@@ -59,11 +59,11 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(15, LogLevel.Information, "{Member} is suspected by {Accuser}{LeftOut}")]
     public partial void MemberSuspected(string member, string accuser, LeftOut leftOut);
 
-    [LoggerMessage(
-        EventId = 16,
-        Message = "Another member suspected this node; refuted with incarnation {Incarnation}. If this happens often, "
-            + "this node is overloaded, or others do not reach it at {EndPoint}{LeftOut}")]
-    public partial void Refuted(LogLevel level, uint incarnation, IPEndPoint endPoint, LeftOut leftOut);
+    [LoggerMessage(9, LogLevel.Information, "This node was suspected for the first time, and has refuted with incarnation {Incarnation}")]
+    public partial void FirstRefuted(uint incarnation);
+
+    [LoggerMessage(16, LogLevel.Warning, "Another member suspected this node; refuted with incarnation {Incarnation}. If this happens often, this node is overloaded, or others do not reach it at {EndPoint}{LeftOut}")]
+    public partial void Refuted(uint incarnation, IPEndPoint endPoint, LeftOut leftOut);
 
     [LoggerMessage(17, LogLevel.Information, "Other members remembered this node from before its restart; rejoined with incarnation {Incarnation}{LeftOut}")]
     public partial void Returned(uint incarnation, LeftOut leftOut);

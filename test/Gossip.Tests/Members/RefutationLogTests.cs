@@ -21,7 +21,6 @@ public sealed class RefutationLogTests
         effects.Refuted(isOfFormerLife: false);
         effects.Refuted(isOfFormerLife: false);
 
-        Assert.That(
-            log.Entries.Where(entry => entry.Id == 16).Select(entry => entry.Level), Is.EqualTo([LogLevel.Information, LogLevel.Warning]));
+        Assert.That(log.Entries.Select(entry => (entry.Level, entry.Id)), Is.EqualTo([(LogLevel.Information, 9), (LogLevel.Warning, 16)]));
     }
 }
