@@ -17,6 +17,9 @@ internal sealed record LossRecord(RegistryStorage Registry, Func<bool> IsDue, Ac
 internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossRecord?> choose)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Until the map is first served. A kill before the report would leave the loss unreported.</summary>
+    private static readonly TimeSpan IntervalAtStart = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeToStop = TimeSpan.FromSeconds(2);
 
@@ -74,7 +77,8 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         while (!stoppingToken.IsCancellationRequested)
         {
             await RecordAsync(stoppingToken);
-            await Task.Delay(_isFailing ? AfterFailure : Interval, _parts!.Context.Time, stoppingToken);
+            TimeSpan interval = _parts.Memory.Map.StartedEmpty is null ? IntervalAtStart : Interval;
+            await Task.Delay(_isFailing ? AfterFailure : interval, _parts.Context.Time, stoppingToken);
         }
     }
 
