@@ -70,13 +70,13 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         }
 
         // An instance that is linked only later gets this message or a notice. Either makes it compare.
-        Publish();
+        _running.Add(PublishAsync(hasChanged: false));
     }
 
     /// <summary>Hands the keys to the messenger before it returns, so a flush or a stop that follows includes them.</summary>
-    private void Publish() => _running.Add(PublishAsync());
+    private void Publish() => _running.Add(PublishAsync(hasChanged: true));
 
-    private async Task PublishAsync()
+    private async Task PublishAsync(bool hasChanged)
     {
         try
         {
@@ -84,7 +84,10 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         }
         catch (ObjectDisposedException)
         {
-            log.ChangedAfterStop();
+            if (hasChanged)
+            {
+                log.ChangedAfterStop();
+            }
         }
         catch (Exception exception)
         {

@@ -31,7 +31,7 @@ internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, 
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
-            SetAside(work.Path, exception.Message, mayNeedKey: replica.Options.FileKeyring is not null);
+            SetAsideDamaged(work.Path, exception.Message);
             work.Result = new SnapshotReading(ReadOutcome.Damaged);
         }
         catch (OutOfMemoryException exception)
@@ -72,6 +72,18 @@ internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, 
         }
 
         return new SnapshotReading(ReadOutcome.Read) { Content = content, Version = version, HasJournals = hasJournals, Epoch = epoch };
+    }
+
+    private void SetAsideDamaged(string path, string reason)
+    {
+        try
+        {
+            SetAside(path, reason, mayNeedKey: replica.Options.FileKeyring is not null);
+        }
+        catch (FileNotFoundException)
+        {
+            return; // an instance that shares the folder has just done that, and has logged it
+        }
     }
 
     private void SetAside(string path, string reason, bool mayNeedKey)
