@@ -106,6 +106,10 @@ internal sealed class FoundByExplorationTests
         "NoMajorityAtStop")]
     [TestCase("own 1200715 start:a start:c check reject:a wait:1.819 heal term:c:0 term:a:5 gone start:c",
         "ForgedReset SaveElsewhere NoTrace")]
+    [TestCase("own 1500873 start:b start:e wait:1.419 cut:e wait:0.218 hang:b wait:1.473 term:abe:2 after:abcde:file after:abcde:file "
+        + "after:abcde:file", "NoMajorityAtStop")]
+    [TestCase("registry 1502541 start:a start:b ready reject:a start:c wait:21", "ForgedReset")]
+    [TestCase("own 1501005 start:d wait:17 blackout:abcde:torn start:a ready start:b ready wait:0.5 kill:a", "CrashOfAll")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 

@@ -156,9 +156,13 @@ internal sealed class Checker
         instance.Failure is InvalidOperationException { InnerException: UnauthorizedAccessException or IOException };
 
     /// <summary>A side that went on alone has said so when it began.</summary>
-    private bool IsReported(WrongAnswer answer) => _site.Log.Exists(line => Reports.Contains(line.Id)
+    private bool IsReported(WrongAnswer answer) => _site.Log.Exists(line => IsReport(line, answer)
         && (line.Time >= answer.Write.Returned
             || answer.Excuse is Excuse.LongPartition or Excuse.Takeover or Excuse.LoneStart or Excuse.UncheckedSave));
+
+    /// <summary>Sides that do not know each other's instances can only say that the registry lists some which they do not reach.</summary>
+    private static bool IsReport(LogLine line, WrongAnswer answer) =>
+        Reports.Contains(line.Id) || (answer.Excuse == Excuse.ForgedReset && line.Id == LogLine.OfHosting + 120);
 
     private void Notice(Instance instance, string moment)
     {

@@ -16,6 +16,12 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>In seconds. By then the registry has shown that an instance runs whose end a firewall has feigned.</summary>
     private const double TimeToRefute = 15;
 
+    /// <summary>In seconds. An instance that starts empty has read the registry's record of earlier entries by then.</summary>
+    private const double TimeToReport = 0.25;
+
+    /// <summary>In seconds. A division begins at most this long after a forged reset.</summary>
+    private const double TimeToTakeForEnded = 5;
+
     private double Now => site.Clock.Now;
 
     /// <param name="reader">The instance that has answered.</param>
@@ -58,9 +64,13 @@ internal sealed class Judge(Site site, Observer observer)
         Excuse.SaveElsewhere when HasOtherSideOfResetEnded(answer.Write) => true,
         _ when answer.IsOld && observer.Of(answer.Reader).Acquaintances.Contains(answer.Write.Writer) => false,
         Excuse.LoneStart when !site.Layout.HasRegistry && HasOneSideEndedFirst(answer) => true,
-        Excuse.LoneStart when answer.Reader.WasKilled && answer.Reader.Ended - observer.Of(answer.Reader).FirstServed < 1 => true,
+        Excuse.LoneStart when WasKilledWithin(answer.Reader, seconds: 1) => true,
+        _ when !answer.IsOld && WasKilledWithin(answer.Reader, TimeToReport) => true,
         _ => LooksLikeFirstStart(answer.Write, answer.Reader),
     };
+
+    private bool WasKilledWithin(Instance instance, double seconds) =>
+        instance.WasKilled && instance.Ended - observer.Of(instance).FirstServed < seconds;
 
     /// <summary>A forged reset that has divided two instances stays the cause, even if a third starts alone meanwhile.</summary>
     private Division? FindForgedReset(Instance reader, Write write) => observer.Divisions.FindLast(division =>
@@ -88,9 +98,18 @@ internal sealed class Judge(Site site, Observer observer)
     {
         // The former majority stops before the rest take over. So it writes nothing more, and answers nothing without their writes.
         Excuse.Takeover => division.Began,
-        Excuse.ForgedReset when HasWorkingRegistry(division.Began) => Math.Min(division.Ended, division.Began + TimeToRefute),
+        Excuse.ForgedReset when HasWorkingRegistry(division.Began) && !HasUnknownVoter(division) =>
+            Math.Min(division.Ended, division.Began + TimeToRefute),
         _ => division.Ended,
     };
+
+    /// <summary>Returns whether an instance has begun to serve on one side before the registry could show the division.</summary>
+    private bool HasUnknownVoter(Division division) => site.Instances.Exists(newcomer =>
+        observer.Of(newcomer).FirstServed - division.Began is > -TimeToTakeForEnded and < TimeToRefute
+        && site.Instances.Exists(other => other != newcomer && IsUnawareOf(other, newcomer, division)));
+
+    private bool IsUnawareOf(Instance instance, Instance newcomer, Division division) =>
+        RanAt(instance, division.Began) && !(newcomer.Ended < division.Began) && !observer.Of(instance).Acquaintances.Contains(newcomer);
 
     /// <summary>Returns whether the writer or the reader has ended before a meeting or the registry could show the division.</summary>
     private bool HasOneSideEndedFirst(WrongAnswer answer) => observer.Divisions.Where(division => division.Excuse == answer.Excuse)
@@ -222,6 +241,7 @@ internal sealed class Judge(Site site, Observer observer)
             : instance.Machine.Folder.Failures.Overlaps(end - 1, end) ? Excuse.FolderFailed
             : interruptions.Any(time => time >= instance.Signalled - Notice && time <= end) ? Excuse.NoMajorityAtStop
             : HasLostMajority(instance) && (IsDividedAtSignal(instance) || StillCountsLostMachine(instance)) ? Excuse.NoMajorityAtStop
+            : IsDividedAtSignal(instance) && HasLostRegistry(instance, end) ? Excuse.NoMajorityAtStop
             : null;
     }
 
@@ -229,6 +249,13 @@ internal sealed class Judge(Site site, Observer observer)
     private bool HasLostMajority(Instance instance) =>
         instance.Signalled is { } stop && observer.Of(instance).LastServed < stop + Notice
         && site.Log.Exists(line => line.Id == 260 && line.Instance == instance);
+
+    /// <summary>
+    /// Returns whether an instance has stopped serving because it could not renew its entry, and has said that it does not save.
+    /// </summary>
+    private bool HasLostRegistry(Instance instance, double end) =>
+        instance.Machine.Registry.Failures.SecondsWithin(instance.Started, end) > 10
+        && site.Log.Exists(line => line.Id is 204 or 260 && line.Instance == instance);
 
     private bool IsDividedAtSignal(Instance instance) =>
         instance.Signalled is { } stop && observer.Of(instance).Separations.Overlaps(stop, stop);

@@ -6,6 +6,8 @@ namespace Gossip.InstanceTests.World;
 internal sealed record LogLine(Instance Instance, double Time, int Id, LogLevel Level, string Text)
 {
     public const int OfCache = 1000;
+
+    public const int OfHosting = 2 * OfCache;
 }
 
 /// <summary>Passes on what Gossip logs in one process.</summary>
@@ -25,7 +27,7 @@ internal sealed class InstanceLoggers(Action<int, LogLevel, string> log) : ILogg
         {
             "Gossip" => 0,
             "Gossip.Caching.Distributed" => LogLine.OfCache,
-            _ => 2 * LogLine.OfCache,
+            _ => LogLine.OfHosting,
         };
 
         public IDisposable? BeginScope<TState>(TState state)

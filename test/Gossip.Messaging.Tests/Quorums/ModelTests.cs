@@ -85,7 +85,7 @@ public sealed partial class ModelTests
     [Category("Long")]
     public void Each_condition_of_the_model_is_tested_and_marked_in_the_code()
     {
-        string code = string.Concat(Directory.GetFiles(Path.Combine(Repository.Root, Folder), "*.cs").Select(File.ReadAllText));
+        string code = string.Concat(Repository.Files("src/Gossip.Messaging", "*.cs").Select(Repository.Read));
 
         Assert.That(UseOfCondition().Matches(Model).Select(use => use.Groups[1].Value).Distinct(), Is.EquivalentTo(Conditions));
         Assert.That(Conditions.Where(condition => !code.Contains($"[{condition}]", StringComparison.Ordinal)), Is.Empty);
