@@ -16,6 +16,7 @@ internal sealed class ComposeTests : ChaosTest
         Assert.That(project.Instances, Has.Length.EqualTo(3));
         Assert.That(project.Transcript, Does.Not.Contain("warn: Gossip").And.Not.Contain("FileSystemXmlRepository"));
         Assert.That(await PlayAsync("a kill", project.KillOldestAsync), Is.Zero, "failed requests");
+        Assert.That(project.Transcript, Does.Not.Contain("fail: "));
         await PlayAsync("scaling out", () => project.ScaleAsync(3));
         string[] former = [.. project.Instances.Select(instance => instance.Name)];
         await PlayAsync("update", project.UpdateAsync);
@@ -29,7 +30,7 @@ internal sealed class ComposeTests : ChaosTest
             await project.ReadLogsAsync();
             Measured($"{name}: {answered} requests answered, {failed} failed");
             Assert.That(crowd.Complaints, Is.Empty, name);
-            Assert.That(project.Transcript, Does.Not.Contain("fail: "), name);
+            Assert.That(project.Transcript.Split('\n').Where(IsError), Is.Empty, name);
             return failed;
         }
     }
@@ -46,6 +47,13 @@ internal sealed class ComposeTests : ChaosTest
 
         Assert.That(crowd.Complaints.Skip(before), Has.Some.Contains("session has 1 after"));
     }
+
+    /// <summary>
+    /// The framework logs each probe of an unready instance as an error. In an update, a new one is unready until it has read that the
+    /// old ones have removed their entries.
+    /// </summary>
+    private static bool IsError(string line) =>
+        line.StartsWith("fail: ", StringComparison.Ordinal) && !line.Contains("DefaultHealthCheckService[103]", StringComparison.Ordinal);
 
     private async Task<ComposeProject> CreateAsync(string settings)
     {
