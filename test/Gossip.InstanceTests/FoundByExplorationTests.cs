@@ -110,6 +110,7 @@ internal sealed class FoundByExplorationTests
         + "after:abcde:file", "NoMajorityAtStop")]
     [TestCase("registry 1502541 start:a start:b ready reject:a start:c wait:21", "ForgedReset")]
     [TestCase("own 1501005 start:d wait:17 blackout:abcde:torn start:a ready start:b ready wait:0.5 kill:a", "CrashOfAll")]
+    [TestCase("folder 1603949 start:a wait:3.625 term:a:8 start:b after:b:serve cut:be kill:b gone", "NoMajorityAtStop")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 

@@ -181,9 +181,10 @@ internal sealed class Judge(Site site, Observer observer)
 
         if (site.Log.FindLast(line => line.Id == 230 && line.Time >= stop && write.Holders.Contains(line.Instance)) is { } save)
         {
-            // The save may rightly have been given up, if a successor served between it and the write.
+            // The save may rightly have been given up, if a successor served between it and the write, or until its machine was lost.
             bool hadSuccessor = site.Instances.Exists(other =>
-                observer.Of(other).LastInCharge is { } time && time > save.Time && time < write.Returned);
+                observer.Of(other).LastInCharge is { } time && time > save.Time
+                && (time < write.Returned || observer.MayLookLost(other)));
             if (FindExcuseForStart(save) is var excuse && (excuse is not null || !hadSuccessor))
             {
                 return excuse;
