@@ -181,10 +181,10 @@ internal sealed class Judge(Site site, Observer observer)
 
         if (site.Log.FindLast(line => line.Id == 230 && line.Time >= stop && write.Holders.Contains(line.Instance)) is { } save)
         {
-            // The save may rightly have been given up, if a successor served between it and the write, or until its machine was lost.
+            // The save may rightly have been given up, if a successor served between it and the write, or until it was killed.
             bool hadSuccessor = site.Instances.Exists(other =>
                 observer.Of(other).LastInCharge is { } time && time > save.Time
-                && (time < write.Returned || observer.MayLookLost(other)));
+                && (time < write.Returned || other.WasKilled));
             if (FindExcuseForStart(save) is var excuse && (excuse is not null || !hadSuccessor))
             {
                 return excuse;
