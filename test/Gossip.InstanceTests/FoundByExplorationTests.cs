@@ -114,5 +114,11 @@ internal sealed class FoundByExplorationTests
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 
+    [Test]
+    public async Task Instances_that_write_no_more_leave_a_newer_snapshot_in_place() => Assert.That(
+        await ResultAsync("folder 1609818 busy latency:10 start:a start:e ready start:b cut:b wait:3.608 start:c after:c:join wait:0.001 "
+            + "term:aebc:0 wait:0.106 wait:1.438 start:d wait:1.084 term:d:0"),
+        Is.EqualTo("passed"));
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

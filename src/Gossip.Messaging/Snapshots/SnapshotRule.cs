@@ -48,6 +48,9 @@ internal sealed class SnapshotRule
             SnapshotPhase.Failed when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSaved) => SnapshotStep.End,
             SnapshotPhase.Failed when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.MayTryAgain) => SnapshotStep.OpenJournal,
             SnapshotPhase.Journaling when facts.Has(SnapshotFacts.IsEnding | SnapshotFacts.OtherHasSavedHere) => SnapshotStep.End,
+
+            // Instances that write no more learn no further epoch, so theirs could replace a current snapshot with an outdated one.
+            SnapshotPhase.Journaling when facts.Has(SnapshotFacts.AreAllClosed | SnapshotFacts.OtherHasSavedHere) => SnapshotStep.Wait,
             SnapshotPhase.Journaling when facts.Has(SnapshotFacts.MayServe | SnapshotFacts.IsHeeded | SnapshotFacts.HasTurn) =>
                 SnapshotStep.WriteSnapshot,
             SnapshotPhase.Saved when facts.Has(SnapshotFacts.WriterIsSavingElsewhere) => SnapshotStep.Wait,
@@ -180,6 +183,9 @@ internal enum SnapshotFacts
 
     /// <summary>Another instance still writes, and its snapshot in another folder is complete.</summary>
     WriterHasSavedElsewhere = 1 << 12,
+
+    /// <summary>Neither this instance nor another that serves accepts writes any more.</summary>
+    AreAllClosed = 1 << 13,
 }
 
 internal static class SnapshotFactsExtensions

@@ -145,11 +145,13 @@ internal sealed partial class SnapshotState
         _map.AssertLocked();
         List<SnapshotPartner> writersElsewhere = Others.FindAll(other => other is { MayWrite: true, Place: JournalPlace.Elsewhere });
         bool knowsAllPlaces = !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown });
+        bool otherMayWrite = Others.Exists(other => other.MayWrite);
         SnapshotFacts facts = known
             | SnapshotFacts.MayServe.If(MayServe)
             | SnapshotFacts.HasSuccessor.If(HasSuccessor)
             | SnapshotFacts.SparesSnapshot.If(Custody is CustodyState.Aside or CustodyState.Sparing)
-            | SnapshotFacts.StaysEmpty.If(_map.Contents.Shared.Hash == 0 && !Others.Exists(other => other.MayWrite))
+            | SnapshotFacts.StaysEmpty.If(_map.Contents.Shared.Hash == 0 && !otherMayWrite)
+            | SnapshotFacts.AreAllClosed.If(Stage == SnapshotStage.Closed && !otherMayWrite)
             | SnapshotFacts.IsHeeded.If(Journal != 0 && _others.Heed(Journal, _verdict))
             | SnapshotFacts.HasTurn.If(knowsAllPlaces && _others.GiveTurn(_map.Self, isPatient))
             | SnapshotFacts.OtherHasSaved.If(Others.Exists(HasCurrentSnapshot))

@@ -8,12 +8,15 @@ namespace Gossip.Messaging.Tests.Snapshots;
 /// <summary>The rule for saving alone. Each row has a phase, the facts, and the step that follows.</summary>
 internal sealed class SnapshotRuleTests
 {
-    private const SnapshotFacts AllFacts = (SnapshotFacts)((1 << 13) - 1);
+    private const SnapshotFacts AllFacts = (SnapshotFacts)((1 << 14) - 1);
 
     [TestCase(Idle, MayServe, OpenJournal)]
     [TestCase(Idle, None, Wait)]
     [TestCase(Idle, MayServe | HasSuccessor, Wait)]
     [TestCase(Journaling, MayServe | IsHeeded | HasTurn, WriteSnapshot)]
+    [TestCase(Journaling, MayServe | IsHeeded | HasTurn | AreAllClosed, WriteSnapshot)]
+    [TestCase(Journaling, MayServe | IsHeeded | HasTurn | OtherHasSavedHere, WriteSnapshot)]
+    [TestCase(Journaling, MayServe | IsHeeded | HasTurn | AreAllClosed | OtherHasSavedHere, Wait)]
     [TestCase(Journaling, MayServe | HasTurn, Wait)]
     [TestCase(Journaling, MayServe | IsHeeded, Wait)]
     [TestCase(Journaling, IsHeeded | HasTurn, Wait)]
