@@ -120,5 +120,11 @@ internal sealed class FoundByExplorationTests
             + "term:aebc:0 wait:0.106 wait:1.438 start:d wait:1.084 term:d:0"),
         Is.EqualTo("passed"));
 
+    [Test]
+    public async Task A_folder_that_lists_files_late_costs_a_complete_snapshot_no_journal() => Assert.That(
+        await ResultAsync("folder 91 busy late latency:25 start:a ready start:e ready start:b ready wait:1.2 start:c after:c:join cut:b "
+            + "wait:2.601 start:d ready wait:0.921 term:e:5 gone heal term:d:5 wait:0.01 term:c:8 term:ab:0.3"),
+        Is.EqualTo("passed"));
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

@@ -143,7 +143,7 @@ internal sealed partial class SnapshotState
     public SnapshotStep Next(SnapshotFacts known, bool isPatient)
     {
         _map.AssertLocked();
-        List<SnapshotPartner> writersElsewhere = Others.FindAll(other => other is { MayWrite: true, Place: JournalPlace.Elsewhere });
+        List<SnapshotPartner> writersElsewhere = Others.FindAll(WritesElsewhere);
         bool knowsAllPlaces = !Others.Exists(other => other is { Serves: true, Place: JournalPlace.Unknown });
         bool otherMayWrite = Others.Exists(other => other.MayWrite);
         SnapshotFacts facts = known
@@ -175,6 +175,10 @@ internal sealed partial class SnapshotState
         bool holdsUpWrites = !other.Serves && _writes.AreWaiting;
         return IsRunning || (isReplaced && holdsUpWrites);
     }
+
+    /// <summary>A network share may show a journal late. One that the same snapshot names is in this folder all the same.</summary>
+    private bool WritesElsewhere(SnapshotPartner other) =>
+        other is { MayWrite: true, Place: JournalPlace.Elsewhere } && !other.IsInGroupOf(_rule);
 
     private bool IsLostWriter(SnapshotPartner other) => other.Peer.Connection is null && other.Said.Journal == Group[0];
 
