@@ -88,7 +88,7 @@ internal sealed class FoundByExplorationTests
         "SaveElsewhere")]
     [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
         + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
-    [TestCase("folder 13500 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
+    [TestCase("folder 13506 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
         + "cut:d kill:d wait:0.95 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll KilledWhileSaving NoMajorityAtStop")]
     [TestCase("own 2609 busy start:b ready term:b:5 start:a after:a:serve kill:a gone start:a", "SaveElsewhere")]
     [TestCase("own 1960 start:a wait:11 term:a after:a:save start:b after:b:file after:b:file term:b:2 start:a", "SaveElsewhere")]
