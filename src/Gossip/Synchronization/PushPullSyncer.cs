@@ -29,7 +29,8 @@ internal sealed class PushPullSyncer(NodeContext node, SyncMailbox mailbox, Push
         while (true)
         {
             timer.Set(schedule.NextDue(ClaimsName));
-            Follow(await mailbox.ReceiveAsync(cancellationToken), schedule);
+            await mailbox.WaitAsync(cancellationToken);
+            Follow(mailbox.Take(), schedule);
 
             long began = Now;
             if (began >= schedule.NextDue(ClaimsName))

@@ -30,10 +30,11 @@ internal sealed class SyncMailbox
     /// <summary>Makes the syncer look at its schedule again: a time has come, or this node has learned who has its name.</summary>
     public void Wake() => _filled.Set();
 
-    /// <summary>Waits until something has been posted, and takes it.</summary>
-    public async ValueTask<SyncRequests> ReceiveAsync(CancellationToken cancellationToken)
+    /// <summary>Waits until something has been posted since the last wait.</summary>
+    public ValueTask WaitAsync(CancellationToken cancellationToken) => _filled.WaitAsync(cancellationToken);
+
+    public SyncRequests Take()
     {
-        await _filled.WaitAsync(cancellationToken);
         SyncRequests requests = _requests;
         _requests = default;
         return requests;

@@ -87,11 +87,13 @@ public sealed class PushPullScheduleTests
         mailbox.ExchangeWith(C);
         mailbox.Wake();
 
-        Assert.That(await mailbox.ReceiveAsync(CancellationToken.None), Is.EqualTo(new SyncRequests(C, HasReturned: true)));
-        Task<SyncRequests> next = mailbox.ReceiveAsync(CancellationToken.None).AsTask();
+        await mailbox.WaitAsync(CancellationToken.None);
+        Assert.That(mailbox.Take(), Is.EqualTo(new SyncRequests(C, HasReturned: true)));
+        Task next = mailbox.WaitAsync(CancellationToken.None).AsTask();
         Assert.That(next.IsCompleted, Is.False);
         mailbox.Wake();
-        Assert.That(await next, Is.EqualTo(default(SyncRequests)));
+        await next;
+        Assert.That(mailbox.Take(), Is.EqualTo(default(SyncRequests)));
     }
 
     private static PushPullSchedule NewSchedule() =>
