@@ -35,7 +35,9 @@ public sealed class ReplicatedMapOptions
     /// </summary>
     public bool ConfirmWrites { get; set; }
 
-    /// <summary>How long a read or write waits while <see cref="ReplicatedMap{T}.IsBehind"/>, above zero and at most an hour. Default: 5 seconds.</summary>
+    /// <summary>
+    /// How long a read or write waits while <see cref="ReplicatedMap{T}.IsBehind"/>, above zero and at most an hour. Default: 5 seconds.
+    /// </summary>
     public TimeSpan CatchUpTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>

@@ -20,7 +20,7 @@ internal sealed class StopTimeTests
         Is.EqualTo("passed NoMajorityAtStop"));
 
     [Test]
-    public async Task A_newcomer_that_stops_unready_finds_the_snapshot_that_was_completed_after_its_start() => Assert.That(
+    public async Task A_newcomer_that_stops_unready_finds_a_snapshot_completed_after_its_start() => Assert.That(
         await ResultAsync("registry 75 start:a ready wait:2 term:a:0 start:b after:b:link start:c after:c:link term:c:0 wait:0.378 "
             + "term:b:0 after:b:end start:d ready"),
         Is.EqualTo("passed"));
