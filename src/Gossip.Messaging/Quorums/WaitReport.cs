@@ -1,10 +1,10 @@
 using Gossip.Messaging.Links;
 
-
 namespace Gossip.Messaging.Quorums;
 
 /// <summary>
-/// Tells the log and the health check why something shared is not served. A round trip or two of waiting is not worth telling.
+/// Tells the log and the health check why something shared is not served. A round trip or two of waiting is not worth telling. A wait
+/// that another instance's stall can explain is no cause for a warning, so the log only has its end.
 /// </summary>
 /// <param name="log">The log.</param>
 /// <param name="what">What is shared.</param>
@@ -13,7 +13,7 @@ internal sealed class WaitReport(QuorumLog log, string what)
     private volatile string? _reason;
     private long? _since;
     private bool _hasServed;
-    private bool _isLogged;
+    private bool _hasWarned;
 
     /// <summary>Why it has not been served for a while; <see langword="null"/> if it is. Can be read from any thread.</summary>
     public string? Reason => _reason;
@@ -28,25 +28,44 @@ internal sealed class WaitReport(QuorumLog log, string what)
     {
         if (doubt is null)
         {
-            if (_isLogged)
-            {
-                log.Serves(what, Math.Round(TimeSpan.FromTicks(awake - _since!.Value).TotalSeconds, 1));
-            }
+            EndWait(awake);
+        }
+        else if (_hasServed)
+        {
+            Wait(doubt, awake);
+        }
+        else
+        {
+            _reason = doubt;
+        }
+    }
 
-            (_reason, _since, _hasServed, _isLogged) = (null, null, true, false);
-        }
-        else if (!_hasServed)
+    private void Wait(string reason, long awake)
+    {
+        _since ??= awake;
+        long waited = awake - _since.Value;
+        if (waited >= 2 * Contact.Beat)
         {
-            _reason = doubt;
+            _reason = reason;
         }
-        else if (awake - (_since ??= awake) >= 2 * Contact.Beat)
+
+        if (waited >= Contact.Stall && !_hasWarned)
         {
-            _reason = doubt;
-            if (!_isLogged)
-            {
-                _isLogged = true;
-                log.Waits(what, doubt);
-            }
+            _hasWarned = true;
+            log.Waits(what, reason);
         }
+    }
+
+    private void EndWait(long awake)
+    {
+        if (_reason is not null && _since is { } since)
+        {
+            log.Serves(what, Math.Round(TimeSpan.FromTicks(awake - since).TotalSeconds, 1));
+        }
+
+        _reason = null;
+        _since = null;
+        _hasServed = true;
+        _hasWarned = false;
     }
 }

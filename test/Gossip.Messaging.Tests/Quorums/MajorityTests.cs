@@ -30,6 +30,23 @@ public sealed class MajorityTests
     }
 
     [Test]
+    public void A_wait_for_stalled_instances_is_logged_without_a_warning()
+    {
+        using var maps = new MapCluster(3, Confirmed);
+        maps.Cluster.Nodes[0].Pause();
+        maps.Cluster.Nodes[1].Pause();
+        maps.Advance(1.1);
+        Assert.That(maps.Messengers[2].NotReadyReason, Does.Contain("not in touch with most"));
+
+        maps.Cluster.Nodes[0].Resume();
+        maps.Cluster.Nodes[1].Resume();
+        maps.Advance(3);
+
+        Assert.That(maps.Logs.Of(maps.Messengers[2], 221), Has.Length.EqualTo(1));
+        Assert.That(maps.Logs.Of(maps.Messengers[2], 220), Is.Empty);
+    }
+
+    [Test]
     public void After_a_cut_an_instance_serves_the_new_value_within_two_seconds([Values(2, 3)] int members, [Values(1, 5, 12)] int seconds)
     {
         using var maps = new MapCluster(members, Confirmed);
