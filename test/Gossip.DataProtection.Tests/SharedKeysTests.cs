@@ -1,4 +1,5 @@
 using Gossip.Messaging;
+using Gossip.Security;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -74,6 +75,30 @@ internal sealed class SharedKeysTests : InstanceTest
         host.MakeKey();
 
         Assert.That(Hosts.Log.Entries.Select(entry => entry.Text), Has.Some.Contains("changed after the messenger stopped"));
+    }
+
+    [Test]
+    public async Task A_stop_during_the_first_comparison_does_not_warn_of_changed_keys()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(Hosts.Options("slow") with { Keyring = new Keyring(new byte[32]) });
+        await using Messenger slow = Messenger.Start(cluster);
+        var asked = new TaskCompletionSource();
+        using IDisposable answering = slow.Request<string, string>(Wire).Answer(async (_, _, cancellationToken) =>
+        {
+            asked.TrySetResult();
+            await Task.Delay(Timeout.Infinite, cancellationToken);
+            return "";
+        });
+        Seeds = [cluster.LocalMember.EndPoint.ToString()];
+        IHost host = Build("a");
+        Task starting = host.StartAsync();
+        await asked.Task.WaitAsync(Patience.Limit);
+
+        await host.Services.GetRequiredService<Messenger>().DisposeAsync();
+        await Task.WhenAny(starting);
+        await ((IAsyncDisposable)host).DisposeAsync();
+
+        Assert.That(Hosts.Log.Entries.Select(entry => entry.Text), Has.None.Contains("changed after the messenger stopped"));
     }
 
     [Test]

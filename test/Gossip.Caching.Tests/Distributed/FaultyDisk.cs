@@ -22,7 +22,7 @@ internal sealed class FaultyDisk(Func<string, Exception?> failureOf) : Disk
 
     public override void Flush(Stream file) => Local.Flush(file);
 
-    public override void Move(string path, string newPath) => Local.Move(path, newPath);
+    public override void Move(string path, string newPath) => Check(nameof(Move)).Move(path, newPath);
 
     public override void Delete(string path) => Local.Delete(path);
 

@@ -49,6 +49,28 @@ internal sealed class SaveFailureTests
     }
 
     [Test]
+    public async Task A_damaged_snapshot_that_another_instance_has_just_set_aside_causes_no_warning()
+    {
+        string snapshot = Directory.GetFiles(_folder, "*.map").Single();
+        await File.WriteAllTextAsync(snapshot, "damaged");
+        var disk = new FaultyDisk(method =>
+        {
+            if (method == nameof(Disk.Move) && !File.Exists(snapshot + ".corrupt"))
+            {
+                File.Move(snapshot, snapshot + ".corrupt");
+            }
+
+            return null;
+        });
+
+        IHost host = await StartAsync(disk);
+
+        Assert.That(await host.Cache().GetStringAsync("ticket"), Is.Null);
+        Assert.That(await File.ReadAllTextAsync(snapshot + ".corrupt"), Is.EqualTo("damaged"));
+        Assert.That(_hosts.Fixture.Log.Entries.Select(entry => entry.Text), Has.None.Contains("cannot use its folder"));
+    }
+
+    [Test]
     public async Task No_write_returns_until_the_deletion_of_the_save_is_on_the_disk()
     {
         _failing = nameof(Disk.FlushFolder);
@@ -75,8 +97,10 @@ internal sealed class SaveFailureTests
         await host.StopAsync();
     }
 
-    private Task<IHost> StartAsync(Exception? failure = null) => _hosts.StartAsync(services => services
-        .AddSingleton<Disk>(new FaultyDisk(method => method == _failing ? failure : null))
+    private Task<IHost> StartAsync(Exception? failure = null) => StartAsync(new FaultyDisk(method => method == _failing ? failure : null));
+
+    private Task<IHost> StartAsync(Disk disk) => _hosts.StartAsync(services => services
+        .AddSingleton(disk)
         .AddGossipDistributedCache(options => options.Folder = _folder)
         .AddHealthChecks().AddGossip());
 }
