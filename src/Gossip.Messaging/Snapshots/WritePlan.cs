@@ -53,11 +53,15 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
 
     private IEnumerable<FolderWork> EndSnapshot()
     {
-        if (_writing is not { IsCompleted: true, Result: var result })
+        if (_writing is not { IsCompleted: true })
         {
             yield break;
         }
 
+        // Without memory for a thread or a copy of the entries, the task fails before it touches the folder.
+        SnapshotResult result = _writing.Exception is { } fault
+            ? new SnapshotResult(IsPlaced: false, fault.GetBaseException())
+            : _writing.Result;
         _writing = null;
         IEnumerable<FolderWork> plan = result switch
         {

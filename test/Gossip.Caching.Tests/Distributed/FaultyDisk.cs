@@ -6,7 +6,14 @@ namespace Gossip.Caching.Tests.Distributed;
 /// <param name="failureOf">Gets the name of a method, and returns what that call throws, if anything.</param>
 internal sealed class FaultyDisk(Func<string, Exception?> failureOf) : Disk
 {
-    public override Task<T> RunAsync<T>(Func<T> work, bool isLong = false) => Check(nameof(RunAsync)).RunAsync(work, isLong);
+    /// <summary>Stands for the name of a method: the work that gets its own thread, such as writing a snapshot.</summary>
+    public const string LongWork = nameof(LongWork);
+
+    public override Task<T> RunAsync<T>(Func<T> work, bool isLong = false)
+    {
+        Disk disk = Check(nameof(RunAsync));
+        return isLong && failureOf(LongWork) is { } failure ? Task.FromException<T>(failure) : disk.RunAsync(work, isLong);
+    }
 
     public override DateTime GetWriteTime(Stream file) => Check(nameof(GetWriteTime)).GetWriteTime(file);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Gossip.Hosting.Storage;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
@@ -49,7 +50,28 @@ internal sealed class SaveFailureTests
     }
 
     [Test]
-    public async Task A_damaged_snapshot_that_another_instance_has_just_set_aside_causes_no_warning()
+    public async Task A_snapshot_that_lacks_the_memory_to_begin_is_tried_again()
+    {
+        var failures = new ConcurrentQueue<Exception>();
+        IHost host = await StartAsync(
+            new FaultyDisk(method => method == FaultyDisk.LongWork && failures.TryDequeue(out Exception? next) ? next : null));
+        await host.Cache().SetStringAsync("ticket", "bob");
+
+        failures.Enqueue(new InsufficientMemoryException());
+        Task stopping = host.StopAsync();
+        await Eventually.Async(() =>
+        {
+            _hosts.Time.Shift(TimeSpan.FromMilliseconds(200));
+            return stopping.IsCompleted;
+        });
+        await stopping;
+
+        Assert.That(failures, Is.Empty, "the first attempt has failed");
+        Assert.That(await (await StartAsync()).Cache().GetStringAsync("ticket"), Is.EqualTo("bob"));
+    }
+
+    [Test]
+    public async Task A_damaged_snapshot_that_another_instance_has_just_set_aside_is_no_warning()
     {
         string snapshot = Directory.GetFiles(_folder, "*.map").Single();
         await File.WriteAllTextAsync(snapshot, "damaged");
