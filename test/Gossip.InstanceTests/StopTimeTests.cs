@@ -25,6 +25,18 @@ internal sealed class StopTimeTests
             + "term:b:0 after:b:end start:d ready"),
         Is.EqualTo("passed"));
 
+    [TestCase(6, false)]
+    [TestCase(12, true)]
+    public async Task A_newcomer_that_stops_unready_reads_a_slow_snapshot_while_it_has_time(int seconds, bool reportsLoss)
+    {
+        string trace = await CommandAsync(
+            "trace",
+            "registry 75 start:a ready wait:2 term:a:0 start:b after:b:link start:c after:c:link term:c:0 wait:0.378 "
+            + $"hang:b term:b:0 wait:{seconds} allow gone start:d ready");
+
+        Assert.That(trace.Contains("Error 260", StringComparison.Ordinal), Is.EqualTo(reportsLoss), trace);
+    }
+
     [Test]
     public async Task An_instance_that_stays_behind_reports_the_loss_before_its_time_is_over() => Assert.That(
         await ResultAsync($"registry 1 savetime:12 {Two} cut:a wait:0.01 kill:a wait:1 term:b wait:11.9 kill:b heal start:c"),

@@ -25,7 +25,7 @@ internal sealed class SnapshotLoop
     private long? _stopBegan;
     private volatile bool _isEnding;
     private volatile bool _hasEnded;
-    private volatile bool _isLoadWanted;
+    private volatile bool _isSearching;
 
     public SnapshotLoop(MapReplica replica, SnapshotState state, SnapshotFolder folder, SnapshotLog log, TimeProvider time)
     {
@@ -55,7 +55,10 @@ internal sealed class SnapshotLoop
 
     public TimeSpan TimeSinceStop => _replica.Read(() => TimeSpan.FromTicks(_replica.Clock.Age - _stopBegan ?? 0));
 
-    private bool HasFoundSnapshot => _replica.Read(() => _loading.HasFoundSnapshot);
+    /// <summary>Whether the look that <see cref="BeginSearch"/> has asked for has not ended yet.</summary>
+    public bool IsSearching => _isSearching;
+
+    public bool HasFoundSnapshot => _replica.Read(() => _loading.HasFoundSnapshot);
 
     /// <summary>Blocks while the disk is busy, so it runs beside other loops.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -76,24 +79,22 @@ internal sealed class SnapshotLoop
         }
         finally
         {
-            await _worker.Writing;
+            // A failure of that task is the failure of one snapshot, which the plan or the stop reports.
+            await _worker.Writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
     /// <summary>Loads the snapshot that is there. Only before the loop runs.</summary>
     public void Load() => Do(_loading.Load());
 
-    /// <summary>Returns whether the folder has a whole snapshot. That may have been completed after this instance had started.</summary>
-    public async Task<bool> FindsSnapshotAsync(TimeSpan timeout)
+    /// <summary>Looks again for a whole snapshot, if none was found. It may have been completed after this instance had started.</summary>
+    public void BeginSearch()
     {
         if (!HasFoundSnapshot)
         {
-            _isLoadWanted = true;
+            _isSearching = true;
             _state.Due.Set();
-            await Changes.UntilAsync(() => !_isLoadWanted, timeout, _time, CancellationToken.None);
         }
-
-        return HasFoundSnapshot;
     }
 
     /// <summary>This instance writes no more, and only the snapshot holds up its stop.</summary>
@@ -151,14 +152,14 @@ internal sealed class SnapshotLoop
             _stopBegan ??= _replica.Clock.Age;
         }
 
-        if (_isLoadWanted)
+        if (_isSearching)
         {
             foreach (FolderWork work in _loading.Load())
             {
                 yield return work;
             }
 
-            _isLoadWanted = false;
+            _isSearching = false;
         }
     }
 }

@@ -14,6 +14,8 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
 
     private SnapshotProgress Progress => replica.Read(() => state.Progress);
 
+    private TimeSpan TimeLeft => replica.Options.SaveTime - loop.TimeSinceStop;
+
     /// <summary>The host's time for the stop is over. An instance that is behind no longer waits until it may save.</summary>
     public void Hurry() => _isOverdue = true;
 
@@ -24,7 +26,7 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
         {
             // The instances that gave it the entries may be gone.
             bool isLast = progress is { MayHaveOnlyCopy: true, IsAlone: true };
-            if (!isLast || await loop.FindsSnapshotAsync(StopRule.BehindSeconds * Second))
+            if (!isLast || await FindsSnapshotAsync(progress))
             {
                 return true;
             }
@@ -38,9 +40,25 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
         return isSafe;
     }
 
+    /// <summary>Reading a large snapshot takes time. It gets as much as an instance that is behind has for its quorum.</summary>
+    private async Task<bool> FindsSnapshotAsync(SnapshotProgress progress)
+    {
+        var rule = new StopRule(TimeLeft);
+        loop.BeginSearch();
+        while (!await loop.Changes.UntilAsync(() => !loop.IsSearching, Second, time, CancellationToken.None))
+        {
+            if (rule.AfterSecond(progress, hasAdvanced: false, hasFailed: false, _isOverdue) != StopVerdict.Wait)
+            {
+                break;
+            }
+        }
+
+        return loop.HasFoundSnapshot;
+    }
+
     private async Task<bool> WaitForEndAsync()
     {
-        var rule = new StopRule(replica.Options.SaveTime - loop.TimeSinceStop);
+        var rule = new StopRule(TimeLeft);
         long partsWritten = 0;
         while (!await loop.Changes.UntilAsync(IsDone, Second, time, CancellationToken.None))
         {
