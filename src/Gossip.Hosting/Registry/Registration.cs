@@ -117,8 +117,12 @@ internal sealed class Registration(
         return first;
     }
 
-    /// <summary>On a slow machine, the first attempt to join can outlast several rounds.</summary>
-    private static bool HasTried(Cluster cluster) => cluster.JoinFailures.Count > 0 || cluster.Members.Count > 1;
+    /// <summary>On a slow machine, the first attempt to join can outlast several rounds. A node never tries its own address.</summary>
+    private bool HasTried(Cluster cluster)
+    {
+        bool sharesAddress = Array.Exists(view.Unreached(cluster), other => other.Row.Entry!.EndPoint.Equals(cluster.LocalMember.EndPoint));
+        return sharesAddress || cluster.JoinFailures.Count > 0 || cluster.Members.Count > 1;
+    }
 
     private bool IsCutOff(Cluster cluster) => cluster.LocalMember.State != MemberState.Left && (cluster.Members.Count == 1 || !view.IsAdmitted(cluster));
 

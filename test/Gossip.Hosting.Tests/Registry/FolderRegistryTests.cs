@@ -240,6 +240,23 @@ public sealed class FolderRegistryTests
     }
 
     [Test]
+    public async Task A_running_instance_with_the_same_address_is_logged_as_an_error()
+    {
+        var entry = new RegistryEntry("b", IPEndPoint.Parse("10.0.0.1:7946"), "another machine");
+        await Store().WriteAsync("other", entry, CancellationToken.None);
+        string file = Files.Single();
+        Instance instance = await StartAsync("a");
+
+        for (int round = 1; round <= 4; round++)
+        {
+            File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddSeconds(round));
+            await instance.StepAsync();
+        }
+
+        Assert.That(instance.Logged(120).Single().Text, Does.Contain("10.0.0.1:7946: This instance advertises the same address"));
+    }
+
+    [Test]
     public async Task A_restart_after_a_kill_on_this_machine_does_not_wait([Values] bool isSamePort)
     {
         IPEndPoint port = FreePort.Next();
