@@ -47,4 +47,7 @@ public sealed class MergeRefusedException : Exception
 
     /// <summary>Whether the other side has this node's name, and so does not count this node as a member.</summary>
     internal bool IsNamesake { get; init; }
+
+    /// <summary>Whether the address has passed to a node with another name, as it does when a crashed instance is replaced.</summary>
+    internal bool IsAnotherNode { get; init; }
 }

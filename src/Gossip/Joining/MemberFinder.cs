@@ -177,7 +177,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         {
             node.Diagnostics.Log.IsAlone(wait, leftOut);
         }
-        else if (state == JoinState.Joining && !isLasting && !failures[0].IsRefusal)
+        else if (state == JoinState.Joining && !isLasting && failures.All(MayPass))
         {
             if (node.Diagnostics.Throttle.Allows(LogCause.NoAnswerYet, out leftOut))
             {
@@ -189,6 +189,9 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
             node.Diagnostics.Log.JoinFailed(wait, failures.Count, failures[0].ToString(), leftOut);
         }
     }
+
+    /// <summary>Seeds and registries go on naming a node that has crashed, also when another one has its address.</summary>
+    private static bool MayPass(JoinFailure failure) => !failure.IsRefusal || failure.Error is MergeRefusedException { IsAnotherNode: true };
 
     /// <summary>Waits for the next attempt, or until there are other members or new seeds. Both make the waits start again.</summary>
     private async Task RestAsync(TimeSpan wait, CancellationToken cancellationToken)
@@ -327,13 +330,14 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         return true;
     }
 
-    /// <summary>Seeds and registries go on naming a member that has crashed. That its port is closed is no news.</summary>
+    /// <summary>Seeds and registries go on naming a member that has crashed. That its port is closed, or reused, is no news.</summary>
     private bool IsKnownToHaveEnded(NodeAddress address, JoinFailure failure)
     {
         MemberSnapshot members = node.Table.Snapshot;
         bool isLost = absent.FindLost(members).Any(lost => lost.Address.EndPoint.Equals(address.EndPoint));
         bool isBackElsewhere = members.Any(member => member.Name == address.Name && !member.EndPoint.Equals(address.EndPoint));
-        return failure.Error is TransportException { IsConnectionRefused: true } && (isLost || isBackElsewhere);
+        bool isNotThere = failure.Error is TransportException { IsConnectionRefused: true } or MergeRefusedException { IsAnotherNode: true };
+        return isNotThere && (isLost || isBackElsewhere);
     }
 
     /// <summary>

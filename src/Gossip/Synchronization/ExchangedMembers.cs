@@ -110,7 +110,10 @@ internal sealed class ExchangedMembers(
         List<string> names = NamesAt(members, destination.EndPoint);
         if (names.Count > 0 && !names.Contains(destination.Name))
         {
-            throw new MergeRefusedException($"the node at {destination.EndPoint} is '{names[^1]}', not '{destination.Name}'.");
+            throw new MergeRefusedException($"the node at {destination.EndPoint} is '{names[^1]}', not '{destination.Name}'.")
+            {
+                IsAnotherNode = true,
+            };
         }
     }
 

@@ -206,6 +206,39 @@ public sealed class ReusedAddressTests
     }
 
     [Test]
+    public void Another_node_at_a_seeds_address_is_a_warning_only_if_that_lasts()
+    {
+        using var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode replacement = cluster.AddNode("orders-2");
+        cluster.AddNode("orders-0", options => options with { Seeds = [$"orders-1/{replacement.EndPoint}"], LoggerFactory = log });
+
+        cluster.Advance(TimeSpan.FromSeconds(15));
+        Assert.That(log.Entries.Select(entry => entry.Id), Has.None.EqualTo(40));
+
+        cluster.Advance(Enough);
+        Assert.That(log.Entries.Where(entry => entry.Id == 40).Select(entry => entry.Text), Has.Some.Contains("'orders-2'"));
+    }
+
+    [Test]
+    public void Healing_does_not_warn_of_a_crashed_seed_whose_address_is_reused()
+    {
+        using var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode crashed = cluster.AddNode("orders-0"), other = cluster.AddNode("orders-1");
+        cluster.Run(() => other.JoinAsync(crashed));
+        cluster.AddNode("orders-2", options => options with { Seeds = [$"orders-0/{crashed.EndPoint}"], LoggerFactory = log });
+        cluster.RunUntil(cluster.AllAgree, Enough);
+        crashed.Crash(CrashKind.ProcessLost);
+        cluster.Advance(TimeSpan.FromSeconds(10));
+
+        cluster.AddNode("orders-3", endPoint: crashed.EndPoint);
+        cluster.Advance(Enough);
+
+        Assert.That(log.Lines, Has.None.Contains("is 'orders-3', not 'orders-0'"));
+    }
+
+    [Test]
     [FewSeeds]
     public void A_name_stands_for_the_nodes_that_it_leads_to_now([Values(1, 2, 3)] int seed)
     {
