@@ -31,7 +31,8 @@ public sealed class GossipWebOptions
     public bool Checked { get; set; }
 
     /// <summary>
-    /// Whether the node gets the tags <c>app</c>, <c>version</c>, <c>pid</c>, <c>http</c> and <c>https</c>, by which an operator recognises it. On by default.
+    /// Whether the node gets the tags <c>app</c>, <c>version</c>, <c>gossip</c>, <c>pid</c>, <c>http</c> and <c>https</c>, by which an
+    /// operator recognises it. On by default.
     /// Your own tags with these names stay, and a node with <see cref="GossipOptions.Metadata"/> gets none.
     /// </summary>
     public bool InstanceTags { get; set; } = true;

@@ -32,7 +32,8 @@ public sealed class GossipDistributedCacheOptions
 
     /// <summary>
     /// How long the platform waits for a stopping process before it kills it. Default: 10 seconds, as Docker does. The log and the dashboard warn if saving
-    /// the entries would take longer. It does not end a save.
+    /// the entries would take longer. A stop waits this long for its majority, or for a folder that fails. It does not end a snapshot
+    /// that advances.
     /// </summary>
     public TimeSpan SaveTime { get; set; } = TimeSpan.FromSeconds(10);
 

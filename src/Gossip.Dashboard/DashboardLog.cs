@@ -9,7 +9,7 @@ internal sealed partial class DashboardLog(ILogger logger)
 
     [LoggerMessage(
         120, LogLevel.Warning,
-        "The page of the cluster is closed, because it has no authorisation policy. Add one: app.MapGossip(...).RequireAuthorization(...). Until then, open the page on this machine with ?code={Code} at the end of its address. The code is valid for a day, on {Instances}")]
+        "The page of the cluster is closed, because it has no authorisation policy. Add one: app.MapGossip(...).RequireAuthorization(...). Until then, open the page on this machine with ?code={Code} at the end of its address. The code is valid until the end of tomorrow (UTC), on {Instances}")]
     public partial void IsClosed(string code, string instances);
 
     [LoggerMessage(121, LogLevel.Error, "Collecting the data for the page of the cluster failed. Open pages connect again")]

@@ -76,7 +76,8 @@ public sealed class ReplicatedMapOptions
 
     /// <summary>
     /// How long the platform waits for a stopping process before it kills it, above zero. Default: 10 seconds, as Docker does. With <see cref="SaveOnlyAtStop"/>
-    /// and <see cref="ConfirmWrites"/>, a folder that would need longer is reported in <see cref="MapStatistics.SaveWarning"/>. It does not end a save.
+    /// and <see cref="ConfirmWrites"/>, a folder that would need longer is reported in <see cref="MapStatistics.SaveWarning"/>.
+    /// A stop waits this long for its majority, or for a folder that fails. It does not end a snapshot that advances.
     /// </summary>
     public TimeSpan SaveTime { get; set; } = TimeSpan.FromSeconds(10);
 

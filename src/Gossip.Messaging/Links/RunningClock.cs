@@ -2,6 +2,7 @@ namespace Gossip.Messaging.Links;
 
 /// <summary>
 /// A monotonic clock in ticks that notices when its process has not run. Guarded by the lock of the leases, but for <see cref="Read"/>.
+/// Every stall is a pause here. <see cref="Contact"/> decides by its length whether it costs the vote.
 /// </summary>
 internal sealed class RunningClock(TimeProvider time)
 {
