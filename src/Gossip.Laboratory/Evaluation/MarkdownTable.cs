@@ -23,6 +23,26 @@ internal sealed class MarkdownTable(params string[] headings)
         return text.ToString();
     }
 
+    /// <summary>
+    /// Returns the table without its columns that have no number. Columns of zeros, and rows that repeat the first, are only named below it.
+    /// </summary>
+    public string ToShortString()
+    {
+        int[] all = [.. Enumerable.Range(0, headings.Length)];
+        int[] zeros = Array.FindAll(all, column => IsAlways(column, "0"));
+        int[] shown = [.. all.Where(column => !IsAlways(column, "–")).Except(zeros)];
+        string[][] repeats = [.. _rows.Skip(1).Where(row => row.Skip(1).SequenceEqual(_rows[0].Skip(1)))];
+
+        var table = new MarkdownTable([.. shown.Select(column => headings[column])]);
+        foreach (string[] row in _rows.Except(repeats))
+        {
+            table.Add([.. shown.Select(column => row[column])]);
+        }
+
+        return table + Note("Always 0", [.. zeros.Select(column => headings[column])])
+            + Note("As the first row", [.. repeats.Select(row => row[0])]);
+    }
+
     /// <summary>A whole number.</summary>
     internal static string Count(double count) => count.ToString("#,0", CultureInfo.InvariantCulture);
 
@@ -38,4 +58,8 @@ internal sealed class MarkdownTable(params string[] headings)
     internal static string Percent(double part, double whole) => whole == 0 ? "–" : Number(100 * part / whole);
 
     private static void Append(StringBuilder text, string[] cells) => text.Append("| ").AppendJoin(" | ", cells).Append(" |\n");
+
+    private static string Note(string subject, string[] names) => names is [] ? "" : $"\n{subject}: {string.Join("; ", names)}.\n";
+
+    private bool IsAlways(int column, string cell) => _rows.TrueForAll(row => row[column] == cell);
 }

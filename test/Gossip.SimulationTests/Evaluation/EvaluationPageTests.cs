@@ -24,6 +24,19 @@ public sealed class EvaluationPageTests
     }
 
     [Test]
+    public void A_short_table_only_names_its_zeros_and_the_repeats_of_its_first_row()
+    {
+        var table = new MarkdownTable("rules", "FP", "first s", "bytes");
+        table.Add("none", "0", "–", "3");
+        table.Add("one", "0", "–", "3");
+        table.Add("all", "0", "–", "0");
+
+        Assert.That(
+            table.ToShortString(),
+            Is.EqualTo("| rules | bytes |\n| --- | ---: |\n| none | 3 |\n| all | 0 |\n\nAlways 0: FP.\n\nAs the first row: one.\n"));
+    }
+
+    [Test]
     public void Every_experiment_is_found_by_its_name_and_no_two_have_the_same() =>
         Assert.That(Experiment.All.Select(experiment => Experiment.Find(experiment.Name)), Is.EqualTo(Experiment.All));
 

@@ -33,7 +33,7 @@ internal sealed class LifeguardExperiment : Experiment
 
             By the number of members that stall at the same time:
 
-            {{LifeguardTables.ByConcurrent(rows, besidePublished: true)}}
+            {{LifeguardTables.ByConcurrent(rows)}}
             {lifeguard-false-positives}
 
             Time until stalled members are declared failed by the first and the last healthy member (the paper's absolute latencies are not

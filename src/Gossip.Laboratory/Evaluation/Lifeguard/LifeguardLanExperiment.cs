@@ -25,10 +25,9 @@ internal sealed class LifeguardLanExperiment : Experiment
         string text = $$"""
             ## Lifeguard with the LAN defaults
 
-            {{LifeguardText.SetUp(Measurement)}} α = 4, β = 6. "{{Variant.Memberlist.Name}}" are memberlist's version of Lifeguard; "{{Variant.All.Name}}" is this library's default.
+            As the experiment `lifeguard`, with C = {{string.Join(", ", Measurement.Concurrent)}}, α = 4 and β = 6. "{{Variant.Memberlist.Name}}" are memberlist's version of Lifeguard; "{{Variant.All.Name}}" is this library's default.
 
             {{LifeguardTables.FalsePositives(rows, besidePublished: false)}}
-            {{LifeguardTables.ByConcurrent(rows, besidePublished: false)}}
             {lifeguard-lan-false-positives}
 
             {{LifeguardTables.Latency(rows)}}

@@ -39,17 +39,14 @@ internal static class LifeguardTables
     }
 
     /// <summary>False positives by the number of members that stall.</summary>
-    internal static string ByConcurrent(IReadOnlyList<LifeguardRow> rows, bool besidePublished)
+    internal static string ByConcurrent(IReadOnlyList<LifeguardRow> rows)
     {
         int[] concurrent = [.. rows[0].Intervals.Keys.Order()];
         var table = new MarkdownTable(["rules", .. concurrent.Select(count => string.Create(CultureInfo.InvariantCulture, $"C = {count}"))]);
         foreach (LifeguardRow row in rows)
         {
             table.Add([row.Variant.Name, .. concurrent.Select(count => MarkdownTable.Count(row.Intervals[count].FalsePositives))]);
-            if (besidePublished)
-            {
-                table.Add(["– paper, Figure 2", .. PublishedLifeguard.Rows[row.Variant.Name].ByConcurrent.Select(count => MarkdownTable.Count(count))]);
-            }
+            table.Add(["– paper, Figure 2", .. PublishedLifeguard.Rows[row.Variant.Name].ByConcurrent.Select(count => MarkdownTable.Count(count))]);
         }
 
         return table.ToString();
@@ -70,7 +67,7 @@ internal static class LifeguardTables
                 MarkdownTable.Count(figures.Stalled), MarkdownTable.Count(figures.Stalled - figures.Full.Count));
         }
 
-        return table.ToString();
+        return table.ToShortString();
     }
 
     /// <summary>Packets and bytes.</summary>

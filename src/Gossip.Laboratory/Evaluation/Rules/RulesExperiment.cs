@@ -86,7 +86,7 @@ internal sealed class RulesExperiment : Experiment
         foreach ((RuleScenario scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows) in Measure(runner))
         {
             text.Append(CultureInfo.InvariantCulture, $"\n### {char.ToUpperInvariant(scenario.Name[0])}{scenario.Name[1..]}\n\nHere {scenario.Description}; {Seeds * scenario.Repetitions} seeds.\n\n");
-            text.Append(Table(rows));
+            text.Append(Table(rows).ToShortString());
         }
 
         AppendPatience(text, runner);
@@ -103,14 +103,16 @@ internal sealed class RulesExperiment : Experiment
             `AdaptiveProbeTimeout` off and on, everything else on, {Nodes} members, {PatienceSeeds} seeds each, over 0.5 ms (log-normal, σ = 0.5) for 120 s.
             "A crash" happens after 60 s.
 
+
             """);
         var table = new MarkdownTable("scenario", "adaptive", "FP", "FP−", "first s", "notice s", "99 %", "agreement s", "longest", "B per node and s");
         foreach ((RuleScenario scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows) in MeasurePatience(runner))
         {
             foreach ((Variant variant, RuleFigures figures) in rows)
             {
+                bool isAdaptive = variant.Options.AdaptiveProbeTimeout;
                 table.Add(
-                    $"{scenario.Name}: {scenario.Description}", variant.Options.AdaptiveProbeTimeout ? "on" : "off",
+                    isAdaptive ? scenario.Name : $"{scenario.Name}: {scenario.Description}", isAdaptive ? "on" : "off",
                     MarkdownTable.Count(figures.FalsePositives), MarkdownTable.Count(figures.AtHealthyMembers), MarkdownTable.Seconds(figures.First.Median),
                     MarkdownTable.Seconds(figures.Detection.Median), MarkdownTable.Seconds(figures.Detection.Percentile(99)),
                     MarkdownTable.Seconds(figures.Convergence.Median), MarkdownTable.Seconds(figures.Convergence.Longest),
