@@ -26,6 +26,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     private bool _wasWithdrawn;
     private bool _isOutdated;
     private long _loadedEpoch;
+    private ulong[] _loadedGroup = [];
 
     /// <summary>Why the present look could not delete the snapshot.</summary>
     private string? _uncleared;
@@ -191,6 +192,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         }
 
         HasFoundSnapshot = true;
+        _loadedGroup = reading.Group;
         if (content.Image is not null)
         {
             _loaded[path] = reading.Version;
@@ -302,6 +304,10 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
             var clear = new FolderWork.Clear(EvenWithoutSnapshot: before is { Journal: 0, MustLook: true }, MustFlush: before.MustLook);
             yield return clear;
             _uncleared = clear.Failure;
+            if (clear.Failure is null)
+            {
+                state.TookOver(_loadedGroup);
+            }
         }
     }
 

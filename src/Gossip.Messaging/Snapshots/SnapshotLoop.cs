@@ -80,7 +80,7 @@ internal sealed class SnapshotLoop
         finally
         {
             // A failure of that task is the failure of one snapshot, which the plan or the stop reports.
-            await _worker.Writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.WhenAny(_worker.Writing);
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, 
             content.ReadJournals(group);
         }
 
-        return new SnapshotReading(ReadOutcome.Read) { Content = content, Version = version, HasJournals = hasJournals, Epoch = epoch };
+        return new SnapshotReading(ReadOutcome.Read) { Content = content, Version = version, Group = group, Epoch = epoch };
     }
 
     private void SetAsideDamaged(string path, string reason)
@@ -103,7 +103,10 @@ internal sealed record SnapshotReading(ReadOutcome Outcome)
 
     public SnapshotVersion Version { get; init; }
 
-    public bool HasJournals { get; init; }
+    /// <summary>The journals that it names.</summary>
+    public ulong[] Group { get; init; } = [];
+
+    public bool HasJournals => Group is not [];
 
     /// <summary>The highest epoch of its journals; 0 if they have none, or if epochs are not used.</summary>
     public long Epoch { get; init; }

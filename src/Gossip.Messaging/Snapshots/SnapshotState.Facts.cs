@@ -157,7 +157,7 @@ internal sealed partial class SnapshotState
             | SnapshotFacts.OtherHasSaved.If(Others.Exists(HasCurrentSnapshot))
             | SnapshotFacts.OtherHasSavedHere.If(Others.Exists(other => HasCurrentSnapshot(other) && other.Place == JournalPlace.Here))
             | SnapshotFacts.WriterIsSavingElsewhere.If(isPatient && writersElsewhere.Exists(other => !other.HasSaved))
-            | SnapshotFacts.WriterHasSavedElsewhere.If(writersElsewhere.Exists(other => other.HasSaved));
+            | SnapshotFacts.WriterHasSavedElsewhere.If(writersElsewhere.Exists(HasSnapshot));
         return SnapshotRule.Next(Phase, facts);
     }
 
@@ -182,7 +182,10 @@ internal sealed partial class SnapshotState
 
     private bool IsLostWriter(SnapshotPartner other) => other.Peer.Connection is null && other.Said.Journal == Group[0];
 
-    private bool HasCurrentSnapshot(SnapshotPartner other) => other.HasSaved && other.Said.Epoch.Current >= Epochs.Own.Current;
+    /// <summary>An instance that cannot read the folder goes on telling of a snapshot that this one has deleted.</summary>
+    private bool HasSnapshot(SnapshotPartner other) => other.HasSaved && !_takenOver.Contains(other.Said.Journal);
+
+    private bool HasCurrentSnapshot(SnapshotPartner other) => HasSnapshot(other) && other.Said.Epoch.Current >= Epochs.Own.Current;
 
     /// <summary>
     /// Returns whether another instance may have saved while this one was behind. One that was excused could not go on without this one.

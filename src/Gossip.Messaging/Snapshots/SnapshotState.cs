@@ -40,6 +40,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <summary>Whether the folder had a snapshot of others at the last look, which this instance has left there.</summary>
     private bool _hasSpared;
 
+    /// <summary>The journals of the snapshot that this instance has last taken over.</summary>
+    private ulong[] _takenOver = [];
+
     /// <summary>Why a snapshot in the folder could not be deleted.</summary>
     private string? _uncleared;
 
@@ -256,6 +259,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         bool isLeftToOthers = IsNew && (!_hasEntries || otherMaySave);
         return _custody.TryTakeOver(isStopping: !IsRunning, hasOnlyCopy: !hasFoundSnapshot && !isLeftToOthers);
     }
+
+    /// <summary>This instance has deleted the snapshot that names these journals.</summary>
+    public void TookOver(ulong[] group) => _takenOver = group;
 
     /// <summary>A look into the folder has ended. It counts only if this instance has been current since it began.</summary>
     /// <param name="began">The <see cref="MapClock.Age"/> at its beginning.</param>
