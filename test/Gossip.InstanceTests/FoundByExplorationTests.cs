@@ -111,6 +111,14 @@ internal sealed class FoundByExplorationTests
     [TestCase("registry 1502541 start:a start:b ready reject:a start:c wait:21", "ForgedReset")]
     [TestCase("own 1501005 start:d wait:17 blackout:abcde:torn start:a ready start:b ready wait:0.5 kill:a", "CrashOfAll")]
     [TestCase("folder 1603949 start:a wait:3.625 term:a:8 start:b after:b:serve cut:be kill:b gone", "NoMajorityAtStop")]
+    [TestCase("own 1700689 start:a start:d start:c ready term:c:8 wait:1.785 term:a:0.3 after:abcde:file cut:d kill:d gone",
+        "NoMajorityAtStop")]
+    [TestCase("own 1702626 start:a start:b wait:1.2 kill:b cut:ad term:a:5 after:abcde:save", "NoMajorityAtStop")]
+    [TestCase("own 1708116 start:a start:b ready pause:b wait:21 term:ab:0 resume start:c ready start:e", "LastCopyEnded")]
+    [TestCase("seeds 1708711 savetime:40 mesh:abcde start:b start:a cut:a start:d ready kill:b term:a:0.3 wait:3.463 term:d:0",
+        "LoneStart")]
+    [TestCase("folder 1708789 start:a start:e ready start:b ready cut:b term:a:2 gone heal wait:0.478 kill:e term:b:0.3",
+        "NoMajorityAtStop")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 
@@ -125,6 +133,21 @@ internal sealed class FoundByExplorationTests
         await ResultAsync("folder 91 busy late latency:25 start:a ready start:e ready start:b ready wait:1.2 start:c after:c:join cut:b "
             + "wait:2.601 start:d ready wait:0.921 term:e:5 gone heal term:d:5 wait:0.01 term:c:8 term:ab:0.3"),
         Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_stop_does_not_rely_on_a_snapshot_that_the_instance_has_deleted() => Assert.That(
+        await ResultAsync("registry 1705586 start:a start:b ready term:a:0 term:b:5 after:abcde:save sever:b:NotConnected start:c ready "
+            + "wait:0.901 deny:abcde:registry heal wait:2.25 term:c:5 gone"),
+        Is.EqualTo("passed FolderFailed"));
+
+    [TestCase("own 1702944 busy start:d start:a ready term:d:0.3 term:a:8 gone start:e start:a")]
+    [TestCase("seeds-own 1708007 busy start:a ready start:e term:e:2 gone start:b term:a:0.3 after:a:end term:b:0.3 gone start:a ready "
+        + "start:b")]
+    public Task An_instance_that_starts_before_the_one_with_the_snapshot_may_report_a_loss(string script) => PassesAsync(script);
+
+    [TestCase("own 1701711 latency:25 start:a start:c ready wait:1.2 pause:a wait:0.693 resume:a wait:0.035 pause:a wait:1.788")]
+    [TestCase("folder 1705263 busy latency:10 start:a start:b start:e ready wait:1.2 pause:e wait:0.136 pause:b after:abcde:file")]
+    public Task A_request_may_wait_for_each_of_two_pauses(string script) => PassesAsync(script);
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

@@ -15,12 +15,21 @@ internal sealed class Alarms(Site site, Observer observer)
     /// <param name="firstLoss">From when on an instance may have lacked a write.</param>
     public LogLine? FindFalse(double firstLoss) =>
         site.Log.Find(line => line.Level >= LogLevel.Warning && line.Time < firstLoss && IsOrdinaryUntil(line.Time)
-            && !HasComeTooLate(line) && !Foretells(line, firstLoss)
+            && !HasComeTooLate(line) && !Foretells(line, firstLoss) && !StartsBeforeSnapshot(line)
             && (line.Level >= LogLevel.Error || (!IsOfSetup(line) && IsUndisturbed(line))));
 
     /// <summary>Returns whether an instance says that it does not save, and the next start does lack the entries.</summary>
     private bool Foretells(LogLine line, double firstLoss) =>
         line.Id == 260 && site.Instances.Find(next => next.Started >= line.Time)?.Started >= firstLoss;
+
+    /// <summary>Returns whether an instance reports that it starts empty, before the one with the latest snapshot has joined it.</summary>
+    private bool StartsBeforeSnapshot(LogLine line)
+    {
+        bool reportsEmptyStart = line.Id is 232 or (LogLine.OfCache + 12);
+        Instance? saver = site.Log.FindLast(earlier => earlier.Id == 230 && earlier.Time < line.Time)?.Instance;
+        return reportsEmptyStart && site.Layout.Saves == SavePlace.OwnFolder && saver?.Machine != line.Instance.Machine
+            && saver is not null && line.Instance.Copy?.StartedEmpty == true;
+    }
 
     /// <summary>Separate folders and a proxy weaken the guarantees.</summary>
     private bool IsOfSetup(LogLine line) => line.Id is 234 or 240 or 251 || (line.Id == 239 && site.Layout.Saves == SavePlace.OwnFolder);

@@ -14,6 +14,9 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>In seconds. A write may wait for about a second, and again if another instance fails meanwhile.</summary>
     private const double LongestRequest = 2.5;
 
+    /// <summary>In seconds. What each further stall or pause adds to that. The guarantees' times are those of one fault.</summary>
+    private const double FurtherWait = 1;
+
     /// <summary>In seconds. A longer stall is a pause.</summary>
     private const double LongestStall = 1.001;
 
@@ -77,7 +80,9 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>Returns the row that a request has broken, which has just ended; <see langword="null"/> if there is none.</summary>
     public string? FindBrokenPromise(Instance instance, double began, bool isRefused)
     {
-        bool isInTime = Now - began - instance.Pauses.SecondsWithin(began, Now) <= LongestRequest;
+        int pauses = site.Instances.Where(other => other != instance).Sum(other => other.Pauses.CountWithin(began, Now));
+        double limit = LongestRequest + (Math.Max(pauses - 1, 0) * FurtherWait);
+        bool isInTime = Now - began - instance.Pauses.SecondsWithin(began, Now) <= limit;
         if ((!isRefused && isInTime) || began < _healthySince || instance.HasEnded || instance.Signalled is not null)
         {
             return null;

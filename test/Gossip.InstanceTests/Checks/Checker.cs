@@ -181,13 +181,16 @@ internal sealed class Checker
         }
     }
 
-    /// <summary>Returns whether an instance that has served ends well after all others, without a save and without an error.</summary>
+    /// <summary>
+    /// Returns whether an instance that has served ends well after all others, without an error, and without a snapshot that it has
+    /// written or found during its stop.
+    /// </summary>
     private bool LeavesQuietlyWithOnlyCopy(Instance instance) =>
         !instance.WasKilled && !_site.HasStore && _site.Layout.Saves != SavePlace.None
         && _observer.Of(instance).LastInCharge is { } served && Order.ValueAt(instance) is not null
         && _site.Instances.TrueForAll(other => other == instance || other.Ended < _site.Clock.Now - 2)
         && !_site.Log.Exists(line => line.Time >= served
-            && (line.Id == 230 || (line.Id is 204 or 260 or 261 && line.Instance == instance)));
+            && (line.Id == 230 || (line.Id is 204 or 231 or 260 or 261 && line.Instance == instance)));
 
     /// <summary>An instance without the store leaves a note in its own folder, and cannot know that the entries have moved back.</summary>
     private bool HadNoStore(Machine machine) =>

@@ -22,6 +22,9 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>In seconds. A division begins at most this long after a forged reset.</summary>
     private const double TimeToTakeForEnded = 5;
 
+    /// <summary>In seconds. By then a killed process's closed link has been noticed, and its port has refused a connection.</summary>
+    private const double TimeToRefuse = 0.15;
+
     private double Now => site.Clock.Now;
 
     /// <param name="reader">The instance that has answered.</param>
@@ -52,6 +55,7 @@ internal sealed class Judge(Site site, Observer observer)
         }
 
         return site.Instances.Exists(survivor => HasMissed(survivor, write)) ? Excuse.LastCopyEnded
+            : isOld && site.Instances.Exists(survivor => HasPassedOnWithout(survivor, write)) ? Excuse.LastCopyEnded
             : isOld ? null
             : FindExcuseForStop(write);
     }
@@ -145,10 +149,28 @@ internal sealed class Judge(Site site, Observer observer)
     /// Returns whether an instance was out of touch during a write, and has served or saved after all that had the write were gone.
     /// </summary>
     private bool HasMissed(Instance survivor, Write write) =>
-        observer.Of(survivor).Separations.Overlaps(write.Returned - 3, write.Returned)
-        && !write.Holders.Contains(survivor)
+        WasOutOfTouch(survivor, write)
         && write.Holders.All(holder => observer.Of(holder).FirstServed is null || IsExiting(holder)
             || (holder.Ended is { } end && (end < observer.Of(survivor).LastServed || HasSaved(survivor, end))));
+
+    /// <summary>
+    /// Returns whether an instance was out of touch during a write, outlived all that had it, and left its copy to a newcomer. That one
+    /// must have had no snapshot with the write in its folder.
+    /// </summary>
+    private bool HasPassedOnWithout(Instance survivor, Write write)
+    {
+        if (!WasOutOfTouch(survivor, write) || survivor.Ended is not { } end || !write.Holders.All(holder => holder.Ended < end))
+        {
+            return false;
+        }
+
+        List<Instance> savers = [.. write.Holders.Where(holder => HasSaved(holder, holder.Started))];
+        return site.Instances.Exists(heir => heir != survivor && RanAt(heir, end) && !(observer.Of(heir).FirstServed < end)
+            && savers.TrueForAll(saver => site.Layout.Saves == SavePlace.OwnFolder && saver.Machine != heir.Machine));
+    }
+
+    private bool WasOutOfTouch(Instance instance, Write write) =>
+        observer.Of(instance).Separations.Overlaps(write.Returned - 3, write.Returned) && !write.Holders.Contains(instance);
 
     /// <summary>Returns whether an instance has answered its last request. Its goodbye arrives a moment before its process ends.</summary>
     private static bool IsExiting(Instance instance) => instance is { HasEnded: false, Signalled: not null, Server.IsOpen: false };
@@ -165,6 +187,7 @@ internal sealed class Judge(Site site, Observer observer)
 
         // Of those that were last in charge in the same instant, the one that was told to stop later, or never, comes last.
         Instance last = write.Holders.MaxBy(holder => (observer.Of(holder).LastInCharge ?? -1, holder.Signalled ?? double.MaxValue))!;
+        double? lastInCharge = observer.Of(last).LastInCharge;
         last = last.Signalled is null ? FindSurvivor(last, write) ?? last : last;
         if (last.Signalled is not { } stop)
         {
@@ -191,8 +214,10 @@ internal sealed class Judge(Site site, Observer observer)
             }
         }
 
+        // One that has ended while another was in charge had no reason to save.
         List<Instance> bound =
             [.. write.Holders.Where(holder => observer.Of(holder) is { ServedAtSignal: true } history && history.LastOpen >= stop)];
+        bound.RemoveAll(holder => holder.Ended < lastInCharge);
         List<Excuse?> reasons = bound.ConvertAll(FindObstacle);
         if (bound.Count == 0)
         {
@@ -261,12 +286,21 @@ internal sealed class Judge(Site site, Observer observer)
     private bool IsDividedAtSignal(Instance instance) =>
         instance.Signalled is { } stop && observer.Of(instance).Separations.Overlaps(stop, stop);
 
-    /// <summary>Returns whether an instance that stops could not yet give up another whose kill it had not seen.</summary>
+    /// <summary>Returns whether an instance that stops could not yet give up another whose end it had not seen.</summary>
     private bool StillCountsLostMachine(Instance instance) =>
         instance.Signalled is { } stop
-        && site.Instances.Exists(other => other is { WasKilled: true, Ended: { } end } && end > instance.Started && end < stop
-            && (observer.MayLookLost(other) || observer.Of(instance).Separations.Overlaps(end - 1, end))
+        && site.Instances.Exists(other => other.Ended is { } end && end > instance.Started && end <= stop
+            && (observer.MayLookLost(other) || IsUnseenBy(instance, other, end))
             && stop - end - instance.Machine.Registry.Failures.SecondsWithin(end, stop) < Observer.TimeToConfirmEnd);
+
+    /// <summary>A kill is known only when its port has refused a connection, so a cut that comes with it hides it too.</summary>
+    private bool IsUnseenBy(Instance instance, Instance ended, double end)
+    {
+        Periods separations = observer.Of(instance).Separations;
+        return ended.WasKilled
+            ? separations.Overlaps(end - 1, end) || site.Interruptions.Exists(time => time - end is >= 0 and < TimeToRefuse)
+            : separations.Overlaps(end, end);
+    }
 
     /// <summary>Returns whether all instances had been stopping for a while before a kill, and nothing had got in their way.</summary>
     private bool HadTimeToSave(Instance killed, double end)

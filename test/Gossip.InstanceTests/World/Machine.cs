@@ -75,6 +75,8 @@ internal sealed class Periods(VirtualClock clock)
 
     public bool Overlaps(double from, double to) => _all.Exists(period => period.From <= to && period.To >= from);
 
+    public int CountWithin(double from, double to) => _all.Count(period => period.From <= to && period.To >= from);
+
     /// <summary>Returns the length of the longest period that overlaps a time, so far; 0 if there is none.</summary>
     public double LongestWithin(double from, double to) =>
         _all.Where(period => period.From <= to && period.To >= from).Select(period => Math.Min(period.To, clock.Now) - period.From)
