@@ -45,7 +45,11 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
     /// <summary>Why the store may get writes of which memory is not told; <see langword="null"/> if no linked instance makes any.</summary>
     public string? Doubt => role == CacheStoreRole.Shared ? "Gossip:DistributedCache:Store is Shared."
         : Array.Find(Others, other => other.Kind != InstanceKind.InFront) is { } other ? $"{other.Member.Name} does not have Gossip:DistributedCache:Store=Behind."
+        : HasGivenUp ? "an instance has been silent for so long that writes no longer wait for it."
         : null;
+
+    /// <summary>Whether one of the others may serve on its own, so that its notice says nothing about the copies here.</summary>
+    public bool HasGivenUp => messenger.GivenUp is [_, ..] names && IsAnyOf(names);
 
     public bool Has(Guid id) => id == Self || Array.Exists(Others, other => other.Id == id);
 
@@ -81,6 +85,8 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
             return null;
         }
     }
+
+    private bool IsAnyOf(string[] names) => Array.Exists(Others, other => names.Contains(other.Member.Name));
 
     private async Task<Instance> ClassifyAsync(Member member, CancellationToken cancellationToken)
     {
