@@ -342,6 +342,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 IsVoting = voter.Said.Is(OwnState.Voting),
                 IsCounted = _rule.Counts(voter),
                 IsAwaited = voter.AwaitedUntil > now,
+                Supports = voter.Supports(now),
                 IsExcused = voter.State == VoterState.Excused,
                 MayKnowOfDrain = voter.MayKnowOfDrain,
                 HasJustStopped = voter.HasJustStopped(now),

@@ -131,6 +131,9 @@ internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
 
     public bool IsAwaited { get; init; }
 
+    /// <summary>Whether this instance holds its lease. That can outlast the lease which this instance has granted it.</summary>
+    public bool Supports { get; init; }
+
     /// <inheritdoc cref="VoterState.Excused"/>
     public bool IsExcused { get; init; }
 

@@ -57,9 +57,9 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
 
     /// <summary>
     /// The epoch for this instance's journal; 0 if the registry has never taken one. All others know it, so each of them can pass it if
-    /// this one is killed.
+    /// this one is killed or cut off.
     /// </summary>
-    public long ToWrite => Own.Recorded == 0 ? 0 : others.Where(IsHeard).Select(LimitOf).Append(Own.Current).Min();
+    public long ToWrite => Own.Recorded == 0 ? 0 : others.Where(MayGoOn).Select(LimitOf).Append(Own.Current).Min();
 
     /// <summary>Whether another instance has yet to load its snapshot, which may be the same file.</summary>
     public bool IsAnotherLoading =>
@@ -119,6 +119,9 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
     public void Record(long epoch) => Own = Own with { Recorded = Math.Max(Own.Recorded, epoch) };
 
     private static bool IsHeard(SnapshotPartner other) => other is { Serves: true, Said.Epoch.Current: not 0 };
+
+    /// <summary>Just after a cut, this instance can still hold the leases of others for which its writes no longer wait.</summary>
+    private static bool MayGoOn(SnapshotPartner other) => (other.Serves || other.Supports) && other.Said.Epoch.Current != 0;
 
     /// <summary>An instance that writes no more learns no further epoch. It must not hold a snapshot below that of the registry.</summary>
     private long LimitOf(SnapshotPartner other) =>

@@ -20,6 +20,9 @@ internal sealed class SnapshotPartner(Peer peer)
     /// <summary>Whether it has all entries, and writes wait for it.</summary>
     public bool Serves { get; set; }
 
+    /// <inheritdoc cref="Quorums.Seat.Supports"/>
+    public bool Supports { get; set; }
+
     /// <summary>The <see cref="Maps.MapClock.Age"/> at which it last served.</summary>
     public long LastServed { get; set; } = long.MinValue;
 

@@ -36,7 +36,12 @@ internal sealed class SnapshotPartners
     /// <summary>Takes from a verdict which of them serve.</summary>
     public void Follow(Verdict verdict, long age)
     {
-        All.ForEach(other => other.Serves = false);
+        foreach (SnapshotPartner other in All)
+        {
+            other.Serves = false;
+            other.Supports = false;
+        }
+
         foreach (Seat seat in verdict.Seats)
         {
             if (seat is { IsVoting: true, IsAwaited: true, Peer.Connection: not null })
@@ -47,7 +52,11 @@ internal sealed class SnapshotPartners
                 other.PassedBy = null;
             }
 
-            All.Find(other => other.Peer == seat.Peer)?.IsExcused = seat.IsExcused;
+            if (All.Find(other => other.Peer == seat.Peer) is { } known)
+            {
+                known.IsExcused = seat.IsExcused;
+                known.Supports = seat.Supports;
+            }
         }
     }
 
