@@ -111,7 +111,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
                 yield return work;
             }
 
-            LookStep step = Decide(before, began, isAnnounced: note.Note == SnapshotNotes.Saved);
+            LookStep step = Decide(before, began, note.Note);
             if (step == LookStep.Wait)
             {
                 yield break;
@@ -238,9 +238,12 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     }
 
     /// <summary>Decides what follows the load. The <see cref="Custody"/> says whether this instance may take over.</summary>
-    private LookStep Decide(LoadFacts before, long began, bool isAnnounced)
+    private LookStep Decide(LoadFacts before, long began, string? note)
     {
-        if (_rule.WaitsForSnapshot(before, began, isAnnounced))
+        // A second writer may have replaced the note of a whole snapshot, whose journal does not show yet.
+        bool isAnnounced = note == SnapshotNotes.Saved;
+        bool mayBeWhole = _wasWithdrawn && note == SnapshotNotes.Killed;
+        if (_rule.WaitsForSnapshot(before, began, isAnnounced || mayBeWhole))
         {
             return LookStep.Wait;
         }
@@ -304,10 +307,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
             var clear = new FolderWork.Clear(EvenWithoutSnapshot: before is { Journal: 0, MustLook: true }, MustFlush: before.MustLook);
             yield return clear;
             _uncleared = clear.Failure;
-            if (clear.Failure is null)
-            {
-                state.TookOver(_loadedGroup);
-            }
+            state.TookOver(_loadedGroup); // a failure may have come after the deletion
         }
     }
 

@@ -21,8 +21,6 @@ internal sealed class SnapshotLoop
     private readonly LoadPlan _loading;
     private readonly WritePlan _writing;
 
-    /// <summary>The <see cref="MapClock.Age"/> of the first round after this instance began to stop.</summary>
-    private long? _stopBegan;
     private volatile bool _isEnding;
     private volatile bool _hasEnded;
     private volatile bool _isSearching;
@@ -53,7 +51,7 @@ internal sealed class SnapshotLoop
     /// <inheritdoc cref="WritePlan.Failure"/>
     public string? Failure => _replica.Read(() => _writing.Failure);
 
-    public TimeSpan TimeSinceStop => _replica.Read(() => TimeSpan.FromTicks(_replica.Clock.Age - _stopBegan ?? 0));
+    public TimeSpan TimeSinceStop => _replica.Read(() => TimeSpan.FromTicks(_replica.Clock.Age - _state.StopBegan ?? 0));
 
     /// <summary>Whether the look that <see cref="BeginSearch"/> has asked for has not ended yet.</summary>
     public bool IsSearching => _isSearching;
@@ -119,7 +117,7 @@ internal sealed class SnapshotLoop
             return true;
         }
 
-        Do(BeginRound()
+        Do(Search()
             .Concat(_partners.CompareFolders())
             .Concat(_loading.Look())
             .Concat(_partners.FindJournals())
@@ -145,13 +143,8 @@ internal sealed class SnapshotLoop
         }
     }
 
-    private IEnumerable<FolderWork> BeginRound()
+    private IEnumerable<FolderWork> Search()
     {
-        if (_state.Stage != SnapshotStage.Running)
-        {
-            _stopBegan ??= _replica.Clock.Age;
-        }
-
         if (_isSearching)
         {
             foreach (FolderWork work in _loading.Load())

@@ -74,6 +74,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <summary>Running, stopping or closed.</summary>
     public SnapshotStage Stage { get; private set; } = SnapshotStage.Running;
 
+    /// <summary>The <see cref="MapClock.Age"/> at which this instance began to stop.</summary>
+    public long? StopBegan { get; private set; }
+
     public SnapshotPhase Phase => _rule.Phase;
 
     public ulong Journal => _rule.Journal;
@@ -114,6 +117,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         }
 
         Stage = stage;
+        StopBegan ??= _map.Clock.Age;
         _writes.IsStopping = true;
         Due.Set();
     }
