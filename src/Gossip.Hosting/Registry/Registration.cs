@@ -120,7 +120,8 @@ internal sealed class Registration(
     /// <summary>On a slow machine, the first attempt to join can outlast several rounds. A node never tries its own address.</summary>
     private bool HasTried(Cluster cluster)
     {
-        bool sharesAddress = Array.Exists(view.Unreached(cluster), other => other.Row.Entry!.EndPoint.Equals(cluster.LocalMember.EndPoint));
+        bool sharesAddress = Array.Exists(
+            view.Unreached(cluster), other => other.IsRenewed && other.Row.Entry!.EndPoint.Equals(cluster.LocalMember.EndPoint));
         return sharesAddress || cluster.JoinFailures.Count > 0 || cluster.Members.Count > 1;
     }
 
