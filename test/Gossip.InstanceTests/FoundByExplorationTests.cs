@@ -119,6 +119,11 @@ internal sealed class FoundByExplorationTests
         "LoneStart")]
     [TestCase("folder 1708789 start:a start:e ready start:b ready cut:b term:a:2 gone heal wait:0.478 kill:e term:b:0.3",
         "NoMajorityAtStop")]
+    [TestCase("own 1800889 savetime:40 start:a start:b wait:1.2 pause:a term:a:0 after:abcde:file after:abcde:file after:abcde:file "
+        + "after:abcde:file term:b:8", "LastCopyEnded")]
+    [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", "LoneStart")]
+    [TestCase("folder 1809096 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
+        + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 
@@ -139,6 +144,25 @@ internal sealed class FoundByExplorationTests
         await ResultAsync("registry 1705586 start:a start:b ready term:a:0 term:b:5 after:abcde:save sever:b:NotConnected start:c ready "
             + "wait:0.901 deny:abcde:registry heal wait:2.25 term:c:5 gone"),
         Is.EqualTo("passed FolderFailed"));
+
+    [Test]
+    public async Task The_snapshot_of_an_instance_that_was_cut_off_never_has_the_epoch_of_the_others() => Assert.That(
+        await ResultAsync("own 1802493 busy latency:25 start:a ready wait:11 start:e ready wait:0.963 term:ae:8 after:abcde:file "
+            + "after:abcde:file after:abcde:file after:abcde:file start:b after:b:load term:b:8 wait:0.21 cut:a gone start:a"),
+        Is.EqualTo("passed SaveElsewhere"));
+
+    [Test]
+    public async Task With_a_store_no_copy_answers_while_an_instance_is_given_up_and_still_linked() => Assert.That(
+        await ResultAsync("seeds 1805544 store start:c ready start:a start:b start:d wait:2.659 cut:de wait:21"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_start_waits_for_a_journal_that_shows_late_although_the_note_was_replaced() => Assert.That(
+        await ResultAsync("seeds 1803827 late latency:25 container:abcde start:d ready wait:1.2 start:e ready start:b wait:1.68 start:a "
+            + "wait:0.128 hang:e:folder wait:0.012 allow wait:0.158 term:a:0 term:deb:2 gone blackout:abcde start:a ready start:c ready "
+            + $"check start:e after:e:load term:ace:8 {string.Join(' ', Enumerable.Repeat("after:abcde:file", 9))} wait:0.006 start:b "
+            + "wait:3.987 term:b:0 gone start:a ready"),
+        Is.EqualTo("passed"));
 
     [TestCase("own 1702944 busy start:d start:a ready term:d:0.3 term:a:8 gone start:e start:a")]
     [TestCase("seeds-own 1708007 busy start:a ready start:e term:e:2 gone start:b term:a:0.3 after:a:end term:b:0.3 gone start:a ready "

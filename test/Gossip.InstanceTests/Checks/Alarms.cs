@@ -25,10 +25,15 @@ internal sealed class Alarms(Site site, Observer observer)
     /// <summary>Returns whether an instance reports that it starts empty, before the one with the latest snapshot has joined it.</summary>
     private bool StartsBeforeSnapshot(LogLine line)
     {
-        bool reportsEmptyStart = line.Id is 232 or (LogLine.OfCache + 12);
-        Instance? saver = site.Log.FindLast(earlier => earlier.Id == 230 && earlier.Time < line.Time)?.Instance;
-        return reportsEmptyStart && site.Layout.Saves == SavePlace.OwnFolder && saver?.Machine != line.Instance.Machine
-            && saver is not null && line.Instance.Copy?.StartedEmpty == true;
+        bool reportsEmptyStart = line.Id is 232 or (LogLine.OfCache + 12) && line.Instance.Copy?.StartedEmpty == true;
+        LogLine? save = site.Log.FindLast(earlier => earlier.Id == 230 && earlier.Time < line.Time);
+        if (!reportsEmptyStart || site.Layout.Saves != SavePlace.OwnFolder || save is null)
+        {
+            return false;
+        }
+
+        return save.Instance.Machine != line.Instance.Machine && !site.Instances.Exists(other =>
+            other.Machine == save.Instance.Machine && other.Started > save.Time && observer.Of(other).FirstServed < line.Instance.Started);
     }
 
     /// <summary>Separate folders and a proxy weaken the guarantees.</summary>

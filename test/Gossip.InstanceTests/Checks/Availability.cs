@@ -14,7 +14,7 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>In seconds. A write may wait for about a second, and again if another instance fails meanwhile.</summary>
     private const double LongestRequest = 2.5;
 
-    /// <summary>In seconds. What each further stall or pause adds to that. The guarantees' times are those of one fault.</summary>
+    /// <summary>In seconds. The most that each further stall or pause adds to that.</summary>
     private const double FurtherWait = 1;
 
     /// <summary>In seconds. A longer stall is a pause.</summary>
@@ -80,8 +80,8 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>Returns the row that a request has broken, which has just ended; <see langword="null"/> if there is none.</summary>
     public string? FindBrokenPromise(Instance instance, double began, bool isRefused)
     {
-        int pauses = site.Instances.Where(other => other != instance).Sum(other => other.Pauses.CountWithin(began, Now));
-        double limit = LongestRequest + (Math.Max(pauses - 1, 0) * FurtherWait);
+        IEnumerable<double> pauses = site.Instances.Where(other => other != instance).SelectMany(other => other.Pauses.Within(began, Now));
+        double limit = LongestRequest + pauses.OrderDescending().Skip(1).Sum(length => Math.Min(length, FurtherWait));
         bool isInTime = Now - began - instance.Pauses.SecondsWithin(began, Now) <= limit;
         if ((!isRefused && isInTime) || began < _healthySince || instance.HasEnded || instance.Signalled is not null)
         {

@@ -183,14 +183,17 @@ internal sealed class Checker
 
     /// <summary>
     /// Returns whether an instance that has served ends well after all others, without an error, and without a snapshot that it has
-    /// written or found during its stop.
+    /// written, or has found and left in place.
     /// </summary>
     private bool LeavesQuietlyWithOnlyCopy(Instance instance) =>
         !instance.WasKilled && !_site.HasStore && _site.Layout.Saves != SavePlace.None
         && _observer.Of(instance).LastInCharge is { } served && Order.ValueAt(instance) is not null
         && _site.Instances.TrueForAll(other => other == instance || other.Ended < _site.Clock.Now - 2)
         && !_site.Log.Exists(line => line.Time >= served
-            && (line.Id == 230 || (line.Id is 204 or 231 or 260 or 261 && line.Instance == instance)));
+            && (line.Id == 230 || (line.Instance == instance && ExplainsEnd(line))));
+
+    private bool ExplainsEnd(LogLine line) =>
+        line.Id is 204 or 260 or 261 || (line.Id == 231 && !_observer.Of(line.Instance).Takeovers.Exists(time => time > line.Time));
 
     /// <summary>An instance without the store leaves a note in its own folder, and cannot know that the entries have moved back.</summary>
     private bool HadNoStore(Machine machine) =>

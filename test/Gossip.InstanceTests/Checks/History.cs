@@ -20,6 +20,9 @@ internal sealed class History(VirtualClock clock)
     /// <summary>Whether it ended while it and all others served, and had done so for a moment.</summary>
     public bool EndedInTouch { get; set; }
 
+    /// <summary>The instances from which a partition has hidden its end.</summary>
+    public HashSet<Instance> EndedApartFrom { get; } = [];
+
     /// <summary>When it was last seen not to serve.</summary>
     public double LastIdle { get; set; }
 

@@ -22,9 +22,6 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>In seconds. A division begins at most this long after a forged reset.</summary>
     private const double TimeToTakeForEnded = 5;
 
-    /// <summary>In seconds. By then a killed process's closed link has been noticed, and its port has refused a connection.</summary>
-    private const double TimeToRefuse = 0.15;
-
     private double Now => site.Clock.Now;
 
     /// <param name="reader">The instance that has answered.</param>
@@ -32,8 +29,9 @@ internal sealed class Judge(Site site, Observer observer)
     /// <param name="isOld">Whether it has shown an earlier value. Otherwise it has shown no entry.</param>
     public Excuse? FindExcuse(Instance reader, Write write, bool isOld)
     {
+        bool useStore = site.HasStore && reader.HasStore && write.Writer.HasStore;
         Division? apart = FindForgedReset(reader, write) ?? observer.Divisions.FindLast(division =>
-            (!site.HasStore || division.Excuse == Excuse.ForgedReset) && Separates(division, reader, write));
+            (!useStore || division.Excuse == Excuse.ForgedReset) && Separates(division, reader, write));
         if (apart is not null || site.HasStore)
         {
             return apart?.Excuse;
@@ -55,7 +53,7 @@ internal sealed class Judge(Site site, Observer observer)
         }
 
         return site.Instances.Exists(survivor => HasMissed(survivor, write)) ? Excuse.LastCopyEnded
-            : isOld && site.Instances.Exists(survivor => HasPassedOnWithout(survivor, write)) ? Excuse.LastCopyEnded
+            : isOld && site.Instances.Exists(survivor => HasPassedOn(survivor, write, reader)) ? Excuse.LastCopyEnded
             : isOld ? null
             : FindExcuseForStop(write);
     }
@@ -141,7 +139,11 @@ internal sealed class Judge(Site site, Observer observer)
     private bool LooksLikeFirstStart(Write write, Instance reader) => !site.Layout.HasRegistry
         ? site.Layout.Saves == SavePlace.None || site.Layout.Saves == SavePlace.OwnFolder
         : write.Holders.Append(reader).Any(holder => holder.Machine.Registry.Failures.Overlaps(holder.Started, holder.Ended ?? Now))
-            || write.Holders.All(holder => !(observer.Of(holder).LastServed - observer.Of(holder).FirstServed > 1.2));
+            || write.Holders.All(holder => SecondsServed(holder) <= 1.2);
+
+    private double SecondsServed(Instance instance) => observer.Of(instance) is { FirstServed: { } first, LastServed: { } last }
+        ? last - first - instance.Pauses.SecondsWithin(first, last)
+        : 0;
 
     public bool IsGone(Write write) => !site.Running.Any(other => other.Serves && write.IsAt(other));
 
@@ -157,20 +159,30 @@ internal sealed class Judge(Site site, Observer observer)
     /// Returns whether an instance was out of touch during a write, outlived all that had it, and left its copy to a newcomer. That one
     /// must have had no snapshot with the write in its folder.
     /// </summary>
-    private bool HasPassedOnWithout(Instance survivor, Write write)
+    private bool HasPassedOn(Instance survivor, Write write, Instance reader)
     {
-        if (!WasOutOfTouch(survivor, write) || survivor.Ended is not { } end || !write.Holders.All(holder => holder.Ended < end))
+        double end = survivor.Ended ?? Now;
+        bool isGone = survivor.HasEnded || IsExiting(survivor);
+        if (!isGone || !WasOutOfTouch(survivor, write) || !write.Holders.All(holder => holder.Ended < end))
         {
             return false;
         }
 
         List<Instance> savers = [.. write.Holders.Where(holder => HasSaved(holder, holder.Started))];
-        return site.Instances.Exists(heir => heir != survivor && RanAt(heir, end) && !(observer.Of(heir).FirstServed < end)
-            && savers.TrueForAll(saver => site.Layout.Saves == SavePlace.OwnFolder && saver.Machine != heir.Machine));
+        return site.Instances
+            .Where(heir => heir != survivor && RanAt(heir, end) && !(observer.Of(heir).FirstServed < end))
+            .Where(heir => heir == reader || observer.Of(heir).FirstServed is not null || !heir.HasEnded)
+            .Any(heir => savers.TrueForAll(saver => site.Layout.Saves == SavePlace.OwnFolder && saver.Machine != heir.Machine));
     }
 
-    private bool WasOutOfTouch(Instance instance, Write write) =>
-        observer.Of(instance).Separations.Overlaps(write.Returned - 3, write.Returned) && !write.Holders.Contains(instance);
+    private bool WasOutOfTouch(Instance instance, Write write) => !write.Holders.Contains(instance)
+        && (observer.Of(instance).Separations.Overlaps(write.Returned - 3, write.Returned) || HasLeftAsFailed(instance, write));
+
+    /// <summary>A node that leaves refutes nothing. If the writer has declared it failed by then, the two do not link again.</summary>
+    private bool HasLeftAsFailed(Instance instance, Write write) =>
+        instance.Signalled < write.Returned && IsDividedAtSignal(instance)
+        && site.Log.FindLast(line => line.Instance == write.Writer && line.Id is 10 or 12 && line.Time < write.Returned
+            && line.Text.StartsWith($"{instance} ", StringComparison.Ordinal)) is { Id: 12 };
 
     /// <summary>Returns whether an instance has answered its last request. Its goodbye arrives a moment before its process ends.</summary>
     private static bool IsExiting(Instance instance) => instance is { HasEnded: false, Signalled: not null, Server.IsOpen: false };
@@ -293,14 +305,9 @@ internal sealed class Judge(Site site, Observer observer)
             && (observer.MayLookLost(other) || IsUnseenBy(instance, other, end))
             && stop - end - instance.Machine.Registry.Failures.SecondsWithin(end, stop) < Observer.TimeToConfirmEnd);
 
-    /// <summary>A kill is known only when its port has refused a connection, so a cut that comes with it hides it too.</summary>
-    private bool IsUnseenBy(Instance instance, Instance ended, double end)
-    {
-        Periods separations = observer.Of(instance).Separations;
-        return ended.WasKilled
-            ? separations.Overlaps(end - 1, end) || site.Interruptions.Exists(time => time - end is >= 0 and < TimeToRefuse)
-            : separations.Overlaps(end, end);
-    }
+    private bool IsUnseenBy(Instance instance, Instance ended, double end) =>
+        observer.Of(ended).EndedApartFrom.Contains(instance)
+        || (ended.WasKilled && observer.Of(instance).Separations.Overlaps(end - 1, end));
 
     /// <summary>Returns whether all instances had been stopping for a while before a kill, and nothing had got in their way.</summary>
     private bool HadTimeToSave(Instance killed, double end)

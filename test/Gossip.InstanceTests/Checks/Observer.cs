@@ -13,6 +13,9 @@ internal sealed class Observer
     /// <summary>In seconds. By then the registry has shown that a killed container no longer renews its entry.</summary>
     public const double TimeToConfirmEnd = 21;
 
+    /// <summary>In seconds. By then an ended process's closed link has been noticed, and its port has refused a connection.</summary>
+    private const double TimeToRefuse = 0.15;
+
     private readonly Site _site;
     private readonly Dictionary<Instance, History> _histories = [];
 
@@ -96,6 +99,11 @@ internal sealed class Observer
         bool isCut = _site.Running.Any(other => other.Machine.Side != instance.Machine.Side)
             || _site.Aborts.Exists(time => time > Now - 1);
         history.Separations.Set(instance.Clock.IsPaused || (isCut && (!instance.HasEnded || history.Separations.IsOn)));
+        if (Now - instance.Ended < TimeToRefuse)
+        {
+            history.EndedApartFrom.UnionWith(_site.Running.Where(other => other.Machine.Side != instance.Machine.Side));
+        }
+
         if (instance.Server.IsOpen && !instance.HasEnded)
         {
             history.LastOpen = Now;

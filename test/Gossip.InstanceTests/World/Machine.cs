@@ -75,12 +75,12 @@ internal sealed class Periods(VirtualClock clock)
 
     public bool Overlaps(double from, double to) => _all.Exists(period => period.From <= to && period.To >= from);
 
-    public int CountWithin(double from, double to) => _all.Count(period => period.From <= to && period.To >= from);
+    /// <summary>Returns the lengths of the periods that overlap a time, so far.</summary>
+    public IEnumerable<double> Within(double from, double to) =>
+        _all.Where(period => period.From <= to && period.To >= from).Select(period => Math.Min(period.To, clock.Now) - period.From);
 
-    /// <summary>Returns the length of the longest period that overlaps a time, so far; 0 if there is none.</summary>
-    public double LongestWithin(double from, double to) =>
-        _all.Where(period => period.From <= to && period.To >= from).Select(period => Math.Min(period.To, clock.Now) - period.From)
-            .DefaultIfEmpty().Max();
+    /// <summary>Returns the longest of those; 0 if there is none.</summary>
+    public double LongestWithin(double from, double to) => Within(from, to).DefaultIfEmpty().Max();
 
     public double SecondsWithin(double from, double to) =>
         _all.Sum(period => Math.Max(0, Math.Min(Math.Min(period.To, to), clock.Now) - Math.Max(period.From, from)));
