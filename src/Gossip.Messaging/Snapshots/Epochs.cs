@@ -78,6 +78,15 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
         }
     }
 
+    /// <summary>This instance has merged a snapshot. One that it writes in that one's place must not be outdated by it.</summary>
+    public void NoteLoaded(long epoch)
+    {
+        if (Own.Current != 0)
+        {
+            Own = Own with { Current = Math.Max(Own.Current, epoch) };
+        }
+    }
+
     /// <summary>This instance is about to serve.</summary>
     /// <param name="loaded">The highest epoch that it has loaded. A registry that was replaced has a lower one.</param>
     /// <param name="hasWitness">Whether another instance serves already, so that none can have saved.</param>

@@ -193,6 +193,11 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
 
         HasFoundSnapshot = true;
         _loadedGroup = reading.Group;
+        if (state.Stage != SnapshotStage.Closed)
+        {
+            state.Epochs.NoteLoaded(reading.Epoch);
+        }
+
         if (content.Image is not null)
         {
             _loaded[path] = reading.Version;
