@@ -124,6 +124,12 @@ internal sealed class FoundByExplorationTests
     [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", "LoneStart")]
     [TestCase("folder 1809096 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
+    [TestCase("registry 1901505 start:a ready start:b ready wait:1.2 sever:b:NotConnected wait:3.832 heal wait:1.231 term:ab:0.3 gone "
+        + "start:e ready blackout:abcde", "CrashOfAll")]
+    [TestCase("own 1901958 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:abcde:file after:abcde:file "
+        + "after:abcde:file after:abcde:file after:abcde:file after:abcde:file cut:b kill:b wait:1.576 start:e ready wait:1.145 term:e:2",
+        "Takeover SaveElsewhere")]
+    [TestCase("seeds 1902689 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 
@@ -163,6 +169,10 @@ internal sealed class FoundByExplorationTests
             + $"check start:e after:e:load term:ace:8 {string.Join(' ', Enumerable.Repeat("after:abcde:file", 9))} wait:0.006 start:b "
             + "wait:3.987 term:b:0 gone start:a ready"),
         Is.EqualTo("passed"));
+
+    [Test]
+    public Task A_snapshot_that_replaces_one_of_a_later_epoch_is_current() =>
+        PassesAsync("folder 1906913 check cut:a hang:a:registry start:b ready allow wait:2.209 term:b:2 term:a:0");
 
     [TestCase("own 1702944 busy start:d start:a ready term:d:0.3 term:a:8 gone start:e start:a")]
     [TestCase("seeds-own 1708007 busy start:a ready start:e term:e:2 gone start:b term:a:0.3 after:a:end term:b:0.3 gone start:a ready "

@@ -136,10 +136,13 @@ internal sealed class Judge(Site site, Observer observer)
         site.Layout.HasRegistry && !site.Machines.Exists(machine => machine.Registry.Failures.Overlaps(since, Now));
 
     /// <summary>Returns whether nothing that outlasts the instances could tell the next start that there were entries.</summary>
-    private bool LooksLikeFirstStart(Write write, Instance reader) => !site.Layout.HasRegistry
-        ? site.Layout.Saves == SavePlace.None || site.Layout.Saves == SavePlace.OwnFolder
-        : write.Holders.Append(reader).Any(holder => holder.Machine.Registry.Failures.Overlaps(holder.Started, holder.Ended ?? Now))
-            || write.Holders.All(holder => SecondsServed(holder) <= 1.2);
+    private bool LooksLikeFirstStart(Write write, Instance reader)
+    {
+        bool lacksWitness = site.Layout.HasRegistry
+            ? write.Holders.Append(reader).Any(holder => holder.Machine.Registry.Failures.Overlaps(holder.Started, holder.Ended ?? Now))
+            : site.Layout.Saves is SavePlace.None or SavePlace.OwnFolder;
+        return lacksWitness || write.Holders.All(holder => SecondsServed(holder) <= 1.2);
+    }
 
     private double SecondsServed(Instance instance) => observer.Of(instance) is { FirstServed: { } first, LastServed: { } last }
         ? last - first - instance.Pauses.SecondsWithin(first, last)
@@ -301,13 +304,21 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>Returns whether an instance that stops could not yet give up another whose end it had not seen.</summary>
     private bool StillCountsLostMachine(Instance instance) =>
         instance.Signalled is { } stop
-        && site.Instances.Exists(other => other.Ended is { } end && end > instance.Started && end <= stop
-            && (observer.MayLookLost(other) || IsUnseenBy(instance, other, end))
+        && site.Instances.Exists(other => other.Ended is { } end && end <= stop && IsUnseenBy(instance, other, end)
             && stop - end - instance.Machine.Registry.Failures.SecondsWithin(end, stop) < Observer.TimeToConfirmEnd);
 
-    private bool IsUnseenBy(Instance instance, Instance ended, double end) =>
-        observer.Of(ended).EndedApartFrom.Contains(instance)
-        || (ended.WasKilled && observer.Of(instance).Separations.Overlaps(end - 1, end));
+    private bool IsUnseenBy(Instance instance, Instance ended, double end)
+    {
+        HashSet<Instance> apart = observer.Of(ended).EndedApartFrom;
+        if (end <= instance.Started)
+        {
+            // A newcomer counts those that its elders count.
+            return apart.Any(elder => RanAt(elder, instance.Started));
+        }
+
+        bool wasSeparated = ended.WasKilled && observer.Of(instance).Separations.Overlaps(end - 1, end);
+        return wasSeparated || apart.Contains(instance) || observer.MayLookLost(ended);
+    }
 
     /// <summary>Returns whether all instances had been stopping for a while before a kill, and nothing had got in their way.</summary>
     private bool HadTimeToSave(Instance killed, double end)
@@ -343,11 +354,11 @@ internal sealed class Judge(Site site, Observer observer)
         return site.Layout.Saves == SavePlace.OwnFolder && (isOutdated || WasPassed(lastSaver)) ? Excuse.SaveElsewhere : null;
     }
 
-    /// <summary>Returns whether another has kept a save, and has begun an epoch while a stopping instance was out of touch.</summary>
+    /// <summary>Returns whether another has kept a save, and has begun an epoch that a stopping instance could not learn.</summary>
     private bool WasPassed(Instance saver) => site.Log.Exists(line =>
         line.Id == 230 && line.Instance.Machine != saver.Machine && !HasWithdrawn(line)
         && observer.Of(line.Instance).Takeovers.Exists(time => time > saver.Signalled && time > observer.Of(saver).LastServed
-            && observer.Of(saver).Separations.Overlaps(time - 1, time)));
+            && (observer.Of(saver).Separations.Overlaps(time - 1, time) || observer.Of(saver).LastOpen < time)));
 }
 
 /// <summary>An answer that lacked a write, and that an exception allows.</summary>

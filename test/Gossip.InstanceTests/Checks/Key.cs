@@ -57,7 +57,7 @@ internal sealed class Write(Key key, int number, Instance writer, bool isRemoval
     /// </summary>
     public bool IsAt(Instance instance) => isRemoval
         ? Holders.Contains(instance)
-        : key.ValueAt(instance) is { } value && key.Allows(value, this) && Holders.Contains(key.WriterOf(value));
+        : key.ValueAt(instance) is { } value && key.Allows(value, this) && IsOnItsSide(value);
 
     /// <summary>Notes which instances have it, or a concurrent write, now that it has returned.</summary>
     public void Return(double time, IEnumerable<Instance> running)
@@ -72,4 +72,8 @@ internal sealed class Write(Key key, int number, Instance writer, bool isRemoval
     }
 
     public override string ToString() => $"{key.Name}={(isRemoval ? $"none({number})" : $"{number}")}";
+
+    /// <summary>A concurrent write on the other side of a partition has not replaced this one.</summary>
+    private bool IsOnItsSide(int value) =>
+        Holders.Contains(key.WriterOf(value)) || Holders.Any(holder => !holder.HasEnded && key.ValueAt(holder) == value);
 }
