@@ -199,9 +199,6 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <inheritdoc cref="MessengerParts.HasFailedToSave"/>
     internal bool HasFailedToSave => _parts.HasFailedToSave;
 
-    /// <inheritdoc cref="MessengerParts.GivenUp"/>
-    internal string[] GivenUp => _parts.GivenUp;
-
     /// <inheritdoc cref="Maps.MapExchange.WaitForRoomAsync"/>
     internal Task WaitForRoomAsync(CancellationToken cancellationToken) => _parts.Maps.WaitForRoomAsync(cancellationToken);
 

@@ -114,9 +114,6 @@ internal sealed class MessengerParts
     public bool HasFailedToSave { get; private set; }
 
     /// <summary>Whether the application has published or written something that others should have.</summary>
-    /// <inheritdoc cref="Leases.GivenUp"/>
-    public string[] GivenUp => _leases.GivenUp;
-
     private bool HasAccepted => Topics.PublishedCount > 0 || Maps.Replicas.Any(map => map.HasWritten);
 
     /// <exception cref="InvalidOperationException">The node has a messenger already.</exception>

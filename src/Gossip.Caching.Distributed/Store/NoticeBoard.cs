@@ -77,7 +77,7 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
             await CallAsync(raises: false, cancellationToken).ConfigureAwait(false);
         }
 
-        if (_rule is not { IsSpoiled: false } rule || roster.HasGivenUp)
+        if (_rule is not { IsSpoiled: false } rule || roster.HasLongSilent)
         {
             return false;
         }

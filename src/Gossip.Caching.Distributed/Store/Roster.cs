@@ -30,8 +30,14 @@ internal sealed record Instance(Member Member, InstanceKind Kind, Guid Id = defa
 /// <summary>The linked instances of the application, and what each does with the store. Read from any thread.</summary>
 internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvider time)
 {
+    /// <summary>Well before a silent instance is given up. Its link can outlast that, but writes no longer wait for it.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(10);
+
     private readonly Request<string, string> _request = InstanceStatus.RequestOf(messenger);
     private volatile Snapshot _latest = new([], Members: null, Linked: []);
+
+    /// <summary>The timestamp of the last update at which no other instance was silent.</summary>
+    private long _allHeard = time.GetTimestamp();
 
     public Guid Self { get; } = Guid.CreateVersion7(time.GetUtcNow());
 
@@ -45,11 +51,11 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
     /// <summary>Why the store may get writes of which memory is not told; <see langword="null"/> if no linked instance makes any.</summary>
     public string? Doubt => role == CacheStoreRole.Shared ? "Gossip:DistributedCache:Store is Shared."
         : Array.Find(Others, other => other.Kind != InstanceKind.InFront) is { } other ? $"{other.Member.Name} does not have Gossip:DistributedCache:Store=Behind."
-        : HasGivenUp ? "an instance has been silent for so long that writes no longer wait for it."
+        : HasLongSilent ? "a linked instance has been silent for so long that it may serve on its own."
         : null;
 
-    /// <summary>Whether one of the others may serve on its own, so that its notice says nothing about the copies here.</summary>
-    public bool HasGivenUp => messenger.GivenUp is [_, ..] names && IsAnyOf(names);
+    /// <summary>Whether one of the others may be given up, so that its notice says nothing about the copies here.</summary>
+    public bool HasLongSilent => time.GetElapsedTime(Volatile.Read(ref _allHeard)) > LongestSilence && IsAnySilent();
 
     public bool Has(Guid id) => id == Self || Array.Exists(Others, other => other.Id == id);
 
@@ -71,6 +77,11 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
         }
 
         _latest = new Snapshot(others, members, linked);
+        long now = time.GetTimestamp();
+        if (!IsAnySilent())
+        {
+            Volatile.Write(ref _allHeard, now);
+        }
     }
 
     /// <returns>The status; <see langword="null"/> if the instance does not answer.</returns>
@@ -86,7 +97,7 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
         }
     }
 
-    private bool IsAnyOf(string[] names) => Array.Exists(Others, other => names.Contains(other.Member.Name));
+    private bool IsAnySilent() => Array.Exists(Others, other => messenger.IsSilent(other.Member.Name));
 
     private async Task<Instance> ClassifyAsync(Member member, CancellationToken cancellationToken)
     {

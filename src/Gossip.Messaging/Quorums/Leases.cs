@@ -26,7 +26,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>Replaced, never changed.</summary>
     private volatile Quorum[] _quorums = [];
-    private volatile string[] _givenUp = [];
 
     private enum Operation : byte
     {
@@ -59,12 +58,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>Whether this process has never served some shared data. Can be read from any thread.</summary>
     public bool HasNewCopy => Array.Exists(_quorums, quorum => quorum.Verdict.IsNewCopy);
-
-    /// <summary>
-    /// The names of the members that are given up. Writes no longer wait for them, although their links may stay open for a while. Can
-    /// be read from any thread.
-    /// </summary>
-    public string[] GivenUp => _givenUp;
 
     /// <summary>The connections whose peers read statuses.</summary>
     public IReadOnlyList<Connection> Connections => _connections;
@@ -377,7 +370,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             }
         }
 
-        _givenUp = [.. peers.All.Where(peer => peer.Contact.IsGivenUp && !IsReplaced(peer)).Select(peer => peer.Member.Name)];
         Array.ForEach(_quorums, quorum => quorum.Forget(peers.All));
         return true;
     }
@@ -408,9 +400,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>The entry with a peer's name may be that of a later process. [GiveUpNeedsOwnEntry] [GiveUpNeedsExpiredEntry] [GiveUpNeedsAllListed]</summary>
     private bool MayBeRunning(Peer peer) =>
-        !GoesOnAlone && Registry is { } registry && !IsReplaced(peer) && registry.MayBeRunning(peer.Member.Name);
-
-    private bool IsReplaced(Peer peer) => peers.FindConnection(peer.Member.Name) is { } connection && connection.Peer != peer;
+        !GoesOnAlone && Registry is { } registry && (peers.FindConnection(peer.Member.Name)?.Peer ?? peer) == peer && registry.MayBeRunning(peer.Member.Name);
 
     /// <summary>What a peer has last said of each group.</summary>
     private sealed class Statuses : Dictionary<ulong, Status>;
