@@ -30,7 +30,11 @@ internal abstract record FolderWork
     /// <summary>Deletes the snapshot, and one that is under way.</summary>
     /// <param name="EvenWithoutSnapshot">Whether journals and drafts are looked for although there is no snapshot.</param>
     /// <param name="MustFlush">Whether another instance may have deleted a snapshot, and not flushed the folder.</param>
-    public sealed record Clear(bool EvenWithoutSnapshot, bool MustFlush) : FolderWork;
+    public sealed record Clear(bool EvenWithoutSnapshot, bool MustFlush) : FolderWork
+    {
+        /// <summary>Whether the snapshot is gone, even if a later step has failed.</summary>
+        public bool HasDeleted { get; set; }
+    }
 
     public sealed record ReadNote : FolderWork
     {

@@ -95,6 +95,7 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
 
             // The snapshot goes first, or an instance that starts would take it for withdrawn.
             Array.ForEach(folder.Sources, folder.Disk.Delete);
+            clear.HasDeleted = true;
             Array.ForEach(folder.FindLeftOvers(), path => log.Try(() => folder.Disk.Delete(path)));
         }
 

@@ -25,6 +25,9 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     private bool _isExplained;
     private bool _wasWithdrawn;
     private bool _isOutdated;
+
+    /// <summary>Whether the last load has found a snapshot without one of its journals.</summary>
+    private bool _lacksJournal;
     private long _loadedEpoch;
     private ulong[] _loadedGroup = [];
 
@@ -54,6 +57,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     public IEnumerable<FolderWork> Load()
     {
         _isOutdated = false;
+        _lacksJournal = false;
         HasFoundSnapshot = false;
         List<string?> failures = [];
         foreach (string path in folder.Sources)
@@ -145,6 +149,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         {
             case ReadOutcome.Withdrawn or ReadOutcome.TakenOver:
                 _wasWithdrawn = reading.Outcome == ReadOutcome.Withdrawn;
+                _lacksJournal = _wasWithdrawn;
                 return false;
             case ReadOutcome.Damaged:
                 _isExplained = true;
@@ -247,7 +252,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     {
         // A second writer may have replaced the note of a whole snapshot, whose journal does not show yet.
         bool isAnnounced = note == SnapshotNotes.Saved;
-        bool mayBeWhole = _wasWithdrawn && note == SnapshotNotes.Killed;
+        bool mayBeWhole = _lacksJournal && note == SnapshotNotes.Killed;
         if (_rule.WaitsForSnapshot(before, began, isAnnounced || mayBeWhole))
         {
             return LookStep.Wait;
@@ -312,7 +317,10 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
             var clear = new FolderWork.Clear(EvenWithoutSnapshot: before is { Journal: 0, MustLook: true }, MustFlush: before.MustLook);
             yield return clear;
             _uncleared = clear.Failure;
-            state.TookOver(_loadedGroup); // a failure may have come after the deletion
+            if (clear.HasDeleted)
+            {
+                state.TookOver(_loadedGroup);
+            }
         }
     }
 
