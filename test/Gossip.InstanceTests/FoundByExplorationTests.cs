@@ -181,6 +181,7 @@ internal sealed class FoundByExplorationTests
 
     [TestCase("own 1701711 latency:25 start:a start:c ready wait:1.2 pause:a wait:0.693 resume:a wait:0.035 pause:a wait:1.788")]
     [TestCase("folder 1705263 busy latency:10 start:a start:b start:e ready wait:1.2 pause:e wait:0.136 pause:b after:abcde:file")]
+    [TestCase("folder 1908408 start:c ready start:a wait:1.2 pause:c wait:0.835 resume wait:0.004 pause:c wait:2.341 wait:0.509")]
     public Task A_request_may_wait_for_each_of_two_pauses(string script) => PassesAsync(script);
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
