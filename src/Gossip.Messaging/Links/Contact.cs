@@ -51,6 +51,12 @@ internal sealed class Contact
     /// <summary>The <see cref="RunningClock.Awake"/> at which it was last granted a lease.</summary>
     private long _granted;
 
+    /// <summary>The <see cref="RunningClock.Awake"/> at which it last answered.</summary>
+    private long _answered;
+
+    /// <summary>Until then, stalls can explain that it has given no further lease.</summary>
+    private long _lateUntil;
+
     /// <summary>When its last connection ended. Once its end is found: from when on it has not served.</summary>
     private long _stopped;
 
@@ -131,8 +137,8 @@ internal sealed class Contact
     /// <summary>Whether the wait for it is over, although its end is not known.</summary>
     public bool IsGivenUp { get; set; }
 
-    /// <summary>Whether the detector of pauses looks into its silence.</summary>
-    public bool IsProbed { get; set; }
+    /// <summary>The <see cref="Heard"/> of the silence that the detector of pauses looks into, if it does.</summary>
+    public long? Probed { get; set; }
 
     /// <summary>Whether it has <see cref="Abilities.Stalls"/>.</summary>
     public bool ToleratesStalls { get; private set; }
@@ -172,6 +178,12 @@ internal sealed class Contact
         }
 
         HeldUntil = Math.Max(HeldUntil, asked + Lease);
+        _answered = clock.Awake;
+        if (ToleratesStalls && HeldUntil > clock.Now)
+        {
+            _lateUntil = HeldUntil + Stall;
+        }
+
         if (asked >= clock.Resumed)
         {
             _uncheckedUntil = 0;
@@ -188,7 +200,7 @@ internal sealed class Contact
 
         if (!ToleratesStalls || clock.Now - since >= Stall)
         {
-            HeldUntil = Math.Min(HeldUntil, since);
+            DropLease(since);
             _resumed = clock.Now;
         }
     }
@@ -201,6 +213,19 @@ internal sealed class Contact
     /// process, or half a lease before the process noticed.
     /// </summary>
     public bool MayFindVanished(RunningClock clock) => clock.Awake - _granted < (3 * Lease / 2) + Grace;
+
+    /// <summary>Whether to look into its silence now. Only knocks that begin during its lease can excuse it.</summary>
+    public bool NeedsProbe(RunningClock clock)
+    {
+        long silence = clock.Awake - Heard;
+        if (Probed is null)
+        {
+            return (silence >= Beat || IsSilent) && HeldUntil < clock.RunsUntil;
+        }
+
+        bool isNewSilence = Probed != Heard && silence >= Lease / 2;
+        return isNewSilence && HeldUntil > clock.Now;
+    }
 
     /// <summary>It has ignored all knocks since a time, the last one until now.</summary>
     public void Ignore(long since, long now) => _ignored = (since, now);
@@ -221,7 +246,7 @@ internal sealed class Contact
         _hasYielded = Evidence.MustYield && MayFindVanished(clock);
         if (_hasYielded)
         {
-            HeldUntil = Math.Min(HeldUntil, clock.Now);
+            DropLease(clock.Now);
         }
 
         return _hasYielded;
@@ -294,10 +319,19 @@ internal sealed class Contact
             IsUnlinked = _linkEnd != LinkEnd.None,
             ToleratesStalls = ToleratesStalls,
             MayHaveLostLink = MayHaveLostLink(clock),
+            IsResponsive = presence == Presence.MayBeRunning && IsResponsive(clock),
         };
     }
 
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Paused is null;
+
+    private bool IsResponsive(RunningClock clock) => clock.Now < _lateUntil && clock.Awake - Math.Min(_granted, _answered) < Lease;
+
+    private void DropLease(long time)
+    {
+        HeldUntil = Math.Min(HeldUntil, time);
+        _lateUntil = 0;
+    }
 
     private void NoteRunning(RunningClock clock)
     {

@@ -51,7 +51,7 @@ internal sealed partial class Mesh
     }
 
     /// <summary>A member that drains may still serve, so the start waits for a link with it, or for its end.</summary>
-    private void InviteDraining()
+    public void InviteDraining()
     {
         while (context.Node.TakeDraining() is { } guest)
         {

@@ -45,5 +45,11 @@ internal readonly record struct Observation(
     /// </summary>
     public bool MayHaveLostLink { get; init; }
 
+    /// <summary>
+    /// Whether its questions and answers keep arriving while this process runs. A lease may have ended all the same, because this process
+    /// has stalled or the answers are late. That is no reason to stop backing it, which would cost a comparison.
+    /// </summary>
+    public bool IsResponsive { get; init; }
+
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Presence == Presence.MayBeRunning;
 }

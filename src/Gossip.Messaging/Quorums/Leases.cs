@@ -364,7 +364,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
                 Array.ForEach(_quorums, quorum => quorum.GiveUp(peer));
                 contact.IsGivenUp = true;
             }
-            else if ((silence >= Contact.Beat || contact.IsSilent) && contact.HeldUntil < _clock.RunsUntil && !contact.IsProbed && peer.End is null or PeerEnd.OutOfReach)
+            else if (peer.End is null or PeerEnd.OutOfReach && contact.NeedsProbe(_clock))
             {
                 detector.Start(peer, _clock);
             }

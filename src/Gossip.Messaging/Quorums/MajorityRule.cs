@@ -48,6 +48,13 @@ internal sealed class MajorityRule(bool goesOnAlone)
 
     public int StrangerCount => _strangers.Count;
 
+    /// <summary>
+    /// The strangers in the last status of an ended instance, while this one waits. A newcomer has to wait for them too, and has no other
+    /// way to learn of them. Those that only a running instance names are not passed on, or they would echo for ever.
+    /// </summary>
+    public IEnumerable<KeyValuePair<ulong, long>> InheritedStrangers =>
+        Service == ServiceState.Serving ? [] : _strangers.Where(stranger => IsNamedByEnded(stranger.Key));
+
     /// <summary>Whether others count an instance that this one has not met.</summary>
     public bool IsStranger(ulong instance) => _strangers.ContainsKey(instance);
 
@@ -156,6 +163,9 @@ internal sealed class MajorityRule(bool goesOnAlone)
 
         return tally;
     }
+
+    private bool IsNamedByEnded(ulong instance) =>
+        Voters.Exists(voter => voter is { HasEnded: true, IsOut: false } && voter.Said.Has(instance, Regard.Counted | Regard.Excused));
 
     /// <summary>[DismissAfterLease]</summary>
     private static bool HasLongEnded(Voter voter, long now) => voter.HasEnded && !voter.HasJustStopped(now);

@@ -17,7 +17,7 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
     /// <summary>Knocks until it knows whether the peer is paused. Called under the lock of <see cref="Leases"/>.</summary>
     public void Start(Peer peer, RunningClock clock)
     {
-        peer.Contact.IsProbed = true;
+        peer.Contact.Probed = peer.Contact.Heard;
         var probe = new Probe(peer, MayBeExcused: peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses);
         context.Errands.Start("looking into the silence of a peer", async stopping =>
         {
@@ -31,9 +31,20 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
             }
             finally
             {
-                leases.Change(_ => peer.Contact.IsProbed = false);
+                leases.Change(_ => End(probe));
             }
         });
+    }
+
+    /// <returns><see langword="false"/>, because no quorum has to look again.</returns>
+    private static bool End(Probe probe)
+    {
+        if (probe.Peer.Contact.Probed == probe.Heard)
+        {
+            probe.Peer.Contact.Probed = null;
+        }
+
+        return false;
     }
 
     private async Task ProbeAsync(Probe probe, CancellationToken stopping)
@@ -101,6 +112,7 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
         if (connection is null)
         {
             await context.Node.RejoinAsync(peer.Member, stopping);
+            mesh.InviteDraining();
             return;
         }
 

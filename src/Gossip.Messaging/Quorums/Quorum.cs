@@ -341,7 +341,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 IsStarted = voter.Said.Is(OwnState.Started) && !voter.HasEnded,
                 IsVoting = voter.Said.Is(OwnState.Voting),
                 IsCounted = _rule.Counts(voter),
-                IsAwaited = voter.AwaitedUntil > now,
+                IsAwaited = voter.IsAwaited(now),
                 Supports = voter.Supports(now),
                 IsExcused = voter.State == VoterState.Excused,
                 MayKnowOfDrain = voter.MayKnowOfDrain,
@@ -373,6 +373,11 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         foreach (Voter voter in _rule.Voters.Where(voter => voter.RegardAt(now) != Regard.None))
         {
             others[voter.Instance] = (voter.Birth, voter.RegardAt(now));
+        }
+
+        foreach ((ulong instance, long birth) in _rule.InheritedStrangers.Take(Status.MostOthers - others.Count))
+        {
+            others[instance] = (birth, Regard.Counted);
         }
 
         byte[] message = Leases.Write(Key, new Status(state, leases.Self.Birth, Capacity, others));

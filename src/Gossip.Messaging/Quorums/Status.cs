@@ -17,7 +17,7 @@ internal sealed record Status(OwnState State, long Birth, long Capacity, IReadOn
     private const int EntryLength = sizeof(ulong) + sizeof(long) + 1;
 
     /// <summary>As many as a node has links.</summary>
-    private const int MostOthers = 1024;
+    public const int MostOthers = 1024;
 
     public int Length => HeaderLength + (Others.Count * EntryLength);
 

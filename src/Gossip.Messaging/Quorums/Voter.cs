@@ -91,6 +91,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <summary>Whether it has ended without ever having had a vote. An instance that has not met it must not wait for it.</summary>
     private bool HasLeftAsNew => Seen.HasSaidGoodbye && Said.Is(OwnState.New);
 
+    /// <summary>Whether writes must reach it. One that is backed gets a lease with its next question, and compares nothing then.</summary>
+    public bool IsAwaited(long now) => IsBacked || AwaitedUntil > now;
+
     public bool Supports(long time) => SupportsUntil > time && Seen.Presence == Presence.MayBeRunning;
 
     /// <summary>Whether others may still hold a lease from before it paused or ended, even if it runs again.</summary>
@@ -164,7 +167,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     }
 
     /// <summary>This instance drains.</summary>
-    public void TellOfDrain(long now) => MayKnowOfDrain |= AwaitedUntil > now && !Seen.IsUnlinked;
+    public void TellOfDrain(long now) => MayKnowOfDrain |= IsAwaited(now) && !Seen.IsUnlinked;
 
     /// <summary>Another instance counts or excuses it. [CountNamed]</summary>
     public void CountNamed() => State = State == VoterState.Uncounted ? VoterState.Counted : State;
@@ -178,7 +181,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     public void Resume(long since, long now)
     {
         bool wasPaused = !Seen.ToleratesStalls || now - since >= Contact.Stall; // [StallKeepsVote]
-        MayHaveGoneOn |= wasPaused && AwaitedUntil > since; // [PauseSuspends]
+        MayHaveGoneOn |= wasPaused && IsAwaited(since); // [PauseSuspends]
         HasServedSincePause = false;
     }
 
@@ -209,13 +212,14 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     public Regard RegardAt(long now) =>
         (State == VoterState.Counted && !HasLeftAsNew ? Regard.Counted : 0)
         | (State == VoterState.Excused && !HasEnded ? Regard.Excused : 0)
-        | (IsReached ? Regard.Reached : 0) | (IsBacked ? Regard.Backed : 0) | (AwaitedUntil > now ? Regard.Awaited : 0);
+        | (IsReached ? Regard.Reached : 0) | (IsBacked ? Regard.Backed : 0) | (IsAwaited(now) ? Regard.Awaited : 0);
 
     private void FollowLeases(long now, bool takesPart)
     {
         AwaitedUntil = HasEnded ? 0 : IsBacked ? Seen.GrantedUntil : AwaitedUntil;
         SupportsUntil = Said.Has(self, Regard.Backed) && (!sharesData || CaughtUpTerm >= _backingTerm) ? Seen.HeldUntil : Math.Min(SupportsUntil, now);
-        _link = !Seen.IsInTouch(now) || !IsOffered ? Link.None
+        bool isInReach = Seen.IsInTouch(now) || Seen.IsResponsive;
+        _link = !isInReach || !IsOffered ? Link.None
             : !takesPart || !Said.Is(OwnState.Started) ? Link.Offered
             : IsBacked ? Link.Backed : Link.Reached;
     }

@@ -322,7 +322,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         if (partner.Link is { } link)
         {
             // A connection with a former address may stay silent for minutes.
-            if (_isClosed || member?.State == MemberState.Failed || HasMoved(link.Member))
+            bool hasFailed = member?.State == MemberState.Failed && !partner.IsDraining;
+            if (_isClosed || hasFailed || HasMoved(link.Member))
             {
                 link.Abort();
             }
@@ -352,10 +353,26 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         node.Table.TryFind(name, out MemberRecord? record) && record.Current is { IsLive: true } member && !node.Local.IsHere(member) ? member : null;
 
     /// <summary>A live member, or a guest that has not failed.</summary>
-    private Member? Linkable(string name) => Live(name) ?? (_partners.GetValueOrDefault(name)?.Guest is not { } guest ? null
-        : !node.Table.TryFind(name, out MemberRecord? record) ? guest
-        : record.Current is { State: MemberState.Left } left && !node.Local.IsHere(left) ? left
-        : null);
+    private Member? Linkable(string name)
+    {
+        if (Live(name) is { } live)
+        {
+            return live;
+        }
+
+        if (_partners.GetValueOrDefault(name) is not { Guest: { } guest } partner)
+        {
+            return null;
+        }
+
+        if (!node.Table.TryFind(name, out MemberRecord? record))
+        {
+            return guest;
+        }
+
+        bool hasLeft = record.Current.State == MemberState.Left || partner.IsDraining;
+        return hasLeft && !node.Local.IsHere(record.Current) ? record.Current : null;
+    }
 
     private Member? FindGuest(ReadOnlySpan<byte> name) => _partners.Count == 0 ? null : _partners.GetValueOrDefault(Encoding.UTF8.GetString(name))?.Guest;
 
@@ -371,6 +388,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
         /// <inheritdoc cref="LinkUse.Guest"/>
         public Member? Guest { get; set; }
+
+        /// <summary>Whether the guest has left. The table may list it as failed, because a node that leaves refutes nothing.</summary>
+        public bool IsDraining => Guest?.State == MemberState.Left;
 
         /// <summary>The member, while this node opens a link to it.</summary>
         public Member? Dialled { get; set; }

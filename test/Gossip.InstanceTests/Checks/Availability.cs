@@ -17,9 +17,6 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>In seconds. The most that each further stall or pause adds to that.</summary>
     private const double FurtherWait = 1;
 
-    /// <summary>In seconds. After a stall, an instance has given the others new leases by then.</summary>
-    private const double TimeToRecover = 0.2;
-
     /// <summary>In seconds. A longer stall is a pause.</summary>
     private const double LongestStall = 1.001;
 
@@ -159,7 +156,6 @@ internal sealed class Availability(Site site, Observer observer)
                 | If(IsGoodbyeMissed(instance), Faults.Other)
                 | If(instance.Clock.IsPaused, isDirect ? Faults.Stall : Faults.Other)
                 | If(instance.Pauses.LongestWithin(_lastHealthy, Now) > LongestStall, Faults.Pause)
-                | If(HasPausedBeforeRecovery(instance), Faults.Other)
                 | If(!_members.Contains(instance), Faults.Newcomer)
                 | If(instance.Machine.Registry.Failures.IsOn, Faults.Registry)
                 | If(hasOwnMount && instance.Machine.Folder.Failures.IsOn, Faults.Other)
@@ -168,11 +164,6 @@ internal sealed class Availability(Site site, Observer observer)
 
         return found;
     }
-
-    /// <summary>Between two stalls it may have written without the rest, whose lease had ended. They have to be a majority then.</summary>
-    private bool HasPausedBeforeRecovery(Instance instance) =>
-        instance.Pauses.ShortestGapSince(_lastHealthy) < TimeToRecover
-        && _members.FindAll(other => other != instance) is [_, ..] rest && !AreMost(rest);
 
     private Faults KindOfKill(Instance killed) => !observer.MayLookLost(killed) ? Faults.Crash
         : _members.Contains(killed) && _members.Exists(member => member.Pauses.Overlaps(_lastHealthy, Now)) ? Faults.CrashInStall

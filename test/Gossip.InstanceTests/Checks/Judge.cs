@@ -178,14 +178,8 @@ internal sealed class Judge(Site site, Observer observer)
             .Any(heir => savers.TrueForAll(saver => site.Layout.Saves == SavePlace.OwnFolder && saver.Machine != heir.Machine));
     }
 
-    private bool WasOutOfTouch(Instance instance, Write write) => !write.Holders.Contains(instance)
-        && (observer.Of(instance).Separations.Overlaps(write.Returned - 3, write.Returned) || HasLeftAsFailed(instance, write));
-
-    /// <summary>A node that leaves refutes nothing. If the writer has declared it failed by then, the two do not link again.</summary>
-    private bool HasLeftAsFailed(Instance instance, Write write) =>
-        instance.Signalled < write.Returned && IsDividedAtSignal(instance)
-        && site.Log.FindLast(line => line.Instance == write.Writer && line.Id is 10 or 12 && line.Time < write.Returned
-            && line.Text.StartsWith($"{instance} ", StringComparison.Ordinal)) is { Id: 12 };
+    private bool WasOutOfTouch(Instance instance, Write write) =>
+        !write.Holders.Contains(instance) && observer.Of(instance).Separations.Overlaps(write.Returned - 3, write.Returned);
 
     /// <summary>Returns whether an instance has answered its last request. Its goodbye arrives a moment before its process ends.</summary>
     private static bool IsExiting(Instance instance) => instance is { HasEnded: false, Signalled: not null, Server.IsOpen: false };

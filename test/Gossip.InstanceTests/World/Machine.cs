@@ -82,11 +82,6 @@ internal sealed class Periods(VirtualClock clock)
     /// <summary>Returns the longest of those; 0 if there is none.</summary>
     public double LongestWithin(double from, double to) => Within(from, to).DefaultIfEmpty().Max();
 
-    /// <summary>Returns the shortest time between two periods, of those that began after a moment.</summary>
-    public double ShortestGapSince(double from) =>
-        _all.Zip(_all.Skip(1)).Where(pair => pair.First.To >= from).Select(pair => pair.Second.From - pair.First.To)
-            .DefaultIfEmpty(double.MaxValue).Min();
-
     public double SecondsWithin(double from, double to) =>
         _all.Sum(period => Math.Max(0, Math.Min(Math.Min(period.To, to), clock.Now) - Math.Max(period.From, from)));
 }
