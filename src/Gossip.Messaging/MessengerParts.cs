@@ -133,6 +133,7 @@ internal sealed class MessengerParts
         Context.Host.Start("topics", Topics.RunAsync);
         Context.Host.Start("maps", Maps.RunAsync);
         Context.Host.Start("leases", _leases.RunAsync);
+        Context.Host.Start("late leases", _leases.FollowLateLeasesAsync);
         Context.Host.Start("expiry of maps", stopping => Maps.TickAsync(() => node.Timers, stopping));
         Context.Host.StartAside("files of maps", Maps.SaveAsync);
         Mesh.Start();

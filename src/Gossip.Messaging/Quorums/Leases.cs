@@ -22,6 +22,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     private readonly RunningClock _clock = new(context.Uptime);
     private readonly RegistryWitness _witness = new(context, peers);
     private readonly Signal _isNeeded = new();
+    private readonly Signal _hasLateLeases = new();
     private readonly List<Connection> _connections = [];
 
     /// <summary>Replaced, never changed.</summary>
@@ -185,6 +186,19 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         await context.Node.RunBesideLinksAsync(() => BeatAsync(cancellationToken));
     }
 
+    /// <summary>
+    /// Takes in the leases that cannot wait for the next beat, all at once. On a machine that is too slow, every lease is such a one.
+    /// Deciding after each would make the next ones later still.
+    /// </summary>
+    public async Task FollowLateLeasesAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await _hasLateLeases.WaitAsync(cancellationToken);
+            Change(_ => true);
+        }
+    }
+
     public void Linked(Connection connection) => Change(clock =>
     {
         connection.Peer.Contact.Link(connection, context.Options.BehindProxy);
@@ -260,7 +274,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
     }
 
-    /// <returns>Whether more has changed than the end of a lease, which the next beat takes in.</returns>
+    /// <returns>Whether the quorum has to decide before the next message. A lease only extends a verdict, so it can wait.</returns>
     private bool Receive(Connection connection, Operation operation, long number, Status? status)
     {
         (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
@@ -293,7 +307,12 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             Ask(peer);
         }
 
-        return status is not null || !wasLasting;
+        if (status is null && !wasLasting)
+        {
+            _hasLateLeases.Set();
+        }
+
+        return status is not null;
     }
 
     /// <summary>After a pause, anything can run before the next beat. So every call begins with this.</summary>

@@ -54,6 +54,8 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>The time by the clock of the verdicts.</summary>
     public long Now => leases.Read();
 
+    private Seating Seating => field ??= new Seating(_rule, _peers, leases.GoesOnAlone);
+
     /// <summary>Sends this instance's status, and takes in those that have arrived.</summary>
     public void Open() => leases.Open(this);
 
@@ -202,7 +204,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         }
 
         long unsure = now - (_wasCurrent ??= now);
-        _verdict = (sharesData ? Describe(now) : new Verdict()) with
+        _verdict = (sharesData ? Seating.Describe(now) : new Verdict()) with
         {
             CurrentUntil = isCurrent ? _rule.ServedUntil : 0,
             BehindReason = isCurrent ? null : doubt ?? Explain(now),
@@ -323,44 +325,6 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
         string Names(Func<Voter, bool> condition) => string.Join(", ", _rule.Voters.Where(condition).Select(voter => _peers[voter].Member.Name));
     }
-
-    /// <summary>Returns what a write has to wait for.</summary>
-    private Verdict Describe(long now)
-    {
-        List<Voter> seated = _rule.Voters.FindAll(voter => !voter.IsOut);
-        Dictionary<ulong, int> seats = seated.Index().ToDictionary(seat => seat.Item.Instance, seat => seat.Index);
-        return new Verdict
-        {
-            Start = _rule.StartTally(),
-            HasStrangers = _rule.StrangerCount > 0,
-            IsAlwaysMost = leases.GoesOnAlone,
-            LargestCapacity = seated.Max(voter => LimitCounts(voter) ? voter.Said.Capacity : (long?)null) ?? 0,
-            Seats = [.. seated.Select(voter => new Seat(_peers[voter], voter.Term, leases.GoesOnAlone ? [] : FindAwaited(voter, seats))
-            {
-                Birth = voter.Birth,
-                IsStarted = voter.Said.Is(OwnState.Started) && !voter.HasEnded,
-                IsVoting = voter.Said.Is(OwnState.Voting),
-                IsCounted = _rule.Counts(voter),
-                IsAwaited = voter.IsAwaited(now),
-                Supports = voter.Supports(now),
-                IsExcused = voter.State == VoterState.Excused,
-                MayKnowOfDrain = voter.MayKnowOfDrain,
-                HasJustStopped = voter.HasJustStopped(now),
-                CaughtUpTerm = voter.CaughtUpTerm,
-                NeedsOffer = !voter.IsOffered && voter.Seen.IsInTouch(now),
-            })],
-        };
-    }
-
-    /// <summary>A newcomer's limit counts only once it serves, except among instances that start together.</summary>
-    private bool LimitCounts(Voter voter) => !voter.HasEnded && (voter.HasServed || _rule.Vote == VoteState.New);
-
-    private int[] FindAwaited(Voter voter, Dictionary<ulong, int> seats) =>
-    [
-        .. from other in voter.Said.Others
-           where other.Value.Regard.HasFlag(Regard.Awaited) && other.Key != _rule.Self.Instance && _rule.Find(other.Key) is not { HasEnded: true }
-           select seats.GetValueOrDefault(other.Key, -1),
-    ];
 
     private Voter? Find(Peer peer) => _rule.Find(peer.Instance) is { } voter && _peers[voter] == peer ? voter : null;
 

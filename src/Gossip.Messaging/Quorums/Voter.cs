@@ -39,6 +39,9 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
 
     public Status Said { get; private set; } = said;
 
+    /// <summary>The other instances that it awaits, by what it has said.</summary>
+    public ulong[] Awaits { get; private set; } = FindAwaited(said, self);
+
     public Observation Seen { get; private set; }
 
     /// <summary>Rises whenever this instance has to compare its copy with it again.</summary>
@@ -112,6 +115,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
         }
 
         Said = status;
+        Awaits = FindAwaited(status, self);
         HasServed |= status.Is(OwnState.Voting) || status.Is(OwnState.Serving);
         HasServedSincePause = status.Is(OwnState.Serving);
     }
@@ -213,6 +217,20 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
         (State == VoterState.Counted && !HasLeftAsNew ? Regard.Counted : 0)
         | (State == VoterState.Excused && !HasEnded ? Regard.Excused : 0)
         | (IsReached ? Regard.Reached : 0) | (IsBacked ? Regard.Backed : 0) | (IsAwaited(now) ? Regard.Awaited : 0);
+
+    private static ulong[] FindAwaited(Status status, ulong self)
+    {
+        List<ulong> awaited = [];
+        foreach ((ulong other, (_, Regard regard)) in status.Others)
+        {
+            if (other != self && (regard & Regard.Awaited) != 0)
+            {
+                awaited.Add(other);
+            }
+        }
+
+        return awaited.ToArray();
+    }
 
     private void FollowLeases(long now, bool takesPart)
     {
