@@ -88,11 +88,10 @@ internal sealed class FoundByExplorationTests
         "SaveElsewhere")]
     [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
         + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
-    [TestCase("folder 13506 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
+    [TestCase("folder 1 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
         + "cut:d kill:d wait:0.95 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll KilledWhileSaving NoMajorityAtStop")]
     [TestCase("own 2609 busy start:b ready term:b:5 start:a after:a:serve kill:a gone start:a", "SaveElsewhere")]
     [TestCase("own 1960 start:a wait:11 term:a after:a:save start:b after:b:file after:b:file term:b:2 start:a", "SaveElsewhere")]
-    [TestCase("folder 24 start:abd wait:0.59 cut:a wait:21 term:b:0 gone term:a:0.3 term:d:5", "NoMajorityAtStop")]
     [TestCase("registry 700560 slow busy start:a term:a:0 start:b ready start:c start:a wait:1.753 start:d term:b:2 after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file term:d:0.3 term:ca:0 gone start:a ready start:b ready wait:0.026 "
         + "blackout:abcde:torn", "CrashOfAll")]
@@ -106,21 +105,16 @@ internal sealed class FoundByExplorationTests
         "NoMajorityAtStop")]
     [TestCase("own 1200715 start:a start:c check reject:a wait:1.819 heal term:c:0 term:a:5 gone start:c",
         "ForgedReset SaveElsewhere NoTrace")]
-    [TestCase("own 1500873 start:b start:e wait:1.419 cut:e wait:0.218 hang:b wait:1.473 term:abe:2 after:abcde:file after:abcde:file "
-        + "after:abcde:file", "NoMajorityAtStop")]
     [TestCase("registry 1502541 start:a start:b ready reject:a start:c wait:21", "ForgedReset")]
     [TestCase("own 1501005 start:d wait:17 blackout:abcde:torn start:a ready start:b ready wait:0.5 kill:a", "CrashOfAll")]
     [TestCase("folder 1603949 start:a wait:3.625 term:a:8 start:b after:b:serve cut:be kill:b gone", "NoMajorityAtStop")]
     [TestCase("own 1700689 start:a start:d start:c ready term:c:8 wait:1.785 term:a:0.3 after:abcde:file cut:d kill:d gone",
         "NoMajorityAtStop")]
     [TestCase("own 1702626 start:a start:b wait:1.2 kill:b cut:ad term:a:5 after:abcde:save", "NoMajorityAtStop")]
-    [TestCase("own 1708116 start:a start:b ready pause:b wait:21 term:ab:0 resume start:c ready start:e", "LastCopyEnded")]
     [TestCase("seeds 1708711 savetime:40 mesh:abcde start:b start:a cut:a start:d ready kill:b term:a:0.3 wait:3.463 term:d:0",
         "LoneStart")]
     [TestCase("folder 1708789 start:a start:e ready start:b ready cut:b term:a:2 gone heal wait:0.478 kill:e term:b:0.3",
         "NoMajorityAtStop")]
-    [TestCase("own 1800889 savetime:40 start:a start:b wait:1.2 pause:a term:a:0 after:abcde:file after:abcde:file after:abcde:file "
-        + "after:abcde:file term:b:8", "LastCopyEnded")]
     [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", "LoneStart")]
     [TestCase("folder 1809096 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
@@ -130,8 +124,28 @@ internal sealed class FoundByExplorationTests
         + "after:abcde:file after:abcde:file after:abcde:file after:abcde:file cut:b kill:b wait:1.576 start:e ready wait:1.145 term:e:2",
         "Takeover SaveElsewhere")]
     [TestCase("seeds 1902689 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
+    [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
+        + "wait:21 blackout:abcde", "LoneStart")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
+
+    [TestCase("folder 24 start:abd wait:0.59 cut:a wait:21 term:b:0 gone term:a:0.3 term:d:5")]
+    [TestCase("own 1500873 start:b start:e wait:1.419 cut:e wait:0.218 hang:b wait:1.473 term:abe:2 after:abcde:file after:abcde:file "
+        + "after:abcde:file")]
+    [TestCase("own 1800889 savetime:40 start:a start:b wait:1.2 pause:a term:a:0 after:abcde:file after:abcde:file after:abcde:file "
+        + "after:abcde:file term:b:8")]
+    public async Task An_instance_that_stops_while_it_is_listed_as_failed_links_again(string script) =>
+        Assert.That(await ResultAsync(script), Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_second_newcomer_waits_as_long_as_the_one_that_has_inherited_an_old_copy()
+    {
+        string log = await CommandAsync(
+            "trace", "own 1708116 start:a start:b ready pause:b wait:21 term:ab:0 resume start:c ready start:e");
+
+        Assert.That(log, Does.Contain("passed").And.Contain("Error 223"));
+        Assert.That(log[..log.IndexOf("Error 223", StringComparison.Ordinal)], Does.Not.Contain(" answered "));
+    }
 
     [Test]
     public async Task Instances_that_write_no_more_leave_a_newer_snapshot_in_place() => Assert.That(

@@ -28,6 +28,11 @@ internal sealed class StallTests
         PassesAsync($"container:ab {Two} pause:a wait:{seconds} kill:a works:b");
 
     [Test]
+    public Task The_younger_of_two_serves_if_the_older_pauses_just_after_a_stall(
+        [Values("0.6", "0.7", "0.8", "0.9", "1")] string stall, [Values("0.004", "0.1")] string gap) =>
+        PassesAsync($"{Two} pause:a wait:{stall} resume wait:{gap} pause:a wait:2.6 works:b");
+
+    [Test]
     public Task A_stall_and_then_a_partition_let_only_the_older_serve([Values("0.7", "1.1")] string seconds) =>
         PassesAsync($"{Two} pause:a wait:{seconds} cut:a resume wait:3 works:a");
 

@@ -214,17 +214,24 @@ internal sealed class Contact
     /// </summary>
     public bool MayFindVanished(RunningClock clock) => clock.Awake - _granted < (3 * Lease / 2) + Grace;
 
-    /// <summary>Whether to look into its silence now. Only knocks that begin during its lease can excuse it.</summary>
+    /// <summary>
+    /// Whether to look into its silence now. Only knocks that begin during its lease can excuse it. A peer whose answers are merely late
+    /// gets none after that, because they would slow it down further.
+    /// </summary>
     public bool NeedsProbe(RunningClock clock)
     {
+        if (HeldUntil <= clock.Now)
+        {
+            return IsSilent && Probed is null;
+        }
+
         long silence = clock.Awake - Heard;
         if (Probed is null)
         {
-            return (silence >= Beat || IsSilent) && HeldUntil < clock.RunsUntil;
+            return silence >= Beat && HeldUntil < clock.RunsUntil;
         }
 
-        bool isNewSilence = Probed != Heard && silence >= Lease / 2;
-        return isNewSilence && HeldUntil > clock.Now;
+        return Probed != Heard && silence >= Lease / 2;
     }
 
     /// <summary>It has ignored all knocks since a time, the last one until now.</summary>

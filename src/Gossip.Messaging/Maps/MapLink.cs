@@ -165,7 +165,7 @@ internal sealed class MapLink(Connection connection, MapState map)
     /// <returns>Whether a comparison has ended: the member has everything that this one had at its start.</returns>
     public bool Pump(bool flushes)
     {
-        while (_sent - _handled < Window && (!_rest.IsEmpty || Fill()))
+        while (!IsIdle && _sent - _handled < Window && (!_rest.IsEmpty || Fill()))
         {
             int length = Math.Min(_rest.Length, PieceLength);
             MapWriter piece = MapWriter.Start(MapMessage.Piece, map.Name, length + (3 * map.Name.Length) + 6);

@@ -27,6 +27,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>Replaced, never changed.</summary>
     private volatile Quorum[] _quorums = [];
+    private bool _hasLeft;
 
     private enum Operation : byte
     {
@@ -62,6 +63,8 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <summary>The connections whose peers read statuses.</summary>
     public IReadOnlyList<Connection> Connections => _connections;
+
+    private bool IsDraining => (Self.Birth & Status.Draining) != 0;
 
     private IRunningInstances? Registry => context.Options.Registry;
 
@@ -170,7 +173,8 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// </summary>
     public void Drain() => Change(_ =>
     {
-        Self = (Self.Birth | Status.Draining, Self.Instance);
+        _hasLeft = true;
+        BeginDrain();
         return true;
     });
 
@@ -263,6 +267,15 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         return message;
     }
 
+    /// <summary>After a stall, a peer may have ended unnoticed. Telling it of the drain would give up a tie to one that is gone.</summary>
+    private void BeginDrain()
+    {
+        if (_hasLeft && !_connections.Exists(connection => connection.Peer.Contact.MayHaveLostLink(_clock)))
+        {
+            Self = (Self.Birth | Status.Draining, Self.Instance);
+        }
+    }
+
     private void ReceiveService(Peer peer, ulong group, ReadOnlySpan<byte> periods)
     {
         if (!context.Options.IsDevelopment)
@@ -274,7 +287,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         }
     }
 
-    /// <returns>Whether the quorum has to decide before the next message. A lease only extends a verdict, so it can wait.</returns>
+    /// <returns>Whether the quorum has to decide before the next message.</returns>
     private bool Receive(Connection connection, Operation operation, long number, Status? status)
     {
         (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
@@ -307,12 +320,18 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             Ask(peer);
         }
 
-        if (status is null && !wasLasting)
+        // With a lease, the peer learns of the drain. That must be noted before its link can end.
+        if (status is not null || (IsDraining && !wasLasting))
+        {
+            return true;
+        }
+
+        if (!wasLasting)
         {
             _hasLateLeases.Set();
         }
 
-        return status is not null;
+        return false;
     }
 
     /// <summary>After a pause, anything can run before the next beat. So every call begins with this.</summary>
@@ -360,6 +379,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     private bool Beat(PauseDetector detector)
     {
+        BeginDrain();
         _witness.Check(_quorums, _clock.Now, wasLongPaused: false);
         foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().Where(peer => !peer.Contact.IsGivenUp).ToArray())
         {

@@ -3,7 +3,8 @@
  * folder. docs/design/quorum.md says what the model leaves out, and docs/contributing/exploration.md how to run it.
  *
  * Instances are numbered by age, and a set of them is a bit mask. Time is only an order: a lease never ends for its giver before it ends for its holder, and
- * both come long before an instance gives up. Every other step can take any time. A status arrives immediately, unless its link is cut.
+ * both come long before an instance gives up. A lease ends for its giver only with the backing, which outlasts late answers.
+ * Every other step can take any time. A status arrives immediately, unless its link is cut.
  *
  * Parameters: N instances, of which NEWCOMERS start later; at most FAULTS faults of some KINDS; REGISTRY; WITHOUT, a condition to remove; and
  * PROMPT, which demands that service returns without giving up, also while instances stay paused. If all are newcomers, they start together.
@@ -118,6 +119,7 @@ typedef Instance {
     byte silent;                               /* not heard of for nearly the patience */
     byte saidVoting, saidSure, saidDraining;
     byte mayKnowOfDrain;                       /* it has awaited them since it began to drain */
+    byte inherited;                            /* MajorityRule.InheritedStrangers */
     byte counts;                               /* those of which it needs a majority */
     Status said[N]
 }
@@ -171,7 +173,8 @@ inline Hear(i, j) {
     MoveTo(i, Counted, If(Rule(CountVoting), Voting & One(j)));
     at[i].saidVoting = at[i].saidVoting & ~One(j) | Voting & One(j);
     at[i].saidSure = at[i].saidSure & ~One(j) | Serving & One(j);
-    at[i].said[j].counted = at[j].Counted & ~at[j].leftAsNew & ~One(i); at[i].said[j].excused = at[j].Excused & ~at[j].Ended & ~One(i); at[i].said[j].awaited = at[j].awaited
+    at[i].said[j].counted = (at[j].Counted & ~at[j].leftAsNew | If(!In(j, Serving), at[j].inherited)) & ~One(i);
+    at[i].said[j].excused = at[j].Excused & ~at[j].Ended & ~One(i); at[i].said[j].awaited = at[j].awaited
 }
 
 /* The overdue ones may have given this instance up. */
@@ -185,10 +188,11 @@ inline Suspend(i) {
 /* Takes in what the others have last said of each other. */
 #define Named(i, j) (at[i].said[j].counted | If(Rule(CountExcusedOfOthers), at[i].said[j].excused))
 inline Listen(i) {
-    named = 0; excused = 0; longEnded = 0;
+    named = 0; excused = 0; longEnded = 0; at[i].inherited = 0;
     Each(b) { Add(longEnded, If(!heldAtStop[b] || !Rule(DismissAfterLease), at[i].Ended & One(b))) }
     Each(b) {
         Add(named, If(!In(b, Out(i)) && (In(b, at[i].supporters) || Rule(ListenToMissing)), Named(i, b)));
+        Add(at[i].inherited, If(In(b, at[i].Ended & ~Out(i)), Named(i, b) & ~at[i].met));
         if
         :: In(b, at[i].supporters) ->
             MoveTo(i, Counted, If(!In(i, Serving) && Rule(WaitingEndsExcuses), at[i].Excused & Named(i, b) & ~at[i].Ended));
@@ -302,7 +306,7 @@ inline End(i) {
     at[i].Counted = 0; at[i].Excused = 0; at[i].Dismissed = 0; at[i].GivenUp = 0; at[i].awaited = 0; at[i].mayHaveGoneOn = 0;
     at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0; at[i].mayKnowOfDrain = 0;
     at[i].closed = 0; at[i].Vanished = 0; at[i].yieldedTo = 0; Remove(Yielded, One(i));
-    at[i].leftAsNew = 0; at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
+    at[i].leftAsNew = 0; at[i].inherited = 0; at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
     Each(b) { at[i].said[b].counted = 0; at[i].said[b].excused = 0; at[i].said[b].awaited = 0 }
     skip
 }

@@ -171,7 +171,7 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     }
 
     /// <summary>This instance drains.</summary>
-    public void TellOfDrain(long now) => MayKnowOfDrain |= IsAwaited(now) && !Seen.IsUnlinked;
+    public void TellOfDrain(long now) => MayKnowOfDrain |= AwaitedUntil > now && !Seen.IsUnlinked;
 
     /// <summary>Another instance counts or excuses it. [CountNamed]</summary>
     public void CountNamed() => State = State == VoterState.Uncounted ? VoterState.Counted : State;

@@ -47,7 +47,9 @@ internal sealed class Judge(Site site, Observer observer)
             return null;
         }
 
-        if (isOld && observer.Divisions.FindLast(division => HasLeftSave(division, write)) is { } outlasted)
+        // With separate folders, a missing entry is judged by where the snapshots are.
+        bool showsLoadedSave = isOld || site.Layout.Saves != SavePlace.OwnFolder;
+        if (showsLoadedSave && observer.Divisions.FindLast(division => HasLeftSave(division, write)) is { } outlasted)
         {
             return outlasted.Excuse;
         }
