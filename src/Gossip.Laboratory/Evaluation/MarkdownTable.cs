@@ -24,7 +24,8 @@ internal sealed class MarkdownTable(params string[] headings)
     }
 
     /// <summary>
-    /// Returns the table without its columns that have no number. Columns of zeros, and rows that repeat the first, are only named below it.
+    /// Returns the table without its columns that have no number. Columns of zeros, and rows that repeat the first, are only named
+    /// below it.
     /// </summary>
     public string ToShortString()
     {

@@ -191,7 +191,8 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     }
 
     /// <summary>Seeds and registries go on naming a node that has crashed, also when another one has its address.</summary>
-    private static bool MayPass(JoinFailure failure) => !failure.IsRefusal || failure.Error is MergeRefusedException { IsAnotherNode: true };
+    private static bool MayPass(JoinFailure failure) =>
+        !failure.IsRefusal || failure.Error is MergeRefusedException { IsAnotherNode: true };
 
     /// <summary>Waits for the next attempt, or until there are other members or new seeds. Both make the waits start again.</summary>
     private async Task RestAsync(TimeSpan wait, CancellationToken cancellationToken)
@@ -336,7 +337,8 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         MemberSnapshot members = node.Table.Snapshot;
         bool isLost = absent.FindLost(members).Any(lost => lost.Address.EndPoint.Equals(address.EndPoint));
         bool isBackElsewhere = members.Any(member => member.Name == address.Name && !member.EndPoint.Equals(address.EndPoint));
-        bool isNotThere = failure.Error is TransportException { IsConnectionRefused: true } or MergeRefusedException { IsAnotherNode: true };
+        bool isNotThere = failure.Error is TransportException { IsConnectionRefused: true }
+            or MergeRefusedException { IsAnotherNode: true };
         return isNotThere && (isLost || isBackElsewhere);
     }
 
