@@ -198,5 +198,13 @@ internal sealed class FoundByExplorationTests
     [TestCase("folder 1908408 start:c ready start:a wait:1.2 pause:c wait:0.835 resume wait:0.004 pause:c wait:2.341 wait:0.509")]
     public Task A_request_may_wait_for_each_of_two_pauses(string script) => PassesAsync(script);
 
+    [Test]
+    public Task An_instance_may_report_a_loss_before_any_request_shows_it() =>
+        PassesAsync("none 2101964 stealth:abcde start:a start:b wait:1.2 term:b:5 after:abcde:save kill:a gone start:e ready start:a");
+
+    [Test]
+    public Task An_instance_serves_again_after_a_long_pause_that_follows_a_kill() =>
+        PassesAsync("own 2102000 start:a start:b ready kill:a wait:2.529 pause:b wait:21");
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

@@ -19,7 +19,16 @@ internal sealed partial class Mesh
     private readonly HashSet<string> _leftDuringStart = new(StringComparer.Ordinal);
 
     /// <summary>Links with a member that a peer knows, and the membership may not: one of the two has left.</summary>
-    public void Invite(Member guest) => context.Errands.Start("inviting a member", _ => Task.FromResult(TryAddGuest(guest)));
+    /// <remarks>One that is listed as failed gets a link only after it has said itself that it has left.</remarks>
+    public void Invite(Member guest) => context.Errands.Start("inviting a member", _ =>
+    {
+        if (!context.Cluster.Members.Departed.Any(member => member.Name == guest.Name && member.State == MemberState.Failed))
+        {
+            TryAddGuest(guest);
+        }
+
+        return Task.CompletedTask;
+    });
 
     /// <summary>Whether a member has left the cluster, and may still run.</summary>
     public bool HasLeft(string name) => Find(name) is { HasLeft: true };

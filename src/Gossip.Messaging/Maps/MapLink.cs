@@ -283,7 +283,7 @@ internal sealed class MapLink(Connection connection, MapState map)
         batch.Clear();
         FillEntries(batch);
         _batchOffers = _isOverrun ? 0 : _keys.TryPeek(out (string Key, MapOffer Kind, long Offer) next) ? next.Offer - 1 : _contents.Offers;
-        if (IsIdle && _keys.Capacity > KeptCapacity)
+        if (_keys.Count == 0 && _missing.Count == 0 && _keys.Capacity > KeptCapacity)
         {
             _keys.TrimExcess();
             _isWaiting.TrimExcess();

@@ -164,8 +164,10 @@ internal sealed class MajorityRule(bool goesOnAlone)
         return tally;
     }
 
-    private bool IsNamedByEnded(ulong instance) =>
-        Voters.Exists(voter => voter is { HasEnded: true, IsOut: false } && voter.Said.Has(instance, Regard.Counted | Regard.Excused));
+    /// <summary>If a serving supporter has dismissed the ended instance, that supporter tells newcomers which instances count.</summary>
+    private bool IsNamedByEnded(ulong instance) => Voters
+        .Where(voter => voter is { HasEnded: true, IsOut: false } && !_excusedByWitness.Contains(voter.Instance))
+        .Any(voter => voter.Said.Has(instance, Regard.Counted | Regard.Excused));
 
     /// <summary>[DismissAfterLease]</summary>
     private static bool HasLongEnded(Voter voter, long now) => voter.HasEnded && !voter.HasJustStopped(now);

@@ -192,7 +192,6 @@ inline Listen(i) {
     Each(b) { Add(longEnded, If(!heldAtStop[b] || !Rule(DismissAfterLease), at[i].Ended & One(b))) }
     Each(b) {
         Add(named, If(!In(b, Out(i)) && (In(b, at[i].supporters) || Rule(ListenToMissing)), Named(i, b)));
-        Add(at[i].inherited, If(In(b, at[i].Ended & ~Out(i)), Named(i, b) & ~at[i].met));
         if
         :: In(b, at[i].supporters) ->
             MoveTo(i, Counted, If(!In(i, Serving) && Rule(WaitingEndsExcuses), at[i].Excused & Named(i, b) & ~at[i].Ended));
@@ -201,6 +200,7 @@ inline Listen(i) {
         :: else
         fi
     }
+    Each(b) { Add(at[i].inherited, If(In(b, at[i].Ended & ~Out(i) & ~excused), Named(i, b) & ~at[i].met & ~excused)) }
     Add(at[i].Counted, If(Rule(CountNamed), named & at[i].met & ~at[i].Excused & ~Out(i)));
     at[i].counts = (at[i].Counted | If(In(i, New) && Rule(NewCountsAll), at[i].met & ~at[i].Excused & ~Out(i)) | If(Rule(CountStrangers), named & ~at[i].met)) & ~excused
 }

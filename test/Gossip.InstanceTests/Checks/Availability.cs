@@ -20,6 +20,9 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>In seconds. A longer stall is a pause.</summary>
     private const double LongestStall = 1.001;
 
+    /// <summary>In seconds. In a longer pause, the instance's registry entry may expire.</summary>
+    private const double LongPause = 7.5;
+
     /// <summary>In seconds. The longest wait of a minority that may go on: 15 to 20 s, and the time to find the silence.</summary>
     private const double TimeToFailOver = 21.5;
 
@@ -90,17 +93,23 @@ internal sealed class Availability(Site site, Observer observer)
 
         _faults |= FindFaults();
         return !_members.Contains(instance) ? FindPromiseToNewcomer(instance, began)
-            : instance.Pauses.LongestWithin(_lastHealthy, Now) > LongestStall ? FindPromiseAfterPause(began)
+            : instance.Pauses.LongestWithin(_lastHealthy, Now) > LongestStall ? FindPromiseAfterPause(instance, began)
             : FindPromiseToMember(instance, began);
     }
 
     private string? FindPromiseToNewcomer(Instance instance, double began) =>
         observer.Of(instance).FirstServed <= began && AreOnly(Faults.Stop | Faults.Newcomer) ? StartsAndStops : null;
 
-    private string? FindPromiseAfterPause(double began) =>
-        AreOnly(Faults.Pause | Faults.Stall) && !site.Instances.Exists(other => other.Pauses.Overlaps(began + 0.001, Now))
-            ? "A paused instance catches up and answers again"
-            : null;
+    private string? FindPromiseAfterPause(Instance instance, double began)
+    {
+        bool isOver = AreOnly(Faults.Pause | Faults.Stall) && !site.Instances.Exists(other => other.Pauses.Overlaps(began + 0.001, Now));
+        return isOver && !WaitsForEntryOfKilled(instance) ? "A paused instance catches up and answers again" : null;
+    }
+
+    /// <summary>After a long pause, the entry of a killed instance may be that of a successor with its name, until it expires.</summary>
+    private bool WaitsForEntryOfKilled(Instance instance) =>
+        site.Layout.HasRegistry && instance.Pauses.LongestWithin(_lastHealthy, Now) > LongPause
+        && site.Instances.Exists(other => other.WasKilled && other.Ended > _lastHealthy - Observer.TimeToConfirmEnd);
 
     private string? FindPromiseToMember(Instance instance, double began)
     {

@@ -147,8 +147,11 @@ internal sealed class Checker
 
     /// <summary>Before the reader, another may have taken over without a write, and have ended before its first answer.</summary>
     private Instance FindFirstWithout(Write write, Instance reader) => _site.Instances.First(other => other == reader
-        || (!write.Holders.Contains(other)
-            && _observer.Of(other).Takeovers.Exists(time => write.Holders.All(holder => holder.Ended <= time))));
+        || (!write.Holders.Contains(other) && HasTakenOverAfter(other, write.Holders)));
+
+    private bool HasTakenOverAfter(Instance instance, IEnumerable<Instance> holders) => _observer.Of(instance).Takeovers
+        .Append(_observer.Of(instance).FirstServed ?? double.MinValue)
+        .Any(time => holders.All(holder => holder.Ended <= time));
 
     private void NoteHolders(Write write) => write.Holders.UnionWith([.. _site.Running.Where(write.IsAt)]);
 

@@ -47,8 +47,9 @@ internal sealed class Judge(Site site, Observer observer)
             return null;
         }
 
-        // With separate folders, a missing entry is judged by where the snapshots are.
-        bool showsLoadedSave = isOld || site.Layout.Saves != SavePlace.OwnFolder;
+        // A missing entry is judged as a stop if one of its holders should have saved, or if it matters where the snapshots are.
+        bool wereAllKilled = write.Holders.All(holder => holder is { WasKilled: true, Signalled: null });
+        bool showsLoadedSave = isOld || (wereAllKilled && site.Layout.Saves != SavePlace.OwnFolder);
         if (showsLoadedSave && observer.Divisions.FindLast(division => HasLeftSave(division, write)) is { } outlasted)
         {
             return outlasted.Excuse;

@@ -78,6 +78,30 @@ public sealed class MajorityRuleTests
     }
 
     [Test]
+    public void One_whose_leases_are_late_stays_backed_and_awaited_while_it_responds([Values] bool isResponsive)
+    {
+        var group = new Group(1, 6);
+        group.Seen[6] = new Observation(group.Now, group.Now) { IsResponsive = isResponsive };
+        group.Pass(Contact.Beat);
+
+        Assert.That(group[6].IsBacked, Is.EqualTo(isResponsive));
+        Assert.That(group[6].IsAwaited(group.Now), Is.EqualTo(isResponsive));
+        Assert.That(group[6].Supports(group.Now), Is.False);
+    }
+
+    [Test]
+    public void A_stranger_is_passed_on_only_if_its_witness_has_ended([Values] bool hasEnded)
+    {
+        var group = new Group(6);
+        var others = new Dictionary<ulong, (long, Regard)>(group[6].Said.Others) { [1] = (1, Regard.Counted) };
+        group[6].Hear(group[6].Said with { Others = others });
+        group.Cut(6);
+        group.Stop(6, hasEnded ? Presence.EndedInSight : Presence.MayBeRunning);
+
+        Assert.That(group.Rule.InheritedStrangers.Any(stranger => stranger.Key == 1), Is.EqualTo(hasEnded));
+    }
+
+    [Test]
     public void A_stranger_still_counts_when_its_witness_is_cut_off([Values] bool isExcusedThere)
     {
         var group = new Group(6);
