@@ -206,5 +206,15 @@ internal sealed class FoundByExplorationTests
     public Task An_instance_serves_again_after_a_long_pause_that_follows_a_kill() =>
         PassesAsync("own 2102000 start:a start:b ready kill:a wait:2.529 pause:b wait:21");
 
+    [Test]
+    public Task An_instance_that_has_said_goodbye_does_not_outdate_the_snapshot_of_its_successor() => PassesAsync(
+        "folder 2203834 savetime:40 start:c ready start:b ready kill:b heal pause:c start:b ready resume wait:0.311 "
+        + "term:b:0 gone term:c:2");
+
+    [Test]
+    public Task Service_returns_after_an_instance_resumes_that_remembers_only_ended_ones([Values("wait:0", "term:a:0")] string signal) =>
+        PassesAsync($"folder 1 start:a start:b start:c ready pause:a wait:2 {signal} wait:5 term:b:0 term:c:0 wait:3 start:d wait:16 "
+            + "resume wait:30 works:d");
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

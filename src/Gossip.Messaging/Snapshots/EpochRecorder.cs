@@ -19,6 +19,7 @@ internal sealed class EpochRecorder(MapReplica replica, SnapshotState state, IEp
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private bool _isFailing;
+    private volatile bool _hasEnded;
 
     /// <summary>
     /// The second half of an id. It differs for each map of an instance, because a database keeps the documents of all maps in one table.
@@ -27,7 +28,7 @@ internal sealed class EpochRecorder(MapReplica replica, SnapshotState state, IEp
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        while (!_hasEnded)
         {
             if (!replica.Read(() => state.NeedsRegistry))
             {
@@ -39,6 +40,11 @@ internal sealed class EpochRecorder(MapReplica replica, SnapshotState state, IEp
             }
         }
     }
+
+    /// <summary>
+    /// Comes before the links close. The others would not hear of an epoch that begins later, and it would outdate their snapshots.
+    /// </summary>
+    public void End() => replica.Change(() => _hasEnded = true);
 
     /// <summary>Reads the registry's epoch, and raises it if that is due.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Each driver has its own exceptions.")]
@@ -106,7 +112,7 @@ internal sealed class EpochRecorder(MapReplica replica, SnapshotState state, IEp
     private long? Read(long latest)
     {
         (long? Due, bool IsPassed) read = default;
-        replica.Change(() => read = state.ReadEpoch(latest));
+        replica.Change(() => read = _hasEnded ? default : state.ReadEpoch(latest));
         if (read.IsPassed)
         {
             log.Quorum.MayLackWrites(

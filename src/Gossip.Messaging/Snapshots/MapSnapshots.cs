@@ -60,6 +60,7 @@ internal sealed class MapSnapshots(MessengerContext context)
         foreach (Kept kept in _all)
         {
             areSaved &= await kept.Stop.FinishAsync();
+            kept.Recorder?.End();
         }
 
         return areSaved;
