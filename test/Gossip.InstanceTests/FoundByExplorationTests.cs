@@ -216,5 +216,10 @@ internal sealed class FoundByExplorationTests
         PassesAsync($"folder 1 start:a start:b start:c ready pause:a wait:2 {signal} wait:5 term:b:0 term:c:0 wait:3 start:d wait:16 "
             + "resume wait:30 works:d");
 
+    [Test]
+    public async Task A_lone_start_counts_from_its_first_write() => Assert.That(
+        await ResultAsync("folder 2309022 start:a ready wait:1.2 sever:a wait:1.639 deny:a:registry wait:0.501 start:d ready"),
+        Is.EqualTo("passed LoneStart"));
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

@@ -29,6 +29,7 @@ internal sealed class Judge(Site site, Observer observer)
     /// <param name="isOld">Whether it has shown an earlier value. Otherwise it has shown no entry.</param>
     public Excuse? FindExcuse(Instance reader, Write write, bool isOld)
     {
+        observer.Observe(); // the writer may have begun to serve since the last look
         bool useStore = site.HasStore && reader.HasStore && write.Writer.HasStore;
         Division? apart = FindForgedReset(reader, write) ?? observer.Divisions.FindLast(division =>
             (!useStore || division.Excuse == Excuse.ForgedReset) && Separates(division, reader, write));
