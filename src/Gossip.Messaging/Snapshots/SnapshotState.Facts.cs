@@ -57,7 +57,15 @@ internal sealed partial class SnapshotState
     public bool IsConfirmed => _partners.Confirms(_map.Contents.Offers);
 
     /// <summary>Whether this instance can end without touching the folder.</summary>
-    public bool HasNothingToDo => Journal == 0 && Next(SnapshotFacts.IsEnding, isPatient: false) == SnapshotStep.End;
+    public bool HasNothingToDo
+    {
+        get
+        {
+            // It may be deleting the very snapshot that another instance tells of.
+            bool mustFinishTakeover = Custody == CustodyState.TakingOver && !HasSuccessor;
+            return Journal == 0 && !mustFinishTakeover && Next(SnapshotFacts.IsEnding, isPatient: false) == SnapshotStep.End;
+        }
+    }
 
     public LoadFacts LoadFacts
     {
