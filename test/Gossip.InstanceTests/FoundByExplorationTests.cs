@@ -221,5 +221,30 @@ internal sealed class FoundByExplorationTests
         await ResultAsync("folder 2309022 start:a ready wait:1.2 sever:a wait:1.639 deny:a:registry wait:0.501 start:d ready"),
         Is.EqualTo("passed LoneStart"));
 
+    [Test]
+    public async Task An_instance_that_is_told_to_stop_while_it_deletes_the_snapshot_saves_again() => Assert.That(
+        await ResultAsync("registry 2409036 start:a term:ab:8 start:a ready term:a:0.3 wait:0.209 start:d after:abcde:file "
+            + "after:abcde:file term:d:8"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_newcomer_may_inherit_the_copy_of_a_paused_instance_that_has_never_served() => Assert.That(
+        await ResultAsync("folder 2402580 latency:25 container:abcde start:a ready start:e after:e:link pause:e start:b ready term:b:0.3 "
+            + "gone resume kill:a wait:2.297 start:a"),
+        Is.EqualTo("passed LastCopyEnded"));
+
+    [Test]
+    public async Task A_takeover_stands_if_the_former_majority_returns_only_to_stop() => Assert.That(
+        await ResultAsync("registry 2409436 start:c start:b blackout:abcde start:a ready start:d check mute:a wait:21 start:e pause:a "
+            + $"{AfterFiles(2)} term:adeb:0 gone"),
+        Is.EqualTo("passed Takeover"));
+
+    [Test]
+    public Task The_sides_of_a_forged_reset_meet_although_a_newcomer_links_with_both() => PassesAsync(
+        $"registry 2402685 busy latency:3 start:a ready start:c ready start:e ready wait:6 term:a:2 {AfterFiles(6)} reject:c term:e:8 "
+        + "after:abcde:save start:d after:d:join wait:0.04");
+
+    private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
+
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
 }

@@ -87,8 +87,24 @@ internal sealed class Judge(Site site, Observer observer)
     private bool Separates(Division division, Instance reader, Write write)
     {
         bool isSameSide = observer.Of(reader).Companions.TryGetValue(write.Writer, out double since) && since < write.Returned - Notice;
-        bool wasLostLater = reader.Started > division.Ended && write.Holders.Any(holder => observer.Of(holder).LastServed > division.Ended);
+        isSameSide &= !MayBeBridged(division, reader, write.Writer);
+        bool wasLostLater = reader.Started > division.Ended && write.Holders.Any(holder => CouldKeepAfter(division, holder, write));
         return !isSameSide && !wasLostLater && write.Returned <= LastWriteOf(division) && (division.Ended > Now || IsGone(write));
+    }
+
+    /// <summary>A newcomer passes writes on between two instances that take each other for crashed. They stay two sides.</summary>
+    private bool MayBeBridged(Division division, Instance one, Instance other) =>
+        division.Excuse == Excuse.ForgedReset && RanAt(one, division.Began) && RanAt(other, division.Began)
+        && observer.Of(one).Companions.GetValueOrDefault(other) > division.Began
+        && site.Instances.Exists(newcomer => newcomer.Started > division.Began && newcomer.Serves);
+
+    /// <summary>A former majority that returns while it stops leaves the snapshot of those that have taken over.</summary>
+    private bool CouldKeepAfter(Division division, Instance holder, Write write)
+    {
+        bool returnsToStop = division.Excuse == Excuse.Takeover && holder.Signalled <= division.Ended;
+        bool findsSnapshot = site.Log.Exists(line =>
+            line.Id == 230 && line.Time >= division.Began && line.Time <= division.Ended && !write.Holders.Contains(line.Instance));
+        return observer.Of(holder).LastServed > division.Ended && !(returnsToStop && findsSnapshot);
     }
 
     /// <summary>Returns whether both sides served, and a save of the side without a write has outlasted the other side.</summary>
@@ -169,8 +185,8 @@ internal sealed class Judge(Site site, Observer observer)
     private bool HasPassedOn(Instance survivor, Write write, Instance reader)
     {
         double end = survivor.Ended ?? Now;
-        bool isGone = survivor.HasEnded || IsExiting(survivor);
-        if (!isGone || !WasOutOfTouch(survivor, write) || !write.Holders.All(holder => holder.Ended < end))
+        bool hasNoService = survivor.HasEnded || IsExiting(survivor) || observer.Of(survivor).FirstServed is null;
+        if (!hasNoService || !WasOutOfTouch(survivor, write) || !write.Holders.All(holder => holder.Ended < end))
         {
             return false;
         }
