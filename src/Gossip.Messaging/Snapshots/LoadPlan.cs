@@ -121,7 +121,18 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
                 yield break;
             }
 
-            foreach (FolderWork work in step == LookStep.TakeOver ? TakeOver(before) : [])
+            foreach (FolderWork work in step == LookStep.TakeOver ? BeginTakeover(before) : [])
+            {
+                yield return work;
+            }
+
+            // After a pause, the folder may have a newer snapshot than the one that was loaded.
+            if (step == LookStep.TakeOver && !state.IsCurrentSince(began))
+            {
+                yield break;
+            }
+
+            foreach (FolderWork work in step == LookStep.TakeOver ? DeleteSnapshot(before) : [])
             {
                 yield return work;
             }
@@ -293,7 +304,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         }
     }
 
-    private IEnumerable<FolderWork> TakeOver(LoadFacts before)
+    private IEnumerable<FolderWork> BeginTakeover(LoadFacts before)
     {
         foreach (FolderWork work in before.IsFirst ? ReportLoss() : [])
         {
@@ -310,7 +321,10 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         {
             yield return new FolderWork.WriteNote(replica.Count > 0 ? SnapshotNotes.Crashed : null);
         }
+    }
 
+    private IEnumerable<FolderWork> DeleteSnapshot(LoadFacts before)
+    {
         // An instance that writes no more leaves the snapshot, or replaces it.
         if (state.Stage != SnapshotStage.Closed)
         {

@@ -145,6 +145,9 @@ internal sealed partial class SnapshotState
         }
     }
 
+    /// <summary>Returns whether this instance has been current all along since a <see cref="Maps.MapClock.Age"/>.</summary>
+    public bool IsCurrentSince(long age) => age >= _behindUntil && IsCurrent;
+
     /// <summary>Returns the step that the <see cref="SnapshotRule"/> asks for.</summary>
     /// <param name="known">The facts that only the <see cref="WritePlan"/> knows.</param>
     /// <param name="isPatient">Whether the others still get time to open their journals, and to complete their snapshots.</param>

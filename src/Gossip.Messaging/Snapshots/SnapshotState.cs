@@ -282,7 +282,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             _unreached = MissesSnapshot;
         }
 
-        if (began >= _behindUntil && IsCurrent)
+        if (IsCurrentSince(began))
         {
             _custody.Hold();
         }
