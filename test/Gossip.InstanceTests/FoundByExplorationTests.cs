@@ -244,6 +244,15 @@ internal sealed class FoundByExplorationTests
         $"registry 2402685 busy latency:3 start:a ready start:c ready start:e ready wait:6 term:a:2 {AfterFiles(6)} reject:c term:e:8 "
         + "after:abcde:save start:d after:d:join wait:0.04");
 
+    [Test]
+    public async Task An_instance_that_was_paused_during_its_takeover_leaves_a_newer_snapshot() => Assert.That(
+        await ResultAsync("folder 2514728 start:a ready cut:a start:b ready heal after:abcde:file pause:b term:a:0 term:b:2 gone"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public Task A_lone_start_that_is_killed_in_its_first_second_may_leave_no_trace() =>
+        PassesAsync("none 2510139 start:d wait:1.2 pause:d start:a ready resume wait:0.137 kill:a term:d:2");
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

@@ -71,9 +71,15 @@ internal sealed class Judge(Site site, Observer observer)
         _ when answer.IsOld && observer.Of(answer.Reader).Acquaintances.Contains(answer.Write.Writer) => false,
         Excuse.LoneStart when !site.Layout.HasRegistry && HasOneSideEndedFirst(answer) => true,
         Excuse.LoneStart when WasKilledWithin(answer.Reader, seconds: 1) => true,
+        Excuse.NoFolder when WasLoneStartKilledBeside(answer.Write) => true,
         _ when !answer.IsOld && WasKilledWithin(answer.Reader, TimeToReport) => true,
         _ => LooksLikeFirstStart(answer.Write, answer.Reader),
     };
+
+    /// <summary>A lone start deletes the registry's record that there are entries, and writes its own a second later.</summary>
+    private bool WasLoneStartKilledBeside(Write write) => site.Instances.Exists(lone => WasKilledWithin(lone, seconds: 1)
+        && observer.Divisions.Exists(division => division.Excuse == Excuse.LoneStart && division.Began == observer.Of(lone).FirstServed)
+        && write.Holders.Any(holder => RanAt(holder, lone.Ended!.Value)));
 
     private bool WasKilledWithin(Instance instance, double seconds) =>
         instance.WasKilled && instance.Ended - observer.Of(instance).FirstServed < seconds;
