@@ -14,17 +14,20 @@ internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache 
     public byte[]? Get(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
+        Guid move = entries.LastMove;
         IDistributedCache asked = Current;
         byte[]? value = asked.Get(key);
-        return asked == Current ? value : Get(key);
+        return asked == Current && move == entries.LastMove ? value : Get(key);
     }
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
         Check(key, token);
+        Guid move = entries.LastMove;
         IDistributedCache asked = await ChooseAsync(entries.Stage, token).ConfigureAwait(false);
         byte[]? value = await asked.GetAsync(key, token).ConfigureAwait(false);
-        return asked == await ChooseAsync(entries.Stage, token).ConfigureAwait(false) ? value : await GetAsync(key, token).ConfigureAwait(false);
+        IDistributedCache current = await ChooseAsync(entries.Stage, token).ConfigureAwait(false);
+        return asked == current && move == entries.LastMove ? value : await GetAsync(key, token).ConfigureAwait(false);
     }
 
     public bool TryGet(string key, IBufferWriter<byte> destination) => CopyTo(destination, Get(key));
@@ -79,16 +82,23 @@ internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache 
     private async Task WriteAsync(string key, Func<IDistributedCache, Task> write, CancellationToken token)
     {
         Check(key, token);
-        for (IDistributedCache? written = null; ;)
+        IDistributedCache? written = null;
+        Guid move = default;
+        while (true)
         {
             IDistributedCache place = await ChooseAsync(await entries.SettleAsync(token).ConfigureAwait(false), token).ConfigureAwait(false);
-            if (place == written)
+            if (place == written && move == entries.LastMove)
             {
                 return;
             }
 
-            // The write may have arrived after that place was cleared.
-            await (written?.RemoveAsync(key, token) ?? Task.CompletedTask).ConfigureAwait(false);
+            move = entries.LastMove;
+            if (written is not null && written != place)
+            {
+                // The write may have arrived after that place was cleared.
+                await written.RemoveAsync(key, token).ConfigureAwait(false);
+            }
+
             await write(written = place).ConfigureAwait(false);
         }
     }

@@ -32,6 +32,7 @@ internal enum Stage
 internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
 {
     private const string Key = "stage";
+    private const string MoveKey = "move";
 
     /// <summary>How long a write waits for the end of a move.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
@@ -46,6 +47,9 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     /// <summary>The instance that has set the stage.</summary>
     public Guid Mover => Entry is { Length: 17 } entry ? new Guid(entry[1..]) : default;
 
+    /// <summary>Changes before each copying, so it also shows a move there and back. Versions up to 0.7 do not change it.</summary>
+    public Guid LastMove => _map.TryGetValue(MoveKey, out ReadOnlyMemory<byte> id) && id.Length == 16 ? new Guid(id.Span) : default;
+
     public bool AreInMemory => IsMemory(Stage);
 
     private ReadOnlySpan<byte> Entry => _map.TryGetValue(Key, out ReadOnlyMemory<byte> entry) ? entry.Span : default;
@@ -56,6 +60,11 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     public async Task SetAsync(Stage stage, Guid mover, CancellationToken cancellationToken)
     {
         await _map.SetAsync(Key, (byte[])[(byte)stage, .. mover.ToByteArray()], cancellationToken).ConfigureAwait(false);
+        if (IsCopying(stage))
+        {
+            await _map.SetAsync(MoveKey, Guid.NewGuid().ToByteArray(), cancellationToken).ConfigureAwait(false);
+        }
+
         await (messenger.LinkCount > 0 ? messenger.FlushAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);
     }
 

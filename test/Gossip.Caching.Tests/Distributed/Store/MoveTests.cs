@@ -61,6 +61,32 @@ internal sealed class MoveTests
     }
 
     [Test]
+    public async Task A_write_holds_if_the_entries_leave_the_store_and_return_before_it_ends()
+    {
+        IHost old = await _hosts.StartAsync();
+        await old.Cache().SetStringAsync("cart", "pears", Session);
+        var held = new TaskCompletionSource<Action>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        old.Store().AroundWrite = write =>
+        {
+            old.Store().AroundWrite = null;
+            held.SetResult(write);
+            return released.Task;
+        };
+        Task writing = old.Cache().SetStringAsync("cart", "apples", Session);
+        Action arrive = await held.Task.WaitAsync(Patience.Limit);
+
+        IHost canary = await _hosts.StartAsync(CacheStoreRole.None);
+        arrive();
+        await canary.StopAsync();
+        await _hosts.LoggedAsync("entries of the distributed cache to the store");
+        released.SetResult();
+        await writing;
+
+        Assert.That((old.Cache().GetString("cart"), _hosts.Data.GetString("cart")), Is.EqualTo(("apples", "apples")));
+    }
+
+    [Test]
     public async Task A_store_that_may_have_keys_of_others_keeps_them_and_the_way_back_asks([Values] bool isDeclaredLater)
     {
         IHost old = await _hosts.StartAsync(configure: options => options.OwnsStore = false);
