@@ -5,12 +5,6 @@ using Gossip.Messaging;
 
 namespace Gossip.Caching.Distributed;
 
-/// <summary>An empty document of the registry, which says that the entries are in a place that the next start may not have.</summary>
-/// <param name="Registry">Keeps the document.</param>
-/// <param name="IsDue">Tells whether they are in that place now.</param>
-/// <param name="Report">Called if an instance starts empty, and finds the document.</param>
-internal sealed record LossRecord(RegistryStorage Registry, Func<bool> IsDue, Action Report);
-
 /// <summary>Keeps a <see cref="LossRecord"/> current, and reports the one that an earlier run has left.</summary>
 /// <param name="open">Returns the parts, once the host has started.</param>
 /// <param name="choose">Returns the record; <see langword="null"/> if none is needed.</param>
@@ -23,6 +17,9 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeToStop = TimeSpan.FromSeconds(2);
 
+    /// <summary>An instance that starts without finding this one removes the record. So it is looked for again after this time.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+
     private CacheParts? _parts;
     private LossRecord? _record;
 
@@ -34,6 +31,9 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
 
     /// <summary>Whether the registry says that there are entries; <see langword="null"/> until it has answered.</summary>
     private bool? _isRecorded;
+
+    /// <summary>The timestamp at which the registry was last asked.</summary>
+    private long _asked;
 
     /// <summary>The <see cref="StoreParts.Admissions"/> when the entries were last seen in the store.</summary>
     private int _admissions;
@@ -62,40 +62,22 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         if (_record is not null && !_isFailing)
         {
             using var deadline = new CancellationTokenSource(TimeToStop, _parts!.Context.Time);
-            await RecordAsync(deadline.Token);
+            await RecordAsync(mustCheck: true, deadline.Token);
         }
     }
 
     private async Task RunAsync(CancellationToken stoppingToken)
     {
         await Task.Yield(); // a registry that blocks must not hold up the start
-        if (_parts!.Memory.Map is { IsBehind: true } or { StartedEmpty: null })
-        {
-            await LookEarlyAsync(stoppingToken);
-        }
-
         while (!stoppingToken.IsCancellationRequested)
         {
-            await RecordAsync(stoppingToken);
+            await RecordAsync(mustCheck: _parts!.Context.Time.GetElapsedTime(_asked) >= CheckInterval, stoppingToken);
             TimeSpan interval = _parts.Memory.Map.StartedEmpty is null ? IntervalAtStart : Interval;
             await Task.Delay(_isFailing ? AfterFailure : interval, _parts.Context.Time, stoppingToken);
         }
     }
 
-    /// <summary>By the time of the first round, an instance that has started together with this one may have added a record.</summary>
-    private async Task LookEarlyAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            _mayHaveRecorded = (await _record!.Registry.ReadAsync(cancellationToken)).Count == 0;
-        }
-        catch (Exception)
-        {
-            cancellationToken.ThrowIfCancellationRequested(); // the first round reads again, and logs a failure
-        }
-    }
-
-    private async Task RecordAsync(CancellationToken cancellationToken)
+    private async Task RecordAsync(bool mustCheck, CancellationToken cancellationToken)
     {
         (ReplicatedMap<ReadOnlyMemory<byte>> map, RegistryStorage registry, StoreLog log) = (_parts!.Memory.Map, _record!.Registry, _parts.Context.Log);
         if (_parts.Store is { Admissions: var admissions, HasEntries: true } && admissions != _admissions)
@@ -106,27 +88,32 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         }
 
         bool hasEntries = _record.IsDue();
-        if (map.IsBehind || map.StartedEmpty is null || hasEntries == _isRecorded)
+        bool hasWork = hasEntries != _isRecorded || (hasEntries && mustCheck);
+        bool isServed = map is { IsBehind: false, StartedEmpty: not null };
+        if (!isServed || !hasWork)
         {
             return;
         }
 
         try
         {
+            _asked = _parts.Context.Time.GetTimestamp();
             IReadOnlyList<RegistryDocument> records = await registry.ReadAsync(cancellationToken);
-            if (!_mayHaveRecorded && (_wasEmptyAtStart ?? map.StartedEmpty) == true && records.Count > 0)
+            bool mayHaveLostEntries = !_mayHaveRecorded && (_wasEmptyAtStart ?? map.StartedEmpty) == true;
+            if (mayHaveLostEntries && records.Any(IsOfEarlierRun))
             {
                 _record.Report();
             }
 
             _mayHaveRecorded = true;
+            hasEntries = _record.IsDue(); // the first entry may have come meanwhile
             if (!hasEntries)
             {
                 await RemoveAsync(records);
             }
             else if (records.Count == 0)
             {
-                await registry.AddAsync(default, cancellationToken);
+                await registry.AddAsync(LossRecord.Write(_parts.Context.Messenger.InstanceId), cancellationToken);
             }
 
             (_isRecorded, _isFailing) = (hasEntries, false);
@@ -149,4 +136,9 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
             }
         }
     }
+
+    /// <summary>An instance that has started together with this one may have added its record already.</summary>
+    private bool IsOfEarlierRun(RegistryDocument record) =>
+        LossRecord.ReadInstance(record.Content.Span) is not { } instance
+        || _parts!.Context.Messenger.GetInstanceState(instance) == MessengerState.Stopped;
 }

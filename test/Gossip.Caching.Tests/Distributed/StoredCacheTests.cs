@@ -3,6 +3,7 @@ using Gossip.Caching.Distributed;
 using Gossip.Caching.Tests.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Caching.Tests.Distributed;
 
@@ -70,6 +71,28 @@ internal sealed class StoredCacheTests
         store.IsDown = false;
 
         Assert.That(cache.GetString("ticket") ?? await cache.GetStringAsync("ticket"), Is.Null);
+    }
+
+    [Test]
+    public void A_record_of_entries_in_format_2_names_its_instance() =>
+        Assert.That(LossRecord.ReadInstance(File.ReadAllBytes(PathOf("record-2/content"))), Is.EqualTo(0x0807060504030201));
+
+    [Test]
+    public async Task A_record_of_entries_makes_an_empty_start_report_the_loss([Values(1, 2)] int format)
+    {
+        string registry = TemporaryFolder.Create("registry");
+        byte[] content = format == 1 ? [] : await File.ReadAllBytesAsync(PathOf("record-2/content"));
+        await using var hosts = new CacheHosts();
+        IHost host = hosts.Fixture.Build(services =>
+        {
+            hosts.Add(services);
+            services.AddGossip().ConfigureHosting(options => options.Registry = registry);
+        });
+        await host.Services.GetRequiredKeyedService<CacheParts>("").MemoryRecord!.Registry.AddAsync(content);
+
+        await hosts.StartAsync(host);
+
+        await Eventually.Async(() => hosts.Fixture.Log.Entries.Any(entry => entry.Text.Contains("were lost", StringComparison.Ordinal)));
     }
 
     private static async Task<string> UnpackFormat4Async()
