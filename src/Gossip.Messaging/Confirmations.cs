@@ -32,13 +32,20 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
 
         ILookup<bool, string> asked = former.Concat(restarted).Index().ToLookup(peer => confirmed[peer.Index], peer => peer.Item.Member.Name);
         string[] missing = [.. asked[false].Union(mesh.FindUnsettled().Intersect(unsettled).Except(asked[true]))];
-        bool hasFoundNone = !mesh.HasHadMembers && context.Cluster.JoinState == JoinState.Joining;
-        return missing.Length > 0 || hasFoundNone ? new FlushFailedException(missing) : null;
+        return missing.Length > 0 || MayHaveMissedAll() ? new FlushFailedException(missing) : null;
     }
 
     /// <summary>Waits until each peer that is connected now has handled what was sent so far, and its replies have arrived.</summary>
     public Task RoundTripWithAllAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(peers.Connections.Select(connection => requests.RoundTripAsync(connection, cancellationToken)));
+
+    /// <summary>Returns whether no seed has answered, and others may be running. One that drains is a peer, but no member.</summary>
+    private bool MayHaveMissedAll()
+    {
+        bool hasMetAnother = mesh.HasHadMembers || peers.All.Count > 0;
+        bool isOnlyOne = context.Options.Registry is { IsListed: true } registry && !registry.Names.Any();
+        return context.Cluster.JoinState == JoinState.Joining && !hasMetAnother && !isOnlyOne;
+    }
 
     private async Task<bool> ConfirmAsync(Peer peer, CancellationToken cancellationToken)
     {

@@ -53,7 +53,7 @@ internal sealed partial class Mesh
         ];
         if (failed.Concat(silent).Intersect(FindUnmet()).ToList() is [_, ..] needed && IsStarting())
         {
-            context.TellGoneOn("what this instance shares", needed);
+            TellGoneOn(needed);
         }
 
         lock (_gate)
@@ -63,6 +63,18 @@ internal sealed partial class Mesh
         }
 
         peers.Changes.Announce();
+    }
+
+    /// <summary>
+    /// A member that has left before its first link, and is no longer listed, is like one that has stopped before this start. Each map
+    /// loads its snapshot, or reports the loss.
+    /// </summary>
+    private void TellGoneOn(List<string> without)
+    {
+        bool hasRegistry = context.Options.Registry is not null;
+        List<string> stopped = without.FindAll(name => hasRegistry && HasLeft(name) && peers.FindLatest(name) is null);
+        stopped.ForEach(name => context.QuorumLog.GivesUp(name, Contact.Patience / TimeSpan.TicksPerSecond));
+        context.TellGoneOn("what this instance shares", [.. without.Except(stopped)]);
     }
 
     private bool IsGone(string name, long failed) =>

@@ -53,7 +53,7 @@ internal sealed class FirstContact(MessengerContext context, Peers peers)
         if (peers.Age >= wait || peers.Connections.Any(connection => context.Time.GetElapsedTime(connection.Peer.Started) >= wait))
         {
             _stage = Stage.Over;
-            if (areSeedsSilent)
+            if (areSeedsSilent && peers.Age >= wait)
             {
                 context.QuorumLog.StartsAlone(Math.Round(peers.Age.TotalSeconds));
             }
