@@ -9,6 +9,9 @@ namespace Gossip.Messaging.Quorums;
 /// <param name="goesOnAlone">Whether its own vote is enough: <see cref="MessengerOptions.ServeWhenCutOff"/>, which the model does not cover.</param>
 internal sealed class MajorityRule(bool goesOnAlone)
 {
+    /// <summary>Enough for twenty deployments of fifty instances.</summary>
+    private const int MostForgotten = 1000;
+
     private readonly Dictionary<ulong, Voter> _byInstance = [];
 
     /// <summary>The instances that others count and this one has not met, with their births.</summary>
@@ -16,6 +19,9 @@ internal sealed class MajorityRule(bool goesOnAlone)
 
     /// <summary>The instances that do not count for as long as a serving supporter says so.</summary>
     private readonly HashSet<ulong> _excusedByWitness = [];
+
+    /// <summary>Former voters that have ended in sight. An instance that resumes after a long pause still names them.</summary>
+    private readonly Queue<ulong> _forgotten = [];
 
     /// <summary>Whether others may have dismissed it since it last served. It then has to earn its vote as a newcomer does.</summary>
     private bool _hasYielded;
@@ -67,8 +73,26 @@ internal sealed class MajorityRule(bool goesOnAlone)
     }
 
     /// <summary>Forgets an instance that is out, unless another still names it: it would count again as a stranger.</summary>
-    public bool TryForget(Voter voter) =>
-        voter.IsOut && !Voters.Exists(other => !other.IsOut && other.Said.Others.ContainsKey(voter.Instance)) && Voters.Remove(voter) && _byInstance.Remove(voter.Instance);
+    public bool TryForget(Voter voter)
+    {
+        if (!voter.IsOut || Voters.Exists(other => !other.IsOut && other.Said.Others.ContainsKey(voter.Instance)))
+        {
+            return false;
+        }
+
+        if (voter.Seen.Presence == Presence.EndedInSight)
+        {
+            _forgotten.Enqueue(voter.Instance);
+        }
+
+        if (_forgotten.Count > MostForgotten)
+        {
+            _forgotten.Dequeue();
+        }
+
+        Voters.Remove(voter);
+        return _byInstance.Remove(voter.Instance);
+    }
 
     /// <summary>This process did not run for a while.</summary>
     public void Resume(long pausedSince, long now)
@@ -156,6 +180,15 @@ internal sealed class MajorityRule(bool goesOnAlone)
             tally.AddSelf(Self.Birth, Self.Instance);
         }
 
+        // An excused instance can still serve by the votes of the other half. [DrainYieldsToExcused]
+        foreach (Voter voter in Voters)
+        {
+            if (voter is { MayKnowOfDrain: true, HasEnded: false, IsOut: false } && !Counts(voter))
+            {
+                tally.NoteKnownDrain();
+            }
+        }
+
         foreach ((ulong instance, long birth) in _strangers)
         {
             tally.AddMissing(birth, instance);
@@ -183,7 +216,10 @@ internal sealed class MajorityRule(bool goesOnAlone)
         return Voters.TrueForAll(voter => voter.IsCaughtUp || !voter.Supports(now)) ? ServiceState.Serving : ServiceState.CatchingUp;
     }
 
-    /// <summary>Takes in what the others have last said of each other, also those that are silent by now. [ListenToMissing]</summary>
+    /// <summary>
+    /// Takes in what the others have last said of each other, also those that are silent by now, or have no vote.
+    /// [ListenToMissing] [ListenToSuspended]
+    /// </summary>
     private void Listen(long now, bool wasServing)
     {
         _strangers.Clear();
@@ -201,6 +237,11 @@ internal sealed class MajorityRule(bool goesOnAlone)
                 }
 
                 Voter? named = Find(instance);
+                if (named is null && _forgotten.Contains(instance))
+                {
+                    continue;
+                }
+
                 named?.CountNamed();
                 if (named is null)
                 {
@@ -237,6 +278,12 @@ internal sealed class MajorityRule(bool goesOnAlone)
     {
         // The others may end as soon as a newcomer is ready, and only supporters are excused. [NewWaitsForServing]
         if (Vote == VoteState.New && Voters.Exists(voter => Counts(voter) && voter.Said.Is(OwnState.Serving) && voter.Seen.IsInTouch(now) && !voter.Supports(now)))
+        {
+            return 0;
+        }
+
+        // From its first write on, it waits for its supporters: see Voter.HasEndedAsNew.
+        if (Vote == VoteState.New && Voters.Exists(voter => voter.Supports(now) && !voter.IsOffered))
         {
             return 0;
         }

@@ -236,9 +236,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         {
             string names = string.Join(", ", _rule.Outlived.Select(voter => _peers[voter].Member.Name));
             _gap = $"{names} may have served without it, and ended before the two had compared their entries.";
-
-            // The status before a goodbye is the last one. That before a crash may be lost.
-            bool wereAllNew = _rule.Outlived.TrueForAll(voter => voter.Said.Is(OwnState.New) && _peers[voter].End == PeerEnd.Goodbye);
+            bool wereAllNew = _rule.Outlived.TrueForAll(voter => voter.HasEndedAsNew);
             if (!wereAllNew && !_rule.Voters.Exists(voter => voter.Supports(now) && HasWritesOfOutlived(voter)))
             {
                 _unwitnessedGap = _gap;

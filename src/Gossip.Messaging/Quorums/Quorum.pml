@@ -63,6 +63,8 @@
 #define StallIsNoPause 50
 #define StallKeepsVote 51
 #define StallChecksLinks 52
+#define ListenToSuspended 53
+#define DrainYieldsToExcused 54
 #define Rule(condition) (WITHOUT != condition)
 #define If(condition, set) ((condition) -> (set) : 0)
 
@@ -155,9 +157,10 @@ hidden int before, isChanged;
 #define MoveTo(i, State, set) both = (set); Remove(at[i].Counted, both); Remove(at[i].Excused, both); Remove(at[i].GivenUp, both); Add(at[i].State, both)
 
 /* More than half, or half with the oldest. An instance that drains counts as the youngest, and to itself only against one that may know that. */
+#define Opponents(i) (missing | If(Rule(DrainYieldsToExcused), ~at[i].counts & ~at[i].Ended & ~Out(i)))
 inline Tally(i) {
     both = inTouch | missing;
-    youngest = at[i].saidDraining & ~If(!(missing & at[i].mayKnowOfDrain) || !Rule(DrainYieldsToThoseTold), One(i));
+    youngest = at[i].saidDraining & ~If(!(Opponents(i) & at[i].mayKnowOfDrain) || !Rule(DrainYieldsToThoseTold), One(i));
     When(both & ~youngest, Remove(both, youngest));
     isMajority = !missing || Size(inTouch) > Size(missing) || (Size(inTouch) == Size(missing) && ((First(both) & inTouch) || !Rule(OldestBreaksTie)))
 }
@@ -187,11 +190,12 @@ inline Suspend(i) {
 
 /* Takes in what the others have last said of each other. */
 #define Named(i, j) (at[i].said[j].counted | If(Rule(CountExcusedOfOthers), at[i].said[j].excused))
+#define Heeded(i, j) (Rule(ListenToSuspended) || !In(i, Serving) || !IsLinked(i, j) || In(j, Voting | Serving | New) -> All : at[i].met)
 inline Listen(i) {
     named = 0; excused = 0; longEnded = 0; at[i].inherited = 0;
     Each(b) { Add(longEnded, If(!heldAtStop[b] || !Rule(DismissAfterLease), at[i].Ended & One(b))) }
     Each(b) {
-        Add(named, If(!In(b, Out(i)) && (In(b, at[i].supporters) || Rule(ListenToMissing)), Named(i, b)));
+        Add(named, If(!In(b, Out(i)) && (In(b, at[i].supporters) || Rule(ListenToMissing)), Named(i, b) & Heeded(i, b)));
         if
         :: In(b, at[i].supporters) ->
             MoveTo(i, Counted, If(!In(i, Serving) && Rule(WaitingEndsExcuses), at[i].Excused & Named(i, b) & ~at[i].Ended));

@@ -25,6 +25,9 @@ internal struct Tally
 
     public void AddSelf(long birth, ulong instance) => _self = (birth, instance);
 
+    /// <summary>An instance that does not count may know that this one drains.</summary>
+    public void NoteKnownDrain() => _mayKnowOfDrain = true;
+
     public void AddInTouch(long birth, ulong instance) => Add(ref _for, (birth, instance));
 
     public void AddMissing(long birth, ulong instance, bool mayKnowOfDrain = false)

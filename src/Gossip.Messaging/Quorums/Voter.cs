@@ -91,6 +91,15 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
     /// <summary>Whether it is neither waited for nor counted.</summary>
     public bool IsOut => State is VoterState.Dismissed or VoterState.GivenUp;
 
+    /// <summary>
+    /// Whether it has ended as a newcomer, so that none of its writes has returned without this instance. The status before a goodbye is
+    /// the last one. That before a crash may be lost, but a newcomer backs its supporters before it serves, for as long as its lease.
+    /// </summary>
+    public bool HasEndedAsNew => HasEnded && Said.Is(OwnState.New) && (Seen.HasSaidGoodbye || HasEndedDuringLease);
+
+    /// <summary>A newcomer of version 0.7 can serve before it backs its supporters, so its lease shows nothing.</summary>
+    private bool HasEndedDuringLease => Seen.ToleratesStalls && Seen.StoppedAt < Seen.HeldUntil;
+
     /// <summary>Whether it has ended without ever having had a vote. An instance that has not met it must not wait for it.</summary>
     private bool HasLeftAsNew => Seen.HasSaidGoodbye && Said.Is(OwnState.New);
 

@@ -136,6 +136,34 @@ public sealed class MajorityRuleTests
     }
 
     [Test]
+    public void One_that_drains_loses_the_tie_if_a_paused_instance_knows_of_that([Values] bool hasEnded)
+    {
+        var group = new Group(6, 7);
+        group.Cut(6);
+        group.Rule.Self = (5 | Status.Draining, 5);
+        group.Pass(0);
+        group.Stop(7, hasEnded ? Presence.EndedInSight : Presence.Paused);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(hasEnded ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void A_forgotten_instance_is_no_stranger_if_it_has_ended_in_sight([Values] bool wasInSight)
+    {
+        var group = new Group(1, 2);
+        Status namesBoth = group[2].Said;
+        group.Stop(1, wasInSight ? Presence.EndedInSight : Presence.Ended);
+        group.Pass(2 * Contact.Lease);
+        group[2].Hear(namesBoth with { Others = namesBoth.Others.Where(other => other.Key != 1).ToDictionary() });
+        Assert.That(group.Rule.TryForget(group[1]));
+
+        group[2].Hear(namesBoth);
+        group.Pass(0);
+
+        Assert.That(group.Rule.IsStranger(1), Is.EqualTo(!wasInSight));
+    }
+
+    [Test]
     public void The_last_one_reports_an_instance_that_may_have_served_without_it([Values] bool wasCutOff)
     {
         var group = new Group(1);

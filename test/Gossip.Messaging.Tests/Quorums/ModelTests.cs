@@ -40,6 +40,8 @@ public sealed partial class ModelTests
         ("FAULTS=1 KINDS=128 REGISTRY=1", "RenewalRefutes"),
         ("FAULTS=2 KINDS=321 NEWCOMERS=1", "StallIsNoPause StallChecksLinks"),
         ("FAULTS=2 KINDS=768 PROMPT=1", "StallKeepsVote"),
+        ("FAULTS=3 KINDS=3 NEWCOMERS=1", "ListenToSuspended"),
+        ("FAULTS=3 KINDS=10 NEWCOMERS=1", "DrainYieldsToExcused"),
     ];
 
     private static string Model => Repository.Read($"{Folder}/Quorum.pml");
@@ -55,10 +57,12 @@ public sealed partial class ModelTests
     [TestCase("FAULTS=2 KINDS=127 REGISTRY=1", Category = "Long,Release")]
     [TestCase("FAULTS=2 NEWCOMERS=1", Category = "Long,Release")]
     [TestCase("FAULTS=2 KINDS=78 NEWCOMERS=1", Category = "Long,Release")]
+    [TestCase("FAULTS=3 KINDS=14 NEWCOMERS=1", Category = "Long,Release")]
     [TestCase("FAULTS=1 NEWCOMERS=3", Category = "Long,Release")]
     [TestCase("FAULTS=1 KINDS=127 N=4", Category = "Long,Release")]
     [TestCase("FAULTS=2 KINDS=5 NEWCOMERS=2", Category = "Exhaustive")]
     [TestCase("FAULTS=3 KINDS=3", Category = "Exhaustive")]
+    [TestCase("FAULTS=3 KINDS=3 NEWCOMERS=1", Category = "Exhaustive")]
     [TestCase("FAULTS=3 KINDS=14", Category = "Exhaustive")]
     [TestCase("FAULTS=3 KINDS=33 REGISTRY=1", Category = "Exhaustive")]
     [TestCase("FAULTS=2 KINDS=7 REGISTRY=1 NEWCOMERS=1", Category = "Exhaustive")]
