@@ -31,7 +31,8 @@ internal sealed class ConfirmedMap : MapConsistency
         Coverage = new ConfirmedCoverage(map, coverage);
         Partners = new MapPartners(parts, _quorum, coverage, replica.CaughtUp);
         Confirmations = new MapConfirmations(map, Partners);
-        _room = new MapRoom(map, Partners, parts.Lifetimes, new MapWithdrawal(parts, Partners, coverage));
+        Withdrawal = new MapWithdrawal(parts, Partners, coverage);
+        _room = new MapRoom(map, Partners, parts.Lifetimes, Withdrawal);
     }
 
     /// <summary>Gives a map that all instances save together its <see cref="Keeper"/>. Called once, before the map has links.</summary>
@@ -50,6 +51,8 @@ internal sealed class ConfirmedMap : MapConsistency
 
     /// <summary>The writes that wait for those.</summary>
     public MapConfirmations Confirmations { get; }
+
+    public MapWithdrawal Withdrawal { get; }
 
     public override MapCoverage Coverage { get; }
 

@@ -60,7 +60,8 @@ internal sealed class MapWithdrawal(MapParts parts, MapPartners partners, Covera
 
     private bool MayTryAgain(long largest) => _map.Clock.Age - _began >= _pause || largest < _largest;
 
-    private void Discard()
+    /// <summary>Empties a copy that has answered no call.</summary>
+    public void Discard()
     {
         _map.Discards++;
         _map.Contents.ClearShared();

@@ -122,6 +122,9 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
         return wasAloneAndUnlisted && registryIsAhead;
     }
 
+    /// <summary>No snapshot is judged until the registry has been read again. Only before <see cref="Begin"/>.</summary>
+    public void ReadAgain() => _found = null;
+
     /// <summary>The registry lists this instance again.</summary>
     public void NoteListed() => MayBePassed = true;
 

@@ -27,10 +27,20 @@ internal abstract record FolderWork
         public bool HasMoved { get; set; }
     }
 
-    /// <summary>Deletes the snapshot, and one that is under way.</summary>
+    /// <summary>Lists the files of the snapshot, and of one that is under way.</summary>
     /// <param name="EvenWithoutSnapshot">Whether journals and drafts are looked for although there is no snapshot.</param>
+    public sealed record ListFiles(bool EvenWithoutSnapshot) : FolderWork
+    {
+        public string[] Snapshots { get; set; } = [];
+
+        /// <summary>Journals and drafts.</summary>
+        public string[] LeftOvers { get; set; } = [];
+    }
+
+    /// <summary>Deletes the files that were listed.</summary>
+    /// <param name="Files">The listing.</param>
     /// <param name="MustFlush">Whether another instance may have deleted a snapshot, and not flushed the folder.</param>
-    public sealed record Clear(bool EvenWithoutSnapshot, bool MustFlush) : FolderWork
+    public sealed record Clear(ListFiles Files, bool MustFlush) : FolderWork
     {
         /// <summary>Whether the snapshot is gone, even if a later step has failed.</summary>
         public bool HasDeleted { get; set; }
@@ -89,7 +99,8 @@ internal abstract record FolderWork
     /// <summary>Begins to write the snapshot on its own thread, so that writes go on meanwhile.</summary>
     /// <param name="Group">The journals that it needs.</param>
     /// <param name="MakesRoom">Whether a snapshot that cannot be loaded is deleted first.</param>
-    public sealed record BeginSnapshot(ulong[] Group, bool MakesRoom) : FolderWork
+    /// <param name="MayBeOvertaken">Tells whether another instance may have saved without this one since. Takes the map's lock.</param>
+    public sealed record BeginSnapshot(ulong[] Group, bool MakesRoom, Func<bool> MayBeOvertaken) : FolderWork
     {
         public Task<SnapshotResult>? Writing { get; set; }
     }

@@ -45,6 +45,9 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
             case FolderWork.SetAside aside:
                 _reader.SetAside(aside);
                 break;
+            case FolderWork.ListFiles list:
+                ListFiles(list);
+                break;
             case FolderWork.Clear clear:
                 Clear(clear);
                 break;
@@ -86,17 +89,26 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
         }
     }
 
+    private void ListFiles(FolderWork.ListFiles list)
+    {
+        if (list.EvenWithoutSnapshot || folder.Sources.Any(folder.Disk.Exists))
+        {
+            list.Snapshots = folder.Sources;
+            list.LeftOvers = folder.FindLeftOvers();
+        }
+    }
+
     private void Clear(FolderWork.Clear clear)
     {
         _mustFlush |= clear.MustFlush;
-        if (clear.EvenWithoutSnapshot || folder.Sources.Any(folder.Disk.Exists))
+        if (clear.Files.Snapshots is not [])
         {
             _mustFlush = true;
 
             // The snapshot goes first, or an instance that starts would take it for withdrawn.
-            Array.ForEach(folder.Sources, folder.Disk.Delete);
+            Array.ForEach(clear.Files.Snapshots, folder.Disk.Delete);
             clear.HasDeleted = true;
-            Array.ForEach(folder.FindLeftOvers(), path => log.Try(() => folder.Disk.Delete(path)));
+            Array.ForEach(clear.Files.LeftOvers, path => log.Try(() => folder.Disk.Delete(path)));
         }
 
         if (_mustFlush)
@@ -139,7 +151,7 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
     private void BeginSnapshot(FolderWork.BeginSnapshot begin)
     {
         begin.Writing = folder.Disk.RunAsync(
-            () => folder.WriteSnapshot(replica.Save(), begin.Group, begin.MakesRoom, () => Interlocked.Increment(ref _partsWritten)),
+            () => folder.WriteSnapshot(replica.Save(), begin, () => Interlocked.Increment(ref _partsWritten)),
             isLong: true);
         begin.Writing.GetAwaiter().OnCompleted(written.Set);
         Writing = begin.Writing;

@@ -16,6 +16,9 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     private const string Outdated =
         "Other instances may have served since this snapshot was written, so it could undo their removals, such as logouts.";
 
+    private const string TakenByUnknown =
+        "Its entries are from a snapshot that is now gone, outdated or unreadable. Another instance may have served since.";
+
     private readonly LoadRule _rule = new();
 
     /// <summary>The snapshots that have been loaded, by their paths.</summary>
@@ -28,6 +31,9 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
 
     /// <summary>Whether the last load has found a snapshot without one of its journals.</summary>
     private bool _lacksJournal;
+
+    /// <summary>Whether the copy has the entries of two snapshots with the same path.</summary>
+    private bool _isReplaced;
     private long _loadedEpoch;
     private ulong[] _loadedGroup = [];
 
@@ -52,6 +58,13 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     public string? Failure { get; private set; }
 
     private long Now => replica.Clock.Age;
+
+    private FoundSnapshot Found => (HasFoundSnapshot, _isReplaced) switch
+    {
+        (true, false) => FoundSnapshot.Same,
+        (true, true) => FoundSnapshot.Another,
+        _ => Failure is null ? FoundSnapshot.None : FoundSnapshot.Unreadable,
+    };
 
     /// <summary>Loads what is whole, and leaves it in the folder.</summary>
     public IEnumerable<FolderWork> Load()
@@ -121,7 +134,8 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
                 yield break;
             }
 
-            foreach (FolderWork work in step == LookStep.TakeOver ? BeginTakeover(before) : [])
+            var files = new FolderWork.ListFiles(EvenWithoutSnapshot: before is { Journal: 0, MustLook: true });
+            foreach (FolderWork work in step == LookStep.TakeOver ? BeginTakeover(before).Append(files) : [])
             {
                 yield return work;
             }
@@ -132,7 +146,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
                 yield break;
             }
 
-            foreach (FolderWork work in step == LookStep.TakeOver ? DeleteSnapshot(before) : [])
+            foreach (FolderWork work in step == LookStep.TakeOver ? DeleteSnapshot(files, before) : [])
             {
                 yield return work;
             }
@@ -168,8 +182,12 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
             case ReadOutcome.TooLarge:
                 _rule.NoteLackOfMemory(Now);
                 return false;
-            case ReadOutcome.Outdated or ReadOutcome.Unjudged:
-                _isOutdated = reading.Outcome == ReadOutcome.Outdated;
+            case ReadOutcome.Outdated:
+                _isOutdated = true;
+                return false;
+            case ReadOutcome.Unjudged:
+                _isOutdated = false;
+                HasFoundSnapshot |= state.IsNew && _loaded.ContainsKey(path); // until the registry has answered again
                 return false;
             case ReadOutcome.Read:
                 return IsStillCurrent(reading) && Merge(path, reading, reading.Content!);
@@ -216,6 +234,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
 
         if (content.Image is not null)
         {
+            _isReplaced |= _loaded.ContainsKey(path);
             _loaded[path] = reading.Version;
             _loadedEpoch = Math.Max(_loadedEpoch, reading.Epoch);
             _isExplained = true;
@@ -261,10 +280,17 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     /// <summary>Decides what follows the load. The <see cref="Custody"/> says whether this instance may take over.</summary>
     private LookStep Decide(LoadFacts before, long began, string? note)
     {
+        EarlyCopy copy = EarlyCopyRule.Judge(state.LoadFacts, hasLoaded: _loaded.Count > 0, Found);
+        if (copy == EarlyCopy.Outdated)
+        {
+            DiscardCopy();
+            return LookStep.Wait;
+        }
+
         // A second writer may have replaced the note of a whole snapshot, whose journal does not show yet.
         bool isAnnounced = note == SnapshotNotes.Saved;
         bool mayBeWhole = _lacksJournal && note == SnapshotNotes.Killed;
-        if (_rule.WaitsForSnapshot(before, began, isAnnounced || mayBeWhole))
+        if (_rule.WaitsForSnapshot(before, began, isAnnounced || mayBeWhole || copy == EarlyCopy.Doubtful))
         {
             return LookStep.Wait;
         }
@@ -281,7 +307,21 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
             return LookStep.Leave;
         }
 
+        if (copy == EarlyCopy.Doubtful && replica.Options.AffectsReadiness)
+        {
+            log.Quorum.MayLackWrites($"the map '{replica.Name}'", TakenByUnknown);
+        }
+
         return !before.MustLook || TryBeginEpoch(before) ? LookStep.TakeOver : LookStep.Wait;
+    }
+
+    /// <summary>The next look begins like that of an instance which has just started.</summary>
+    private void DiscardCopy()
+    {
+        state.DiscardCopy();
+        _loaded.Clear();
+        _isReplaced = false;
+        _isExplained = false;
     }
 
     /// <summary>Outdates the snapshots in other folders.</summary>
@@ -323,14 +363,14 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         }
     }
 
-    private IEnumerable<FolderWork> DeleteSnapshot(LoadFacts before)
+    private IEnumerable<FolderWork> DeleteSnapshot(FolderWork.ListFiles files, LoadFacts before)
     {
         // An instance that writes no more leaves the snapshot, or replaces it.
         if (state.Stage != SnapshotStage.Closed)
         {
-            var clear = new FolderWork.Clear(EvenWithoutSnapshot: before is { Journal: 0, MustLook: true }, MustFlush: before.MustLook);
+            var clear = new FolderWork.Clear(files, MustFlush: before.MustLook);
             yield return clear;
-            _uncleared = clear.Failure;
+            _uncleared = clear.Failure ?? files.Failure;
             if (clear.HasDeleted)
             {
                 state.TookOver(_loadedGroup);

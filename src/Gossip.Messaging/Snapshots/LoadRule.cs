@@ -61,7 +61,7 @@ internal sealed class LoadRule
     /// <summary>Returns whether the folder or the registry may still bring a snapshot. An instance that is stopping cannot wait.</summary>
     /// <param name="facts">The facts before the folder was read.</param>
     /// <param name="now">The time.</param>
-    /// <param name="isAnnounced">Whether the note tells of a snapshot that does not show.</param>
+    /// <param name="isAnnounced">Whether the note, or a doubtful copy, tells of a snapshot that does not show.</param>
     public bool WaitsForSnapshot(LoadFacts facts, long now, bool isAnnounced)
     {
         _missingSince = isAnnounced ? _missingSince ?? now : null;
@@ -156,6 +156,12 @@ internal readonly record struct LoadFacts
 
     /// <inheritdoc cref="SnapshotPartners.HaveWitness"/>
     public bool HasWitness { get; init; }
+
+    /// <summary>Whether it has entries, all from a snapshot that neither it nor an instance that it has met has taken over.</summary>
+    public bool ReliesOnSnapshot { get; init; }
+
+    /// <summary>Whether it has no link.</summary>
+    public bool IsAlone { get; init; }
 
     /// <summary>Whether another instance serves, and has no look into its folder ahead of it.</summary>
     public bool OtherHasLooked { get; init; }

@@ -106,24 +106,25 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
         return new MapFormat(disk, replica.Name, replica.Clock, replica.Options.FileKeyring, name);
     }
 
-    /// <summary>Writes the snapshot. Gives up if it is withdrawn meanwhile.</summary>
+    /// <summary>Writes the snapshot. Gives up if it is withdrawn or overtaken meanwhile.</summary>
     /// <param name="image">The entries.</param>
-    /// <param name="group">The journals that it needs.</param>
-    /// <param name="makesRoom">Whether a snapshot that cannot be loaded is deleted first.</param>
+    /// <param name="work">What the plan has asked for.</param>
     /// <param name="advanced">Called after each part.</param>
     [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a folder, saving stays on.")]
-    public SnapshotResult WriteSnapshot(MapImage image, ulong[] group, bool makesRoom, Action advanced)
+    public SnapshotResult WriteSnapshot(MapImage image, FolderWork.BeginSnapshot work, Action advanced)
     {
         bool isWritten = false;
+        bool isOvertaken = false;
         try
         {
-            if (makesRoom && !HasAll(GroupOf(Snapshot)))
+            if (work.MakesRoom && !HasAll(GroupOf(Snapshot)))
             {
                 disk.Delete(Snapshot);
             }
 
             bool isPrivate = replica.Options.FileKeyring is null;
-            return new SnapshotResult(disk.Replace(Snapshot, Draft, isPrivate, file => isWritten = TryWrite(file, image, group, advanced)));
+            bool isPlaced = disk.Replace(Snapshot, Draft, isPrivate, Write);
+            return new SnapshotResult(isPlaced) { IsOvertaken = isOvertaken };
         }
         catch (FileNotFoundException)
         {
@@ -132,6 +133,25 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
         catch (Exception exception)
         {
             return new SnapshotResult(IsPlaced: false, exception, MayBePlaced: isWritten);
+        }
+
+        bool Write(Stream file)
+        {
+            if (!TryWrite(file, image, work.Group, advanced))
+            {
+                return false;
+            }
+
+            // On a share that lists late, the other writer cannot delete this one's journal, and only the note shows its snapshot.
+            isOvertaken = work.MayBeOvertaken() && ReadNote() == SnapshotNotes.Saved;
+            if (isOvertaken)
+            {
+                return false;
+            }
+
+            Array.ForEach(Sources[..^1], disk.Delete);
+            isWritten = true;
+            return true;
         }
     }
 
@@ -205,13 +225,7 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
 
         // Flushing takes long, so the last check comes after it.
         disk.Flush(file);
-        if (!HasAll(group))
-        {
-            return false;
-        }
-
-        Array.ForEach(Sources[..^1], disk.Delete);
-        return true;
+        return HasAll(group);
     }
 
     private string[] Find(string path, string ending) => Path.GetDirectoryName(path) is { } folder && disk.Exists(folder)
@@ -219,8 +233,12 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
         : [];
 }
 
-/// <summary>What has become of a snapshot. Without a failure, one that is not placed was withdrawn meanwhile.</summary>
+/// <summary>What has become of a snapshot. Without a failure, one that is not placed was withdrawn or overtaken.</summary>
 /// <param name="IsPlaced">Whether it is in its place.</param>
 /// <param name="Failure">Why it is not.</param>
 /// <param name="MayBePlaced">Whether the last step has failed, which a network share may have carried out all the same.</param>
-internal readonly record struct SnapshotResult(bool IsPlaced, Exception? Failure = null, bool MayBePlaced = false);
+internal readonly record struct SnapshotResult(bool IsPlaced, Exception? Failure = null, bool MayBePlaced = false)
+{
+    /// <summary>Whether another instance has completed a snapshot while this one was behind. That one may have later writes.</summary>
+    public bool IsOvertaken { get; init; }
+}

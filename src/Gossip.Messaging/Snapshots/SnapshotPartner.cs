@@ -6,6 +6,7 @@ namespace Gossip.Messaging.Snapshots;
 internal sealed class SnapshotPartner(Peer peer)
 {
     private bool _isJournalSeen;
+    private bool _hasLooked;
 
     public Peer Peer => peer;
 
@@ -57,6 +58,14 @@ internal sealed class SnapshotPartner(Peer peer)
     /// <summary>Whether it has completed a snapshot that is not known to be deleted.</summary>
     public bool HasSaved => Said.IsSaved && Place != JournalPlace.None;
 
+    /// <summary>
+    /// Whether it may have taken a snapshot over, or may have entries from elsewhere. It has not if it has only been looking for one.
+    /// </summary>
+    public bool MayBeSource => _hasLooked || Said.Stage == SnapshotStage.Unknown || HasLostVote;
+
+    /// <summary>It may have deleted the snapshot, and ended before it could say so.</summary>
+    private bool HasLostVote => !Serves && LastServed != long.MinValue;
+
     /// <summary>Takes in its status.</summary>
     /// <param name="status">The status.</param>
     /// <param name="earlierWrites">Returns what ends after the writes that this instance has begun so far.</param>
@@ -71,6 +80,7 @@ internal sealed class SnapshotPartner(Peer peer)
         }
 
         Said = status;
+        _hasLooked |= status.Stage != SnapshotStage.Looking || status.Epoch.Current != 0;
         IsClosed |= status.Stage == SnapshotStage.Closed;
     }
 

@@ -8,7 +8,12 @@ namespace Gossip.Messaging.Snapshots;
 /// </summary>
 internal sealed class SnapshotPartners
 {
+    private bool _hadSource;
+
     public List<SnapshotPartner> All { get; } = [];
+
+    /// <summary>Whether one of them, present or former, <see cref="SnapshotPartner.MayBeSource"/>.</summary>
+    public bool HaveSource => _hadSource || All.Exists(other => other.MayBeSource);
 
     /// <summary>
     /// Whether one serves, and is not stopping. One that does not save says nothing, and counts until it accepts no more writes.
@@ -31,6 +36,15 @@ internal sealed class SnapshotPartners
 
         All.Add(new SnapshotPartner(peer));
         return All[^1];
+    }
+
+    public void Forget(Predicate<SnapshotPartner> isNeedless)
+    {
+        foreach (SnapshotPartner other in All.FindAll(isNeedless))
+        {
+            _hadSource |= other.MayBeSource;
+            All.Remove(other);
+        }
     }
 
     /// <summary>Takes from a verdict which of them serve.</summary>

@@ -79,6 +79,8 @@ internal sealed partial class SnapshotState
                 IsNew = IsNew,
                 MustLook = MustLook,
                 HasWitness = _others.HaveWitness,
+                ReliesOnSnapshot = ReliesOnSnapshot,
+                IsAlone = _links.All is [],
                 OtherHasLooked = Others.Exists(other => other is { Serves: true, Said.Stage: not SnapshotStage.Looking }),
                 ForgottenByOthers = _links.All.Select(link => link.Summary.Forgotten).Append(0).Max(),
                 UsesEpochs = Epochs.AreUsed,
@@ -112,6 +114,16 @@ internal sealed partial class SnapshotState
 
     /// <summary>Whether it has entries, and knows of neither a successor nor a complete snapshot of another instance.</summary>
     public bool MayHaveOnlyCopy => _hasEntries && !IsKeptByOthers;
+
+    /// <inheritdoc cref="LoadFacts.ReliesOnSnapshot"/>
+    private bool ReliesOnSnapshot
+    {
+        get
+        {
+            bool hasOtherSource = _others.HaveSource || _replica.HasWritten;
+            return Custody == CustodyState.New && _hasEntries && !hasOtherSource;
+        }
+    }
 
     private bool IsKeptByOthers => HasSuccessor || Others.Exists(HasCurrentSnapshot);
 

@@ -26,6 +26,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     private readonly MapLinks _links;
     private readonly MapPartners _partners;
     private readonly MapConfirmations _confirmations;
+    private readonly MapWithdrawal _withdrawal;
     private readonly SnapshotPartners _others = new();
     private readonly SnapshotRule _rule = new();
     private readonly Custody _custody = new();
@@ -57,6 +58,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         _links = map.Links;
         _partners = map.Partners;
         _confirmations = map.Confirmations;
+        _withdrawal = map.Withdrawal;
         Epochs = new Epochs(_others.All, _map.Self) { AreUsed = usesEpochs };
         _writes = new KeptWrites(_map, _rule, _others, Epochs);
     }
@@ -234,6 +236,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <summary>A whole snapshot was loaded. It has the writes that this instance may have missed.</summary>
     public void CloseGap() => _partners.CloseGap();
 
+    /// <inheritdoc cref="MapWithdrawal.Discard"/>
+    public void DiscardCopy() => _withdrawal.Discard();
+
     /// <summary>The registry has this epoch.</summary>
     /// <returns>
     /// The epoch to record, in the same step: one that began in between would not have been compared with the registry's. Also whether
@@ -383,9 +388,16 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             Epochs.NoteListed();
         }
 
+        // Others may have served while this instance has waited for its quorum.
+        bool endsWait = _verdict.CurrentUntil == 0 && verdict.CurrentUntil != 0;
+        if (endsWait && ReliesOnSnapshot)
+        {
+            Epochs.ReadAgain();
+        }
+
         _verdict = verdict;
         _others.Follow(verdict, age);
-        Others.RemoveAll(other => IsGone(other, age) && !IsStillNeeded(other));
+        _others.Forget(other => IsGone(other, age) && !IsStillNeeded(other));
         if (MustLook && ShouldLook)
         {
             Due.Set();
@@ -394,7 +406,13 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
 
     private static bool IsGone(SnapshotPartner other, long age) => other.Peer.Connection is null && other.LastServed < age - Notice;
 
-    private bool IsStillNeeded(SnapshotPartner other) => _writes.Binds(other) || (MustLook && IsMissed(other));
+    private bool IsStillNeeded(SnapshotPartner other)
+    {
+        // Until this instance takes over, its entries are safe in the other's snapshot.
+        bool keepsEntries = Custody == CustodyState.New && HasCurrentSnapshot(other);
+        bool mayHaveSavedUnseen = MustLook && IsMissed(other);
+        return _writes.Binds(other) || keepsEntries || mayHaveSavedUnseen;
+    }
 
     /// <summary>Sends each other instance this one's status, if that has changed.</summary>
     private void Tell()

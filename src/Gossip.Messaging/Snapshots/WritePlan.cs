@@ -63,6 +63,11 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             ? new SnapshotResult(IsPlaced: false, fault.GetBaseException())
             : _writing.Result;
         _writing = null;
+        if (result.IsOvertaken)
+        {
+            Forget(hasFailed: false); // the journal stays in the folder, because the other snapshot may name it
+        }
+
         IEnumerable<FolderWork> plan = result switch
         {
             _ when !HasJournal => [],
@@ -176,6 +181,7 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
 
     private IEnumerable<FolderWork> BeginSnapshot()
     {
+        long began = replica.Clock.Age;
         ulong[] group = state.BeginSnapshot();
 
         // An instance without a link with this one may have saved.
@@ -184,12 +190,16 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             yield return work;
         }
 
+        bool hasOwnNote = false;
         if (Failure is null && replica.Count > 0)
         {
-            yield return new FolderWork.WriteNote(SnapshotNotes.Killed);
+            var note = new FolderWork.WriteNote(SnapshotNotes.Killed);
+            yield return note;
+            hasOwnNote = note.Failure is null;
         }
 
-        var begin = new FolderWork.BeginSnapshot(group, MakesRoom: Failure is not null);
+        var begin = new FolderWork.BeginSnapshot(
+            group, MakesRoom: Failure is not null, MayBeOvertaken: () => hasOwnNote && !replica.Read(() => state.IsCurrentSince(began)));
         yield return begin;
         _writing = begin.Writing;
         Failure = begin.Failure ?? Failure;
@@ -211,7 +221,15 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             Forget(hasFailed: true);
         }
 
-        if (replica.Count > 0 && !state.Others.Exists(other => other.HasSaved))
+        if (replica.Count == 0 || state.Others.Exists(other => other.HasSaved))
+        {
+            yield break;
+        }
+
+        // Another instance may have just saved. On a share that lists late, the next start needs that one's note.
+        var note = new FolderWork.ReadNote();
+        yield return note;
+        if (note.Note != SnapshotNotes.Saved)
         {
             yield return new FolderWork.WriteNote(SnapshotNotes.Failed(reason));
         }
@@ -246,7 +264,8 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             yield break;
         }
 
-        FolderWork[] steps = [new FolderWork.Clear(EvenWithoutSnapshot: true, MustFlush: false), new FolderWork.WriteNote(null)];
+        var files = new FolderWork.ListFiles(EvenWithoutSnapshot: true);
+        FolderWork[] steps = [files, new FolderWork.Clear(files, MustFlush: false), new FolderWork.WriteNote(null)];
         foreach (FolderWork work in steps)
         {
             yield return work;
