@@ -6,8 +6,28 @@ namespace Gossip.InstanceTests;
 [Category("Medium")]
 internal sealed class AlarmTests
 {
+    [TestCase("folder 164 busy container:ac start:a start:c ready wait:2")]
+    [TestCase("folder 2603001 busy start:a start:c")]
+    public Task A_first_start_of_two_together_reports_no_loss(string script) => PassesAsync(script);
+
     [Test]
-    public Task A_first_start_of_two_together_reports_no_loss() => PassesAsync("folder 164 busy container:ac start:a start:c ready wait:2");
+    public Task A_newcomer_that_is_killed_during_a_stop_causes_no_error() => PassesAsync(
+        "registry 2512358 busy latency:25 start:a wait:2.724 start:b after:b:link term:a:8 after:a:file after:a:file after:a:file "
+        + "after:a:file kill:b");
+
+    [TestCase("registry 1 start:a ready wait:2 kill:a start:b ready wait:1 term:b gone")]
+    [TestCase("registry 1 start:a ready wait:2 term:a:8 wait:1 start:b ready wait:1 term:b gone")]
+    public async Task A_stop_does_not_blame_the_seeds_if_the_predecessor_was_killed_or_drains(string script) =>
+        Assert.That(await CommandAsync("trace", script), Does.Contain("passed").And.Not.Contain("Warning 211"));
+
+    [Test]
+    public async Task A_start_in_the_last_moment_of_a_container_logs_no_error()
+    {
+        string log = await CommandAsync(
+            "trace", "registry 3101108 slow busy container:ce start:c ready wait:1.2 term:c:0 wait:0.309 start:e ready");
+
+        Assert.That(log, Does.EndWith("passed").And.Contain("Warning 224").And.Not.Contain("Error "));
+    }
 
     [Test]
     public Task A_newcomer_that_is_stopped_before_it_serves_causes_no_error() =>

@@ -22,6 +22,10 @@ internal sealed class CheckerTests
         CatchesAsync("registry 1", "stall", $"{Two} term:ab:0 cut:e wait:10 kill:ab start:a", Rule.StopKeepsSessions);
 
     [Test]
+    public Task A_lost_machine_excuses_no_missing_save_of_the_majority() =>
+        CatchesAsync("folder 1", "stall", $"{Two} cut:b kill:b wait:3 term:a wait:10 kill:a", Rule.StopKeepsSessions);
+
+    [Test]
     public async Task A_loss_at_the_graceful_stop_of_a_survivor_is_no_crash_of_all() => Assert.That(
         await ResultAsync($"registry 1 container:ab {Two} pause:b wait:3 kill:a resume term:b gone start:a"),
         Is.EqualTo("passed NoMajorityAtStop"));

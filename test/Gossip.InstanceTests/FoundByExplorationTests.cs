@@ -80,7 +80,7 @@ internal sealed class FoundByExplorationTests
         PassesAsync("registry 712321 store start:a ready wait:6 term:a:0 after:a:end wait:0.05 start:d wait:0.013 term:d:0.3 gone");
 
     /// <summary>The checker has once missed the exception in each of these.</summary>
-    [TestCase("own 11148 slow latency:25 start:a start:b ready wait:1.2 pause:b wait:3.118 hang:a wait:1.182 term:a:2 after:ab:save",
+    [TestCase("own 2 slow latency:25 start:a start:b ready wait:1.2 pause:b wait:3.118 hang:a wait:1.182 term:a:2 after:ab:save",
         "LastCopyEnded")]
     [TestCase("folder 18021 latency:10 start:a wait:1.2 start:b wait:0.505 pause:b hang:a start:c wait:1.616 kill:c term:ab:8 gone",
         "LastCopyEnded")]
@@ -88,7 +88,7 @@ internal sealed class FoundByExplorationTests
         "SaveElsewhere")]
     [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
         + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
-    [TestCase("folder 1 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
+    [TestCase("folder 3 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
         + "cut:d kill:d wait:0.95 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll KilledWhileSaving NoMajorityAtStop")]
     [TestCase("own 2609 busy start:b ready term:b:5 start:a after:a:serve kill:a gone start:a", "SaveElsewhere")]
     [TestCase("own 1960 start:a wait:11 term:a after:a:save start:b after:b:file after:b:file term:b:2 start:a", "SaveElsewhere")]
@@ -116,7 +116,7 @@ internal sealed class FoundByExplorationTests
     [TestCase("folder 1708789 start:a start:e ready start:b ready cut:b term:a:2 gone heal wait:0.478 kill:e term:b:0.3",
         "NoMajorityAtStop")]
     [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", "LoneStart")]
-    [TestCase("folder 1809096 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
+    [TestCase("folder 3 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
     [TestCase("registry 1901505 start:a ready start:b ready wait:1.2 sever:b:NotConnected wait:3.832 heal wait:1.231 term:ab:0.3 gone "
         + "start:e ready blackout:abcde", "CrashOfAll")]
@@ -228,10 +228,15 @@ internal sealed class FoundByExplorationTests
         Is.EqualTo("passed"));
 
     [Test]
-    public async Task A_newcomer_may_inherit_the_copy_of_a_paused_instance_that_has_never_served() => Assert.That(
-        await ResultAsync("folder 2402580 latency:25 container:abcde start:a ready start:e after:e:link pause:e start:b ready term:b:0.3 "
-            + "gone resume kill:a wait:2.297 start:a"),
-        Is.EqualTo("passed LastCopyEnded"));
+    public async Task A_newcomer_serves_the_copy_of_a_paused_unready_instance_only_after_an_error()
+    {
+        string log = await CommandAsync(
+            "trace", "folder 2402580 latency:25 container:abcde start:a ready start:e after:e:link pause:e start:b ready term:b:0.3 "
+            + "gone resume kill:a wait:2.297 start:a");
+
+        Assert.That(log, Does.EndWith("passed Takeover").And.Contain("Error 223"));
+        Assert.That(log[..log.IndexOf("Error 223", StringComparison.Ordinal)], Does.Not.Contain(" answered "));
+    }
 
     [Test]
     public async Task A_takeover_stands_if_the_former_majority_returns_only_to_stop() => Assert.That(
@@ -249,9 +254,45 @@ internal sealed class FoundByExplorationTests
         await ResultAsync("folder 2514728 start:a ready cut:a start:b ready heal after:abcde:file pause:b term:a:0 term:b:2 gone"),
         Is.EqualTo("passed"));
 
+    [TestCase("none 2510139 start:d wait:1.2 pause:d start:a ready resume wait:0.137 kill:a term:d:2")]
+    [TestCase("own 3010746 start:b wait:1.2 pause:b start:a ready resume term:a:0 wait:21 term:b:8 gone start:a")]
+    [TestCase("own 3020734 container:abcde start:c wait:1.2 pause:c start:e ready resume kill:e wait:21 kill:c start:b")]
+    public Task A_loss_is_reported_although_a_lone_start_has_removed_the_record_of_entries(string script) => PassesAsync(script);
+
     [Test]
-    public Task A_lone_start_that_is_killed_in_its_first_second_may_leave_no_trace() =>
-        PassesAsync("none 2510139 start:d wait:1.2 pause:d start:a ready resume wait:0.137 kill:a term:d:2");
+    public async Task A_stalled_writer_leaves_a_newer_snapshot_on_a_share_that_lists_late() => Assert.That(
+        await ResultAsync("folder 2404768 late latency:3 start:e ready kill:e start:a check wait:0.156 term:a:8 after:abcde:save "
+            + $"wait:0.029 start:d wait:1.481 term:d:0 {AfterFiles(7)} pause:d wait:0.72 abort:a"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public Task An_unready_instance_remembers_that_its_predecessor_has_saved() => PassesAsync(
+        $"own 2606204 busy start:a ready start:c wait:1.2 kill:c term:a:0.3 {AfterFiles(8)} start:c after:c:join {AfterFiles(5)} "
+        + "term:c:8 gone start:a");
+
+    [Test]
+    public async Task An_instance_that_first_serves_during_its_stop_is_not_its_own_successor() => Assert.That(
+        await ResultAsync($"own 2609219 start:a kill:a start:a ready start:b kill:a kill:b start:d {AfterFiles(5)} pause:d wait:21 resume "
+            + "term:d:8 gone start:a"),
+        Is.EqualTo("passed SaveElsewhere"));
+
+    [Test]
+    public async Task A_partition_just_after_a_crash_can_cost_a_stop_its_majority() => Assert.That(
+        await ResultAsync("registry 3020394 savetime:40 start:d ready start:c ready kill:c wait:0.156 deny:abcde cut:d term:d:2 wait:24"),
+        Is.EqualTo("passed NoMajorityAtStop"));
+
+    [Test]
+    public Task A_write_holds_although_the_entries_leave_the_store_and_return_meanwhile() =>
+        PassesAsync("folder 3132338 store busy start:a ready start:d ready start:c ready wait:1.2 bare:b ready term:b check");
+
+    [Test]
+    public Task A_failed_save_leaves_the_note_of_a_complete_one() =>
+        PassesAsync("seeds 3107975 late latency:25 start:a wait:1.636 start:c check wait:0.014 quota:a:folder wait:21 term:acb:0 gone");
+
+    [Test]
+    public async Task A_forged_reset_around_the_only_instance_excuses_nothing() => Assert.That(
+        await ResultAsync("seeds-none 3132519 container:abcde start:d start:a ready kill:d term:a:0 after:abcde:save reject:a"),
+        Is.EqualTo("passed NoFolder NoTrace"));
 
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 

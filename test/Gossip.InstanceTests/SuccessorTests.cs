@@ -12,6 +12,15 @@ internal sealed class SuccessorTests
     public async Task It_waits_for_successors_that_have_not_renewed_their_entries_yet() =>
         Assert.That(await ResultAsync($"registry 1 {Three} cut:c wait:16 start:de wait:1 term:ab gone wait:12"), Is.EqualTo("passed"));
 
+    [Test]
+    public async Task The_successors_keep_serving_when_it_wakes_minutes_after_a_deployment()
+    {
+        string log = await CommandAsync(
+            "trace", $"registry 1 container:abcde {Three} sleep:a wait:20 start:de ready term:bc gone wait:150 heal resume wait:25");
+
+        Assert.That(log, Does.EndWith("passed").And.Not.Match("(d4|e5) +Warning 220"));
+    }
+
     [TestCase("cut:c wait:16 start:de wait:7 term:ab")]
     [TestCase("cut:c wait:16 start:d wait:7 term:ab")]
     [TestCase("cut:a wait:16 term:b")]

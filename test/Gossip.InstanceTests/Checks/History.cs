@@ -12,6 +12,9 @@ internal sealed class History(VirtualClock clock)
     /// <summary>When it last served before it was told to stop.</summary>
     public double? LastInCharge { get; set; }
 
+    /// <summary>When it last had a majority, even if it took no more requests.</summary>
+    public double? LastCurrent { get; set; }
+
     /// <summary>When it last took requests.</summary>
     public double LastOpen { get; set; }
 

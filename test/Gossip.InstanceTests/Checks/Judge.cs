@@ -71,15 +71,9 @@ internal sealed class Judge(Site site, Observer observer)
         _ when answer.IsOld && observer.Of(answer.Reader).Acquaintances.Contains(answer.Write.Writer) => false,
         Excuse.LoneStart when !site.Layout.HasRegistry && HasOneSideEndedFirst(answer) => true,
         Excuse.LoneStart when WasKilledWithin(answer.Reader, seconds: 1) => true,
-        Excuse.NoFolder when WasLoneStartKilledBeside(answer.Write) => true,
         _ when !answer.IsOld && WasKilledWithin(answer.Reader, TimeToReport) => true,
         _ => LooksLikeFirstStart(answer.Write, answer.Reader),
     };
-
-    /// <summary>A lone start deletes the registry's record that there are entries, and writes its own a second later.</summary>
-    private bool WasLoneStartKilledBeside(Write write) => site.Instances.Exists(lone => WasKilledWithin(lone, seconds: 1)
-        && observer.Divisions.Exists(division => division.Excuse == Excuse.LoneStart && division.Began == observer.Of(lone).FirstServed)
-        && write.Holders.Any(holder => RanAt(holder, lone.Ended!.Value)));
 
     private bool WasKilledWithin(Instance instance, double seconds) =>
         instance.WasKilled && instance.Ended - observer.Of(instance).FirstServed < seconds;
@@ -301,22 +295,12 @@ internal sealed class Judge(Site site, Observer observer)
         return instance.WasKilled && !HadTimeToSave(instance, end) ? Excuse.KilledWhileSaving
             : instance.Machine.Folder.Failures.Overlaps(end - 1, end) ? Excuse.FolderFailed
             : interruptions.Any(time => time >= instance.Signalled - Notice && time <= end) ? Excuse.NoMajorityAtStop
-            : HasLostMajority(instance) && (IsDividedAtSignal(instance) || StillCountsLostMachine(instance)) ? Excuse.NoMajorityAtStop
-            : IsDividedAtSignal(instance) && HasLostRegistry(instance, end) ? Excuse.NoMajorityAtStop
+            : EndedBehind(instance) && (IsDividedAtSignal(instance) || StillCountsLostMachine(instance)) ? Excuse.NoMajorityAtStop
             : null;
     }
 
-    /// <summary>Returns whether an instance has lost its majority during its stop, and has said that it does not save.</summary>
-    private bool HasLostMajority(Instance instance) =>
-        instance.Signalled is { } stop && observer.Of(instance).LastServed < stop + Notice
-        && site.Log.Exists(line => line.Id == 260 && line.Instance == instance);
-
-    /// <summary>
-    /// Returns whether an instance has stopped serving because it could not renew its entry, and has said that it does not save.
-    /// </summary>
-    private bool HasLostRegistry(Instance instance, double end) =>
-        instance.Machine.Registry.Failures.SecondsWithin(instance.Started, end) > 10
-        && site.Log.Exists(line => line.Id is 204 or 260 && line.Instance == instance);
+    /// <summary>Returns whether an instance has waited for a majority at the end of its stop.</summary>
+    private bool EndedBehind(Instance instance) => observer.Of(instance).LastCurrent < (instance.Ended ?? Now) - Notice;
 
     private bool IsDividedAtSignal(Instance instance) =>
         instance.Signalled is { } stop && observer.Of(instance).Separations.Overlaps(stop, stop);

@@ -13,8 +13,8 @@ internal sealed class Observer
     /// <summary>In seconds. By then the registry has shown that a killed container no longer renews its entry.</summary>
     public const double TimeToConfirmEnd = 21;
 
-    /// <summary>In seconds. By then an ended process's closed link has been noticed, and its port has refused a connection.</summary>
-    private const double TimeToRefuse = 0.15;
+    /// <summary>In seconds. By then the crash of a process is known, unless a partition hides it.</summary>
+    private const double TimeToKnowCrash = 1;
 
     private readonly Site _site;
     private readonly Dictionary<Instance, History> _histories = [];
@@ -44,7 +44,8 @@ internal sealed class Observer
     public void Observe()
     {
         _site.Instances.ForEach(Observe);
-        if (_site.Resets.IsOn && new Division(Excuse.ForgedReset, _site.Interruptions[^1]) is var forged && !Divisions.Contains(forged))
+        bool isParted = _site.Resets.IsOn && _site.Running.DistinctBy(instance => instance.Machine.Side).Count() > 1;
+        if (isParted && new Division(Excuse.ForgedReset, _site.Interruptions[^1]) is var forged && !Divisions.Contains(forged))
         {
             Divisions.Add(forged);
         }
@@ -99,9 +100,14 @@ internal sealed class Observer
         bool isCut = _site.Running.Any(other => other.Machine.Side != instance.Machine.Side)
             || _site.Aborts.Exists(time => time > Now - 1);
         history.Separations.Set(instance.Clock.IsPaused || (isCut && (!instance.HasEnded || history.Separations.IsOn)));
-        if (Now - instance.Ended < TimeToRefuse)
+        if (Now - instance.Ended < TimeToKnowCrash)
         {
             history.EndedApartFrom.UnionWith(_site.Running.Where(other => other.Machine.Side != instance.Machine.Side));
+        }
+
+        if (instance.Clock.IsRunning && instance.Copy is { IsBehind: false })
+        {
+            history.LastCurrent = Now;
         }
 
         if (instance.Server.IsOpen && !instance.HasEnded)
@@ -167,6 +173,10 @@ internal sealed class Observer
         else if (moment == "log" && _site.Log[^1].Id is 222 or 223)
         {
             NoteGivingUp(instance);
+        }
+        else if (moment == "save")
+        {
+            Observe(instance);
         }
         else if (moment == "load")
         {
