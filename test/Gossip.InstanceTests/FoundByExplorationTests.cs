@@ -126,6 +126,10 @@ internal sealed class FoundByExplorationTests
     [TestCase("seeds 1902689 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
         + "wait:21 blackout:abcde", "LoneStart")]
+    [TestCase("own 3300018 slow start:a start:b ready start:c wait:1.2 term:b:8 term:ac:0.3 reject:b wait:0.847 reject:a wait:3.522 heal "
+        + "gone start:a", "ForgedReset NoTrace")]
+    [TestCase("own 3303299 latency:3 start:e ready start:a ready wait:1.2 term:e:0.3 wait:0.025 sever:a:NotConnected wait:1.08 start:b",
+        "LastCopyEnded")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 
@@ -293,6 +297,16 @@ internal sealed class FoundByExplorationTests
     public async Task A_forged_reset_around_the_only_instance_excuses_nothing() => Assert.That(
         await ResultAsync("seeds-none 3132519 container:abcde start:d start:a ready kill:d term:a:0 after:abcde:save reject:a"),
         Is.EqualTo("passed NoFolder NoTrace"));
+
+    [Test]
+    public async Task A_journal_stays_if_the_snapshot_of_a_second_writer_names_it() => Assert.That(
+        await ResultAsync("folder 3332202 latency:3 mesh:abcde start:a start:e ready start:b ready kill:b sleep:a wait:4.202 heal resume "
+            + "start:c ready sleep:a wait:1.561 term:c:0.3 term:e:0.3 term:a:2"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public Task A_crash_that_the_membership_finds_late_ends_the_wait() => PassesAsync(
+        $"own 3303473 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
 
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 

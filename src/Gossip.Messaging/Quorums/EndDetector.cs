@@ -21,7 +21,13 @@ internal sealed class EndDetector(MessengerContext context, Peers peers, Mesh me
     public void Check(Peer peer, Sign sign)
     {
         int link = peer.Contact.Links;
-        if (!TryEnd(peer, link, sign) && IsOpen(peer, link))
+        if (TryEnd(peer, link, sign))
+        {
+            return;
+        }
+
+        // A refused connection proves more than silence after a closed link, whichever is found first.
+        if (IsOpen(peer, link) || peer.Contact.End == Finding.Vanished)
         {
             TimeSpan timeout = context.NodeOptions.StreamTimeout;
             Start(async stopping => TryEnd(peer, link, await context.Node.KnockAsync(peer.Member, timeout, stopping)));

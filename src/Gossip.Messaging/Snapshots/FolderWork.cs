@@ -94,6 +94,9 @@ internal abstract record FolderWork
     public sealed record CheckFiles(ulong Journal, SnapshotProgress Progress) : FolderWork
     {
         public FilesState Result { get; set; }
+
+        /// <inheritdoc cref="SnapshotFiles.FindReplacement"/>
+        public ulong[] Replacement { get; set; } = [];
     }
 
     /// <summary>Begins to write the snapshot on its own thread, so that writes go on meanwhile.</summary>

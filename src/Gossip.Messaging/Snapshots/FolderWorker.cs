@@ -79,7 +79,7 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
                 Append(append);
                 break;
             case FolderWork.CheckFiles check:
-                check.Result = _journal!.Length >= LongestJournal ? FilesState.Broken : _files.Check(check.Journal, check.Progress);
+                CheckFiles(check);
                 break;
             case FolderWork.BeginSnapshot begin:
                 BeginSnapshot(begin);
@@ -145,6 +145,15 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
         catch (FileNotFoundException)
         {
             append.IsDeleted = true;
+        }
+    }
+
+    private void CheckFiles(FolderWork.CheckFiles check)
+    {
+        check.Result = _journal!.Length >= LongestJournal ? FilesState.Broken : _files.Check(check.Journal, check.Progress);
+        if (check.Result == FilesState.Broken)
+        {
+            check.Replacement = _files.FindReplacement(check.Journal, check.Progress);
         }
     }
 

@@ -46,6 +46,22 @@ internal sealed class SnapshotFiles(SnapshotFolder folder)
         return isGone || IsDeleted(folder.Snapshot) ? FilesState.Broken : FilesState.Unchanged;
     }
 
+    /// <summary>
+    /// Returns the journals of a second writer's snapshot, if that is whole and needs this instance's journal too. Otherwise none.
+    /// </summary>
+    public ulong[] FindReplacement(ulong journal, SnapshotProgress progress)
+    {
+        ulong[] placed = folder.GroupOf(folder.Snapshot);
+        bool isReplacement = placed.Contains(journal) && !placed.SequenceEqual(progress.Group);
+        if (!isReplacement || !folder.HasAll(placed))
+        {
+            return [];
+        }
+
+        folder.Flush(); // in place of its writer
+        return placed;
+    }
+
     private bool IsDeleted(string path)
     {
         if (!folder.Disk.Exists(path))

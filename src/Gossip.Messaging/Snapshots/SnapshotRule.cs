@@ -81,6 +81,9 @@ internal sealed class SnapshotRule
         }
     }
 
+    /// <summary>The folder has another snapshot than the one that this instance has followed. It names this journal too.</summary>
+    public void Replaced(ulong[] group) => MoveTo(SnapshotPhase.Saved, Journal, group);
+
     /// <summary>No snapshot that could be loaded names this instance's journal any more.</summary>
     public void Withdrew() => MoveTo(SnapshotPhase.Idle, journal: 0, []);
 

@@ -187,6 +187,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <inheritdoc cref="SnapshotRule.Placed"/>
     public void Placed(ulong[] group) => _rule.Placed(group);
 
+    /// <inheritdoc cref="SnapshotRule.Replaced"/>
+    public void Replaced(ulong[] group) => _rule.Replaced(group);
+
     /// <inheritdoc cref="SnapshotRule.Withdrew"/>
     public void Withdrew(bool hasFailed)
     {

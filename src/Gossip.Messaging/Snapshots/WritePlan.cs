@@ -99,6 +99,12 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
 
         var check = new FolderWork.CheckFiles(_journal, state.Progress);
         yield return check;
+        if (check.Replacement is not [])
+        {
+            state.Replaced(check.Replacement);
+            yield break;
+        }
+
         _isBroken = check.Result == FilesState.Broken;
         if (check.Result == FilesState.Placed)
         {

@@ -20,6 +20,9 @@ internal sealed class Availability(Site site, Observer observer)
     /// <summary>In seconds. A longer stall is a pause.</summary>
     private const double LongestStall = 1.001;
 
+    /// <summary>In seconds. A lease has at least this long to run when its giver stalls.</summary>
+    private const double ShortestLease = 0.45;
+
     /// <summary>In seconds. In a longer pause, the instance's registry entry may expire.</summary>
     private const double LongPause = 7.5;
 
@@ -51,7 +54,7 @@ internal sealed class Availability(Site site, Observer observer)
 
         Stall = 64,
 
-        /// <summary>The kill of a container while an instance stalls, which may look like a lost machine.</summary>
+        /// <summary>A kill while an instance stalls, which may look like a lost machine.</summary>
         CrashInStall = 128,
 
         /// <summary>Anything that the table does not cover.</summary>
@@ -174,9 +177,14 @@ internal sealed class Availability(Site site, Observer observer)
         return found;
     }
 
-    private Faults KindOfKill(Instance killed) => !observer.MayLookLost(killed) ? Faults.Crash
+    private Faults KindOfKill(Instance killed) => !observer.MayLookLost(killed) && !HasStalledWithAnother(killed) ? Faults.Crash
         : _members.Contains(killed) && _members.Exists(member => member.Pauses.Overlaps(_lastHealthy, Now)) ? Faults.CrashInStall
         : Faults.Other;
+
+    /// <summary>Such a one may have served beyond its lease, and the paused one may have its writes. [ExcuseOnlySupporters]</summary>
+    private bool HasStalledWithAnother(Instance killed) => killed.Ended is { } end
+        && killed.Pauses.LongestWithin(_lastHealthy, end) is > ShortestLease and <= LongestStall
+        && _members.Exists(other => other != killed && other.Pauses.Overlaps(end, end));
 
     private Faults FindFaultsOfNetwork()
     {

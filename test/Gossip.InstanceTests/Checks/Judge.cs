@@ -48,18 +48,19 @@ internal sealed class Judge(Site site, Observer observer)
             return null;
         }
 
-        // A missing entry is judged as a stop if one of its holders should have saved, or if it matters where the snapshots are.
+        // A missing entry is first judged as a stop if one of its holders should have saved, or if it matters where the snapshots are.
+        Excuse? ofLoadedSave = observer.Divisions.FindLast(division => HasLeftSave(division, write))?.Excuse;
         bool wereAllKilled = write.Holders.All(holder => holder is { WasKilled: true, Signalled: null });
         bool showsLoadedSave = isOld || (wereAllKilled && site.Layout.Saves != SavePlace.OwnFolder);
-        if (showsLoadedSave && observer.Divisions.FindLast(division => HasLeftSave(division, write)) is { } outlasted)
+        if (showsLoadedSave && ofLoadedSave is not null)
         {
-            return outlasted.Excuse;
+            return ofLoadedSave;
         }
 
         return site.Instances.Exists(survivor => HasMissed(survivor, write)) ? Excuse.LastCopyEnded
             : isOld && site.Instances.Exists(survivor => HasPassedOn(survivor, write, reader)) ? Excuse.LastCopyEnded
             : isOld ? null
-            : FindExcuseForStop(write);
+            : FindExcuseForStop(write) ?? (site.Layout.Saves == SavePlace.OwnFolder ? ofLoadedSave : null);
     }
 
     /// <summary>Returns whether nothing could tell an instance of its wrong answer. One that has outlived others knows of them.</summary>
@@ -176,7 +177,7 @@ internal sealed class Judge(Site site, Observer observer)
     private bool HasMissed(Instance survivor, Write write) =>
         WasOutOfTouch(survivor, write)
         && write.Holders.All(holder => observer.Of(holder).FirstServed is null || IsExiting(holder)
-            || (holder.Ended is { } end && (end < observer.Of(survivor).LastServed || HasSaved(survivor, end))));
+            || (holder.Ended is { } end && (end <= observer.Of(survivor).LastServed || HasSaved(survivor, end))));
 
     /// <summary>
     /// Returns whether an instance was out of touch during a write, outlived all that had it, and left its copy to a newcomer. That one
