@@ -6,6 +6,7 @@ namespace Gossip.InstanceTests;
 [Category("Medium")]
 internal sealed class EarlyLoadTests
 {
+    private const string Saved = "start:acd ready wait:2 term:acd gone";
     private const string OldAnswer = @" answered \d";
 
     [TestCase("registry", "kill:a")]
@@ -29,6 +30,20 @@ internal sealed class EarlyLoadTests
         [Values("registry", "folder")] string layout, [Values("c", "cd")] string cutOff) =>
         Assert.That(await TraceAsync(layout, cutOff, "term:a"), Does.EndWith("passed").And.Not.Match("Error (228|232)"));
 
+    [Test]
+    public async Task It_gives_no_old_entries_to_an_instance_that_has_restarted_empty(
+        [Values("registry", "folder", "own")] string layout, [Values("pause:c", "pause:c cut:c")] string fault)
+    {
+        string log = await CommandAsync("trace", $"{layout} 1 {Saved} start:c after:c:load {fault} start:a ready wait:5 kill:a "
+            + "start:a ready resume wait:5");
+
+        Assert.That(log, Does.Contain("passed").And.Contain("Error 232").And.Not.Match(OldAnswer));
+    }
+
+    [Test]
+    public async Task A_kill_between_the_takeover_and_the_first_link_is_a_crash_of_all() => Assert.That(
+        await ResultAsync($"registry 1 {Saved} start:a wait:0.001 start:c wait:0.004 kill:a wait:3"), Is.EqualTo("passed CrashOfAll"));
+
     private static Task<string> TraceAsync(string layout, string cutOff, string end) => CommandAsync(
-        "trace", $"{layout} 1 start:acd ready wait:2 term:acd gone cut:{cutOff} start:a wait:0.001 start:{cutOff} wait:25 {end} wait:30");
+        "trace", $"{layout} 1 {Saved} cut:{cutOff} start:a wait:0.001 start:{cutOff} wait:25 {end} wait:30");
 }

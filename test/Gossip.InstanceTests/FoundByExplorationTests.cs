@@ -308,6 +308,11 @@ internal sealed class FoundByExplorationTests
     public Task A_crash_that_the_membership_finds_late_ends_the_wait() => PassesAsync(
         $"own 3303473 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
 
+    [Test]
+    public async Task A_snapshot_counts_although_its_writer_is_killed_before_it_logs_that() => Assert.That(
+        await ResultAsync("folder 3430930 busy start:a ready start:e ready start:b wait:17 term:e:0 term:b:5 term:a:0.3 wait:0.102 kill:a"),
+        Is.EqualTo("passed"));
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

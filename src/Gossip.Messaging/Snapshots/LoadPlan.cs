@@ -167,6 +167,21 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         state.Looked(began, before.HasWitness ? null : _uncleared, seesAllSnapshots: !before.UsesEpochs && sharing.Warning is null);
     }
 
+    /// <summary>Follows a load. An outdated copy is discarded, so that the next look begins from nothing.</summary>
+    public EarlyCopy SettleEarlyCopy()
+    {
+        EarlyCopy copy = EarlyCopyRule.Judge(state.LoadFacts, hasLoaded: _loaded.Count > 0, Found);
+        if (copy == EarlyCopy.Outdated)
+        {
+            state.DiscardCopy();
+            _loaded.Clear();
+            _isReplaced = false;
+            _isExplained = false;
+        }
+
+        return copy;
+    }
+
     /// <returns>Whether the map has got a snapshot with entries.</returns>
     private bool Take(string path, SnapshotReading reading)
     {
@@ -280,10 +295,9 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     /// <summary>Decides what follows the load. The <see cref="Custody"/> says whether this instance may take over.</summary>
     private LookStep Decide(LoadFacts before, long began, string? note)
     {
-        EarlyCopy copy = EarlyCopyRule.Judge(state.LoadFacts, hasLoaded: _loaded.Count > 0, Found);
+        EarlyCopy copy = SettleEarlyCopy();
         if (copy == EarlyCopy.Outdated)
         {
-            DiscardCopy();
             return LookStep.Wait;
         }
 
@@ -313,15 +327,6 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         }
 
         return !before.MustLook || TryBeginEpoch(before) ? LookStep.TakeOver : LookStep.Wait;
-    }
-
-    /// <summary>The next look begins like that of an instance which has just started.</summary>
-    private void DiscardCopy()
-    {
-        state.DiscardCopy();
-        _loaded.Clear();
-        _isReplaced = false;
-        _isExplained = false;
     }
 
     /// <summary>Outdates the snapshots in other folders.</summary>

@@ -19,6 +19,7 @@ internal sealed class SnapshotLoop
     private readonly FolderWorker _worker;
     private readonly PartnerPlan _partners;
     private readonly LoadPlan _loading;
+    private readonly EarlyCopyPlan _earlyCopy;
     private readonly WritePlan _writing;
 
     private volatile bool _isEnding;
@@ -35,6 +36,7 @@ internal sealed class SnapshotLoop
         _worker = new FolderWorker(replica, folder, new FolderSharing(replica.Self, folder), log, state.Due);
         _partners = new PartnerPlan(state);
         _loading = new LoadPlan(replica, state, folder, log);
+        _earlyCopy = new EarlyCopyPlan(replica, state, _loading);
         _writing = new WritePlan(replica, state, _loading, folder, log);
     }
 
@@ -118,6 +120,7 @@ internal sealed class SnapshotLoop
         }
 
         Do(Search()
+            .Concat(_earlyCopy.Check())
             .Concat(_partners.CompareFolders())
             .Concat(_loading.Look())
             .Concat(_partners.FindJournals())

@@ -48,7 +48,8 @@ internal sealed partial class SnapshotState
                 return false;
             }
 
-            bool mustRead = Epochs.MayBePassed || (IsCurrent && Epochs.Oldest is null);
+            bool mustJudge = IsCurrent || ReliesOnSnapshot;
+            bool mustRead = Epochs.MayBePassed || (mustJudge && Epochs.Oldest is null);
             return mustRead || EpochToRecord is not null;
         }
     }
@@ -80,7 +81,7 @@ internal sealed partial class SnapshotState
                 MustLook = MustLook,
                 HasWitness = _others.HaveWitness,
                 ReliesOnSnapshot = ReliesOnSnapshot,
-                IsAlone = _links.All is [],
+                IsAlone = IsAlone,
                 OtherHasLooked = Others.Exists(other => other is { Serves: true, Said.Stage: not SnapshotStage.Looking }),
                 ForgottenByOthers = _links.All.Select(link => link.Summary.Forgotten).Append(0).Max(),
                 UsesEpochs = Epochs.AreUsed,
@@ -116,14 +117,12 @@ internal sealed partial class SnapshotState
     public bool MayHaveOnlyCopy => _hasEntries && !IsKeptByOthers;
 
     /// <inheritdoc cref="LoadFacts.ReliesOnSnapshot"/>
-    private bool ReliesOnSnapshot
-    {
-        get
-        {
-            bool hasOtherSource = _others.HaveSource || _replica.HasWritten;
-            return Custody == CustodyState.New && _hasEntries && !hasOtherSource;
-        }
-    }
+    public bool ReliesOnSnapshot => Custody == CustodyState.New && _hasEntries && !HasOtherSource;
+
+    /// <inheritdoc cref="LoadFacts.IsAlone"/>
+    public bool IsAlone => _links.All is [];
+
+    private bool HasOtherSource => _others.HaveSource || _replica.HasWritten;
 
     private bool IsKeptByOthers => HasSuccessor || Others.Exists(HasCurrentSnapshot);
 

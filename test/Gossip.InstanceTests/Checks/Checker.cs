@@ -50,6 +50,7 @@ internal sealed class Checker
     {
         _observer.Observe();
         _availability.Observe();
+        ForgetDiscardedCopies();
         Bugs.Act();
     }
 
@@ -153,6 +154,18 @@ internal sealed class Checker
         .Append(_observer.Of(instance).FirstServed ?? double.MinValue)
         .Any(time => holders.All(holder => holder.Ended <= time));
 
+    /// <summary>A new instance discards a snapshot that another has taken over.</summary>
+    private void ForgetDiscardedCopies()
+    {
+        foreach (Instance empty in _site.Running.Where(other => _observer.Of(other).FirstServed is null && other.Copy?.Count == 0))
+        {
+            foreach (Write write in Keys.Select(key => key.Latest).OfType<Write>().Where(write => write.Writer != empty))
+            {
+                write.Holders.Remove(empty);
+            }
+        }
+    }
+
     private void NoteHolders(Write write) => write.Holders.UnionWith([.. _site.Running.Where(write.IsAt)]);
 
     private static bool IsRefusedByFolder(Instance instance) =>
@@ -192,8 +205,8 @@ internal sealed class Checker
         !instance.WasKilled && !_site.HasStore && _site.Layout.Saves != SavePlace.None
         && _observer.Of(instance).LastInCharge is { } served && Order.ValueAt(instance) is not null
         && _site.Instances.TrueForAll(other => other == instance || other.Ended < _site.Clock.Now - 2)
-        && !_site.Log.Exists(line => line.Time >= served
-            && (line.Id == 230 || (line.Instance == instance && ExplainsEnd(line))));
+        && _observer.LastSnapshot < served
+        && !_site.Log.Exists(line => line.Time >= served && line.Instance == instance && ExplainsEnd(line));
 
     private bool ExplainsEnd(LogLine line) =>
         line.Id is 204 or 260 or 261 || (line.Id == 231 && !_observer.Of(line.Instance).Takeovers.Exists(time => time > line.Time));

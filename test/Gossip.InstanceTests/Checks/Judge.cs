@@ -300,8 +300,10 @@ internal sealed class Judge(Site site, Observer observer)
             : null;
     }
 
-    /// <summary>Returns whether an instance has waited for a majority at the end of its stop.</summary>
-    private bool EndedBehind(Instance instance) => observer.Of(instance).LastCurrent < (instance.Ended ?? Now) - Notice;
+    /// <summary>Returns whether an instance has had no majority at the end of its stop, and has said that it does not save.</summary>
+    private bool EndedBehind(Instance instance) =>
+        observer.Of(instance).LastCurrent < (instance.Ended ?? Now) - Notice
+        && site.Log.Exists(line => line.Id is 204 or 260 && line.Instance == instance);
 
     private bool IsDividedAtSignal(Instance instance) =>
         instance.Signalled is { } stop && observer.Of(instance).Separations.Overlaps(stop, stop);

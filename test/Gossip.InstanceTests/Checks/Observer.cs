@@ -30,6 +30,9 @@ internal sealed class Observer
 
     public List<Division> Divisions { get; } = [];
 
+    /// <summary>When a snapshot was last put in its place. Its writer may have been killed before it could log that.</summary>
+    public double LastSnapshot { get; private set; } = double.MinValue;
+
     /// <summary>Whether all instances that run are linked with each other, and serve.</summary>
     public bool AreAllOne => _site.Running.ToList() is var running && running.TrueForAll(instance =>
         instance.Serves && instance.Links == running.Count - 1 && instance.Machine.Side == running[0].Machine.Side);
@@ -174,8 +177,9 @@ internal sealed class Observer
         {
             NoteGivingUp(instance);
         }
-        else if (moment == "save")
+        else if (moment == "save" || (moment.StartsWith("places", StringComparison.Ordinal) && Path.GetExtension(moment) == ".map"))
         {
+            LastSnapshot = Now;
             Observe(instance);
         }
         else if (moment == "load")
