@@ -374,7 +374,9 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         if (state.Stage != SnapshotStage.Closed)
         {
             var clear = new FolderWork.Clear(files, MustFlush: before.MustLook);
+            state.IsDeleting = files.Snapshots is not [];
             yield return clear;
+            state.IsDeleting = false;
             _uncleared = clear.Failure ?? files.Failure;
             if (clear.HasDeleted)
             {

@@ -63,7 +63,8 @@ internal sealed partial class SnapshotState
         get
         {
             // It may be deleting the very snapshot that another instance tells of.
-            bool mustFinishTakeover = Custody == CustodyState.TakingOver && !HasSuccessor;
+            bool isTakingOver = Custody == CustodyState.TakingOver || IsDeleting;
+            bool mustFinishTakeover = isTakingOver && !HasSuccessor;
             return Journal == 0 && !mustFinishTakeover && Next(SnapshotFacts.IsEnding, isPatient: false) == SnapshotStep.End;
         }
     }

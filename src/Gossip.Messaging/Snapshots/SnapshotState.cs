@@ -102,6 +102,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <summary>What the <see cref="FolderWatch"/> has found. Can be set from any thread.</summary>
     public string? FolderWarning { get; set; }
 
+    /// <summary>Whether this instance is deleting the snapshot in its folder.</summary>
+    public bool IsDeleting { get; set; }
+
     public void MoveTo(SnapshotStage stage)
     {
         _map.AssertLocked();

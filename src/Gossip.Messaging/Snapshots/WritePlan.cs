@@ -302,6 +302,7 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             yield break;
         }
 
+        bool hasWrittenNote = state.Progress is { Phase: SnapshotPhase.Saved, IsWriter: true };
         Forget(hasFailed: false);
         state.Due.Set();
         if (replica.Count == 0)
@@ -314,6 +315,11 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
         if (placed.Group.Contains(_journal))
         {
             yield return new FolderWork.WriteNote(SnapshotNotes.Left);
+        }
+        else if (placed.Group is [] && hasWrittenNote)
+        {
+            // The note may have replaced that of the instance which has taken over, and would announce a snapshot that is gone.
+            yield return new FolderWork.WriteNote(SnapshotNotes.Crashed);
         }
     }
 
