@@ -130,6 +130,8 @@ internal sealed class FoundByExplorationTests
         + "gone start:a", "ForgedReset NoTrace")]
     [TestCase("own 3303299 latency:3 start:e ready start:a ready wait:1.2 term:e:0.3 wait:0.025 sever:a:NotConnected wait:1.08 start:b",
         "LastCopyEnded")]
+    [TestCase("seeds-none 3507141 latency:25 start:a ready wait:1.2 start:e wait:1.283 cut:e kill:e wait:0.149 start:e after:e:join "
+        + "wait:0.143 start:b after:abcde:file", "LoneStart")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
         Assert.That(await ResultAsync(script), Is.EqualTo($"passed {exceptions}"));
 
@@ -311,6 +313,32 @@ internal sealed class FoundByExplorationTests
     [Test]
     public async Task A_snapshot_counts_although_its_writer_is_killed_before_it_logs_that() => Assert.That(
         await ResultAsync("folder 3430930 busy start:a ready start:e ready start:b wait:17 term:e:0 term:b:5 term:a:0.3 wait:0.102 kill:a"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_stop_does_not_rely_on_its_own_note_of_a_snapshot_that_was_taken_over() => Assert.That(
+        await ResultAsync("folder 3541673 busy container:bd start:a ready start:b ready wait:35 start:e ready cut:b wait:1.272 kill:e heal "
+            + "wait:0.286 term:a:0.3 after:abcde:save term:b:0.3 kill:b"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_serving_instance_that_is_stopped_while_it_deletes_a_snapshot_saves_again() => Assert.That(
+        await ResultAsync($"folder 3547243 start:a ready start:b ready wait:6 cut:b wait:1.052 heal term:a:0 {AfterFiles(9)} term:b:0"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public Task An_instance_that_has_withdrawn_its_snapshot_may_report_a_loss_at_its_start() => PassesAsync(
+        $"own 3546752 busy start:a start:b ready wait:1.2 start:c after:c:link kill:c wait:0.191 term:ab:8 {AfterFiles(7)} gone "
+        + "start:a ready start:b");
+
+    [Test]
+    public Task The_side_of_a_split_brain_that_cannot_save_reports_that_itself() =>
+        PassesAsync("seeds 3531159 busy start:b start:a sever:b wait:21 quota:a:folder term:a:8 term:b:2 gone");
+
+    [Test]
+    public async Task An_instance_that_cannot_use_the_folder_relies_on_the_snapshot_there() => Assert.That(
+        await ResultAsync("folder 3549408 start:a start:b wait:1.2 cut:a wait:0.726 heal term:a:2 wait:0.233 deny:abcde wait:3.143 "
+            + "term:b:2 gone"),
         Is.EqualTo("passed"));
 
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));

@@ -26,7 +26,7 @@ internal sealed class Alarms(Site site, Observer observer)
     private bool StartsBeforeSnapshot(LogLine line)
     {
         bool reportsEmptyStart = line.Id is 232 or (LogLine.OfCache + 12) && line.Instance.Copy?.StartedEmpty == true;
-        LogLine? save = site.Log.FindLast(earlier => earlier.Id == 230 && earlier.Time < line.Time);
+        LogLine? save = site.Log.FindLast(earlier => earlier.Id == 230 && earlier.Time < line.Time && !observer.IsWithdrawn(earlier));
         if (!reportsEmptyStart || site.Layout.Saves != SavePlace.OwnFolder || save is null)
         {
             return false;

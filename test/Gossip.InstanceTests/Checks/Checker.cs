@@ -103,7 +103,9 @@ internal sealed class Checker
 
         NoteHolders(latest);
         string text = $"{reader} answered {(value is null ? "nothing" : $"{value}")} after {latest} had returned";
-        if (_judge.FindExcuse(reader, latest, isOld: value is not null) is { } excuse)
+        Excuse? found = _judge.FindExcuse(reader, latest, isOld: value is not null);
+        found ??= value is { } shown ? _judge.FindExcuseForMerge(key.WriteOf(shown), latest) : null;
+        if (found is { } excuse)
         {
             _site.Trace(null, $"==== {text}: {excuse}");
             Excuses.Add(excuse);
@@ -176,9 +178,15 @@ internal sealed class Checker
         && (line.Time >= answer.Write.Returned
             || answer.Excuse is Excuse.LongPartition or Excuse.Takeover or Excuse.LoneStart or Excuse.UncheckedSave));
 
-    /// <summary>Sides that do not know each other's instances can only say that the registry lists some which they do not reach.</summary>
-    private static bool IsReport(LogLine line, WrongAnswer answer) =>
-        Reports.Contains(line.Id) || (answer.Excuse == Excuse.ForgedReset && line.Id == LogLine.OfHosting + 120);
+    private static bool IsReport(LogLine line, WrongAnswer answer) => line.Id switch
+    {
+        // Sides that do not know each other's instances can only say that the registry lists some which they do not reach.
+        LogLine.OfHosting + 120 => answer.Excuse == Excuse.ForgedReset,
+
+        // A start that has the snapshot of one side cannot know that the other has failed to save.
+        204 => answer.Write.Holders.Contains(line.Instance) && answer.Reader.Copy?.StartedEmpty == false,
+        _ => Reports.Contains(line.Id),
+    };
 
     private void Notice(Instance instance, string moment)
     {
@@ -205,8 +213,12 @@ internal sealed class Checker
         !instance.WasKilled && !_site.HasStore && _site.Layout.Saves != SavePlace.None
         && _observer.Of(instance).LastInCharge is { } served && Order.ValueAt(instance) is not null
         && _site.Instances.TrueForAll(other => other == instance || other.Ended < _site.Clock.Now - 2)
-        && _observer.LastSnapshot < served
+        && _observer.LastSnapshot < served && !HasSnapshot(instance.Machine.Folder)
         && !_site.Log.Exists(line => line.Time >= served && line.Instance == instance && ExplainsEnd(line));
+
+    /// <summary>The answers of the next start show whether it has all writes.</summary>
+    private static bool HasSnapshot(Mount folder) =>
+        folder.Files.Keys.Select(Path.GetExtension).ToHashSet().IsSupersetOf([".map", ".journal"]);
 
     private bool ExplainsEnd(LogLine line) =>
         line.Id is 204 or 260 or 261 || (line.Id == 231 && !_observer.Of(line.Instance).Takeovers.Exists(time => time > line.Time));

@@ -22,6 +22,9 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>In seconds. A division begins at most this long after a forged reset.</summary>
     private const double TimeToTakeForEnded = 5;
 
+    /// <summary>In seconds. The longest round trip, and the difference between two clocks.</summary>
+    private const double TimeToWrite = 0.06;
+
     private double Now => site.Clock.Now;
 
     /// <param name="reader">The instance that has answered.</param>
@@ -61,6 +64,13 @@ internal sealed class Judge(Site site, Observer observer)
             : isOld && site.Instances.Exists(survivor => HasPassedOn(survivor, write, reader)) ? Excuse.LastCopyEnded
             : isOld ? null
             : FindExcuseForStop(write) ?? (site.Layout.Saves == SavePlace.OwnFolder ? ofLoadedSave : null);
+    }
+
+    /// <summary>If two sides write one key at almost the same time, their clocks decide which write is the last.</summary>
+    public Excuse? FindExcuseForMerge(Write shown, Write lacking)
+    {
+        bool areRivals = lacking.Returned - shown.Returned < TimeToWrite && shown.Writer != lacking.Writer && !site.HasStore;
+        return areRivals ? observer.Divisions.FindLast(division => Separates(division, shown.Writer, lacking))?.Excuse : null;
     }
 
     /// <summary>Returns whether nothing could tell an instance of its wrong answer. One that has outlived others knows of them.</summary>
@@ -284,8 +294,6 @@ internal sealed class Judge(Site site, Observer observer)
     private bool HasSaved(Instance instance, double since) =>
         site.Log.Exists(line => line.Id == 230 && line.Instance == instance && line.Time >= since);
 
-    private bool HasWithdrawn(LogLine save) => observer.Of(save.Instance).LastDeletion >= save.Time;
-
     /// <summary>Returns what has kept an instance from saving that served when it was told to stop.</summary>
     private Excuse? FindObstacle(Instance instance)
     {
@@ -352,7 +360,7 @@ internal sealed class Judge(Site site, Observer observer)
         }
 
         // Of several saves, the latest is that of an instance which has outdated the others, or else of the one that ended last.
-        Instance lastSaver = site.Log.Where(line => line.Id == 230 && line.Time <= save.Time && !HasWithdrawn(line))
+        Instance lastSaver = site.Log.Where(line => line.Id == 230 && line.Time <= save.Time && !observer.IsWithdrawn(line))
             .Select(line => line.Instance)
             .MaxBy(other => (observer.Of(other).Takeovers.FindLast(time => time > save.Time), other.Ended ?? Now)) ?? next;
         bool isOutdated = next.Machine != lastSaver.Machine || site.Instances.Exists(other =>
@@ -363,7 +371,7 @@ internal sealed class Judge(Site site, Observer observer)
 
     /// <summary>Returns whether another has kept a save, and has begun an epoch that a stopping instance could not learn.</summary>
     private bool WasPassed(Instance saver) => site.Log.Exists(line =>
-        line.Id == 230 && line.Instance.Machine != saver.Machine && !HasWithdrawn(line)
+        line.Id == 230 && line.Instance.Machine != saver.Machine && !observer.IsWithdrawn(line)
         && observer.Of(line.Instance).Takeovers.Exists(time => time > saver.Signalled && time > observer.Of(saver).LastServed
             && (observer.Of(saver).Separations.Overlaps(time - 1, time) || observer.Of(saver).LastOpen < time)));
 }

@@ -26,7 +26,9 @@ internal sealed class Key(string name)
         ? _register.Allows(number, latest.Number)
         : _writes.Exists(write => write.IsRemoval && _register.Allows(write.Number, latest.Number));
 
-    public Instance WriterOf(int value) => _writes[value - 1].Writer;
+    public Write WriteOf(int value) => _writes[value - 1];
+
+    public Instance WriterOf(int value) => WriteOf(value).Writer;
 
     /// <summary>Looks into the memory of an instance, whether or not that serves.</summary>
     public int? ValueAt(Instance instance) =>

@@ -95,6 +95,9 @@ internal sealed class Observer
             other.Pauses.Overlaps(end, end + TimeToConfirmEnd) || other.Machine.Registry.Failures.Overlaps(end, end + TimeToConfirmEnd));
     }
 
+    /// <summary>Returns whether the writer of a snapshot has deleted a journal since.</summary>
+    public bool IsWithdrawn(LogLine save) => Of(save.Instance).LastDeletion >= save.Time;
+
     private static bool AreApart(Instance one, Instance other) => one.Machine.Side != other.Machine.Side || !one.Serves || !other.Serves;
 
     private void Observe(Instance instance)
