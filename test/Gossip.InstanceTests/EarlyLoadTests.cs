@@ -40,6 +40,14 @@ internal sealed class EarlyLoadTests
         Assert.That(log, Does.Contain("passed").And.Contain("Error 232").And.Not.Match(OldAnswer));
     }
 
+    [TestCase("folder 11 busy", "resume")]
+    [TestCase("registry 22 busy", "resume")]
+    [TestCase("folder 1", "hang:c:folder resume wait:2 allow")]
+    public async Task Entries_are_discarded_if_a_link_comes_before_the_overdue_check(string layout, string resumption) => Assert.That(
+        await ResultAsync($"{layout} start:a ready wait:2 term:a gone start:c after:c:load pause:c start:a wait:5 kill:a start:a "
+            + $"after:a:serve {resumption} wait:5"),
+        Is.EqualTo("passed CrashOfAll"));
+
     [Test]
     public async Task A_kill_between_the_takeover_and_the_first_link_is_a_crash_of_all() => Assert.That(
         await ResultAsync($"registry 1 {Saved} start:a wait:0.001 start:c wait:0.004 kill:a wait:3"), Is.EqualTo("passed CrashOfAll"));

@@ -128,8 +128,6 @@ internal sealed class FoundByExplorationTests
         + "wait:21 blackout:abcde", "LoneStart")]
     [TestCase("own 3300018 slow start:a start:b ready start:c wait:1.2 term:b:8 term:ac:0.3 reject:b wait:0.847 reject:a wait:3.522 heal "
         + "gone start:a", "ForgedReset NoTrace")]
-    [TestCase("own 3303299 latency:3 start:e ready start:a ready wait:1.2 term:e:0.3 wait:0.025 sever:a:NotConnected wait:1.08 start:b",
-        "LastCopyEnded")]
     [TestCase("seeds-none 3507141 latency:25 start:a ready wait:1.2 start:e wait:1.283 cut:e kill:e wait:0.149 start:e after:e:join "
         + "wait:0.143 start:b after:abcde:file", "LoneStart")]
     public async Task A_loss_falls_under_its_exception(string script, string exceptions) =>
@@ -336,9 +334,15 @@ internal sealed class FoundByExplorationTests
         PassesAsync("seeds 3531159 busy start:b start:a sever:b wait:21 quota:a:folder term:a:8 term:b:2 gone");
 
     [Test]
-    public async Task An_instance_that_cannot_use_the_folder_relies_on_the_snapshot_there() => Assert.That(
+    public async Task A_write_from_before_a_partition_waits_for_a_snapshot_that_was_made_meanwhile() => Assert.That(
         await ResultAsync("folder 3549408 start:a start:b wait:1.2 cut:a wait:0.726 heal term:a:2 wait:0.233 deny:abcde wait:3.143 "
             + "term:b:2 gone"),
+        Is.EqualTo("passed"));
+
+    [Test]
+    public async Task A_stopping_instance_refuses_a_begun_write_that_only_its_own_folder_would_have() => Assert.That(
+        await ResultAsync("own 3303299 latency:3 start:e ready start:a ready wait:1.2 term:e:0.3 wait:0.025 sever:a:NotConnected "
+            + "wait:1.08 start:b"),
         Is.EqualTo("passed"));
 
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));

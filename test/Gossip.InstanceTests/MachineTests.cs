@@ -71,7 +71,7 @@ internal sealed class MachineTests
 
     [Test]
     public Task It_stops_before_the_older_can_take_over_through_the_registry() =>
-        PassesAsync($"{Two} sever:a deny:b wait:30 works:a", "passed Takeover");
+        PassesAsync($"{Two} sever:a wait:1.5 deny:b wait:30 works:a", "passed Takeover");
 
     [Test]
     public Task The_registry_ends_the_split_brain_of_forged_resets() =>

@@ -72,11 +72,7 @@ internal sealed class ConfirmedMap : MapConsistency
 
     public override bool IsBehindAt(long age) => age >= Partners.CurrentUntil || Keeper?.MustLook == true;
 
-    public override TaskCompletionSource? AwaitWrite()
-    {
-        TaskCompletionSource? confirmed = Confirmations.Await();
-        return Keeper is null ? confirmed : Keeper.Await(confirmed);
-    }
+    public override TaskCompletionSource? AwaitWrite() => Keeper is null ? Confirmations.Await(isDirect: true) : Keeper.Await();
 
     public override void Open()
     {
@@ -90,6 +86,8 @@ internal sealed class ConfirmedMap : MapConsistency
     }
 
     public override void TakePart() => Partners.MayStart = true;
+
+    public override void PrepareToAsk() => Keeper?.PrepareToShare();
 
     public override void Asked(Connection connection) => Partners.Former.Meet(connection);
 

@@ -7,12 +7,13 @@ namespace Gossip.Messaging.ConfirmedWrites;
 /// <summary>The writes of a map that wait until they are confirmed. Guarded by <see cref="MapReplica"/>.</summary>
 internal sealed class MapConfirmations(MapState map, MapPartners partners)
 {
-    private readonly Queue<(long Offer, long Since, TaskCompletionSource Done)> _writes = new();
+    private readonly Queue<(long Offer, long Since, TaskCompletionSource Done, bool IsDirect)> _writes = new();
 
     public bool HasWrites => _writes.Count > 0;
 
     /// <summary>Returns what completes when this member's writes so far are confirmed; <see langword="null"/> if they are.</summary>
-    public TaskCompletionSource? Await()
+    /// <param name="isDirect">Whether a write returns with it, and waits for nothing else.</param>
+    public TaskCompletionSource? Await(bool isDirect = false)
     {
         if (partners.Confirms(map.Contents.Offers))
         {
@@ -20,8 +21,24 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         }
 
         TaskCompletionSource done = Completions.New();
-        _writes.Enqueue((map.Contents.Offers, partners.Verdict.Awake, done));
+        _writes.Enqueue((map.Contents.Offers, partners.Verdict.Awake, done, isDirect));
         return done;
+    }
+
+    /// <summary>Hands over the direct writes, which have to wait for more after all.</summary>
+    /// <param name="take">Gets the confirmation of each write, and what its caller waits for.</param>
+    public void HandOver(Action<Task, TaskCompletionSource> take)
+    {
+        for (int left = _writes.Count; left > 0; left--)
+        {
+            (long offer, long since, TaskCompletionSource done, bool isDirect) = _writes.Dequeue();
+            TaskCompletionSource confirmed = isDirect ? Completions.New() : done;
+            _writes.Enqueue((offer, since, confirmed, IsDirect: false));
+            if (isDirect)
+            {
+                take(confirmed.Task, done);
+            }
+        }
     }
 
     /// <summary>
@@ -30,7 +47,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
     public void Pump()
     {
         map.AssertLocked();
-        while (_writes.TryPeek(out (long Offer, long Since, TaskCompletionSource Done) write))
+        while (_writes.TryPeek(out (long Offer, long Since, TaskCompletionSource Done, bool IsDirect) write))
         {
             if (partners.Confirms(write.Offer))
             {
@@ -52,7 +69,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
     /// <summary>A write of this member was discarded. It may be one of those that wait, so none of them may succeed.</summary>
     public void Fail()
     {
-        while (_writes.TryDequeue(out (long Offer, long Since, TaskCompletionSource Done) write))
+        while (_writes.TryDequeue(out (long Offer, long Since, TaskCompletionSource Done, bool IsDirect) write))
         {
             write.Done.TrySetException(new MapBehindException(
                 $"A write to the map '{map.Name}' may be lost: the other members continued without this one, and removed many entries."));
@@ -62,7 +79,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
     /// <summary>The messenger has stopped.</summary>
     public void End()
     {
-        while (_writes.TryDequeue(out (long Offer, long Since, TaskCompletionSource Done) write))
+        while (_writes.TryDequeue(out (long Offer, long Since, TaskCompletionSource Done, bool IsDirect) write))
         {
             write.Done.TrySetException(MessengerGuard.Stopped());
         }

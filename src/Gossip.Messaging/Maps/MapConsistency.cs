@@ -77,6 +77,11 @@ internal class MapConsistency(MapParts parts)
         }
     }
 
+    /// <summary>This copy is about to ask a member for its own.</summary>
+    public virtual void PrepareToAsk()
+    {
+    }
+
     /// <summary>This copy has discarded a version that it had written.</summary>
     public virtual void DiscardedOwnWrite()
     {

@@ -280,6 +280,7 @@ internal sealed partial class MapReplica
     {
         lock (_gate)
         {
+            _consistency.PrepareToAsk();
             _links.Send(connection, MapMessage.Ask);
             _consistency.Asked(connection);
         }

@@ -18,7 +18,7 @@ internal sealed class EarlyCopyPlan(MapReplica replica, SnapshotState state, Loa
     public IEnumerable<FolderWork> Check()
     {
         // With a quorum, the look into the folder makes the check.
-        if (!state.ReliesOnSnapshot || !state.IsAlone || state.IsCurrent)
+        if (!state.WaitsAloneWithSnapshot)
         {
             yield break;
         }

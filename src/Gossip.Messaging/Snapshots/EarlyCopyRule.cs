@@ -6,6 +6,9 @@ namespace Gossip.Messaging.Snapshots;
 /// </summary>
 internal static class EarlyCopyRule
 {
+    /// <summary>In ticks. Entries whose snapshot was last seen longer ago are not passed on.</summary>
+    public const long LongestUnchecked = 3 * TimeSpan.TicksPerSecond;
+
     /// <param name="facts">The facts after the folder was read.</param>
     /// <param name="hasLoaded">Whether this instance has loaded a snapshot itself.</param>
     /// <param name="found">What the folder has now.</param>

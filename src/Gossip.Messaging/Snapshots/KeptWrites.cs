@@ -1,6 +1,5 @@
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
-using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Snapshots;
 
@@ -43,13 +42,11 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
         return Obstacle is null && !ownJournalLacks;
     }
 
-    /// <summary>Returns what completes when the latest write is confirmed and kept.</summary>
-    public TaskCompletionSource Add(Task confirmed)
+    /// <summary>Completes a write when it is confirmed, and all writes so far are kept.</summary>
+    public void Add(Task confirmed, TaskCompletionSource done)
     {
-        TaskCompletionSource done = Completions.New();
         Latest = map.Contents.Offers;
         _writes.Enqueue((Latest, map.Clock.Age, confirmed, done));
-        return done;
     }
 
     /// <summary>Returns whether writes have to wait for the snapshot of another instance.</summary>

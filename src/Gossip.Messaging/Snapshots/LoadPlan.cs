@@ -69,6 +69,13 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
     /// <summary>Loads what is whole, and leaves it in the folder.</summary>
     public IEnumerable<FolderWork> Load()
     {
+        if (_loaded.Values.Any(version => version.Copy != replica.Discards))
+        {
+            _loaded.Clear();
+            _isReplaced = false;
+            _isExplained = false;
+        }
+
         _isOutdated = false;
         _lacksJournal = false;
         HasFoundSnapshot = false;
@@ -174,9 +181,6 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
         if (copy == EarlyCopy.Outdated)
         {
             state.DiscardCopy();
-            _loaded.Clear();
-            _isReplaced = false;
-            _isExplained = false;
         }
 
         return copy;
@@ -242,6 +246,7 @@ internal sealed class LoadPlan(MapReplica replica, SnapshotState state, Snapshot
 
         HasFoundSnapshot = true;
         _loadedGroup = reading.Group;
+        state.Loaded();
         if (state.Stage != SnapshotStage.Closed)
         {
             state.Epochs.NoteLoaded(reading.Epoch);

@@ -117,11 +117,14 @@ internal sealed partial class SnapshotState
     /// <summary>Whether it has entries, and knows of neither a successor nor a complete snapshot of another instance.</summary>
     public bool MayHaveOnlyCopy => _hasEntries && !IsKeptByOthers;
 
+    /// <summary>Whether it has the entries of a snapshot that it has not taken over, and neither a link nor a quorum.</summary>
+    public bool WaitsAloneWithSnapshot => ReliesOnSnapshot && IsAlone && !IsCurrent;
+
     /// <inheritdoc cref="LoadFacts.ReliesOnSnapshot"/>
-    public bool ReliesOnSnapshot => Custody == CustodyState.New && _hasEntries && !HasOtherSource;
+    private bool ReliesOnSnapshot => Custody == CustodyState.New && _hasEntries && !HasOtherSource;
 
     /// <inheritdoc cref="LoadFacts.IsAlone"/>
-    public bool IsAlone => _links.All is [];
+    private bool IsAlone => _links.All is [];
 
     private bool HasOtherSource => _others.HaveSource || _replica.HasWritten;
 

@@ -36,6 +36,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     private long _lastCurrent;
     private long _behindSince;
     private long _behindUntil;
+    private long? _lastLoad;
     private bool _hasEntries;
 
     /// <summary>Whether the folder had a snapshot of others at the last look, which this instance has left there.</summary>
@@ -243,7 +244,24 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     public void CloseGap() => _partners.CloseGap();
 
     /// <inheritdoc cref="MapWithdrawal.Discard"/>
-    public void DiscardCopy() => _withdrawal.Discard();
+    public void DiscardCopy()
+    {
+        _withdrawal.Discard();
+        _lastLoad = null;
+    }
+
+    /// <summary>A load has found a snapshot whole and current.</summary>
+    public void Loaded() => _lastLoad = _map.Clock.Age;
+
+    /// <inheritdoc />
+    public void PrepareToShare()
+    {
+        // After a pause or a failure, the link can come before the next check. The look loads the snapshot again if it is still there.
+        if (WaitsAloneWithSnapshot && _map.Clock.Age - _lastLoad > EarlyCopyRule.LongestUnchecked)
+        {
+            DiscardCopy();
+        }
+    }
 
     /// <summary>The registry has this epoch.</summary>
     /// <returns>
@@ -302,14 +320,15 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     }
 
     /// <inheritdoc />
-    public TaskCompletionSource? Await(TaskCompletionSource? confirmed)
+    public TaskCompletionSource? Await()
     {
         if (_writes.AreKept(_map.Contents.Offers) && !MustLook)
         {
-            return confirmed;
+            return _confirmations.Await(isDirect: true);
         }
 
-        TaskCompletionSource done = _writes.Add(confirmed?.Task ?? Task.CompletedTask);
+        TaskCompletionSource done = Completions.New();
+        _writes.Add(_confirmations.Await()?.Task ?? Task.CompletedTask, done);
         Tell();
         Due.Set();
         return done;
@@ -328,6 +347,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         if (!MustLook)
         {
             _behindSince = _lastCurrent;
+
+            // Others can now save without this instance, and so without the writes that are under way.
+            _confirmations.HandOver(_writes.Add);
         }
 
         _custody.FallBehind();

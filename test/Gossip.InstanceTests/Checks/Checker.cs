@@ -159,7 +159,7 @@ internal sealed class Checker
     /// <summary>A new instance discards a snapshot that another has taken over.</summary>
     private void ForgetDiscardedCopies()
     {
-        foreach (Instance empty in _site.Running.Where(other => _observer.Of(other).FirstServed is null && other.Copy?.Count == 0))
+        foreach (Instance empty in _site.Running.Where(MayHaveDiscarded))
         {
             foreach (Write write in Keys.Select(key => key.Latest).OfType<Write>().Where(write => write.Writer != empty))
             {
@@ -167,6 +167,10 @@ internal sealed class Checker
             }
         }
     }
+
+    private bool MayHaveDiscarded(Instance instance) =>
+        _observer.Of(instance).FirstServed is null && instance.Copy?.Count == 0
+        && _site.Instances.Exists(other => other != instance && _observer.Of(other).Takeovers.Exists(time => time >= instance.Started));
 
     private void NoteHolders(Write write) => write.Holders.UnionWith([.. _site.Running.Where(write.IsAt)]);
 
@@ -213,12 +217,14 @@ internal sealed class Checker
         !instance.WasKilled && !_site.HasStore && _site.Layout.Saves != SavePlace.None
         && _observer.Of(instance).LastInCharge is { } served && Order.ValueAt(instance) is not null
         && _site.Instances.TrueForAll(other => other == instance || other.Ended < _site.Clock.Now - 2)
-        && _observer.LastSnapshot < served && !HasSnapshot(instance.Machine.Folder)
+        && _observer.LastSnapshot < served && !KeepsLastSnapshot()
         && !_site.Log.Exists(line => line.Time >= served && line.Instance == instance && ExplainsEnd(line));
 
-    /// <summary>The answers of the next start show whether it has all writes.</summary>
-    private static bool HasSnapshot(Mount folder) =>
-        folder.Files.Keys.Select(Path.GetExtension).ToHashSet().IsSupersetOf([".map", ".journal"]);
+    /// <summary>Returns whether nothing has deleted or outdated it. The next start shows whether it has all writes.</summary>
+    private bool KeepsLastSnapshot() =>
+        _observer.LastSnapshot >= 0 && !_site.Instances.Exists(other => _observer.Of(other).Takeovers.Exists(IsAfterLastSnapshot));
+
+    private bool IsAfterLastSnapshot(double time) => time >= _observer.LastSnapshot;
 
     private bool ExplainsEnd(LogLine line) =>
         line.Id is 204 or 260 or 261 || (line.Id == 231 && !_observer.Of(line.Instance).Takeovers.Exists(time => time > line.Time));
