@@ -7,22 +7,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.AspNetCore.Tests;
 
-/// <summary>Opens the folders of a registry that version 0.6 has written. Each has a note that says how the last run ended.</summary>
+/// <summary>Opens the folders of a registry that 0.6 and 0.8 have written. Each has a note that says how the last run ended.</summary>
 public sealed class StoredNoteTests
 {
     private static readonly string[] Keys = ["cart", "ticket", "order"];
 
-    private static string Fixture => Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures/note-1");
+    private static string Fixtures => Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures");
 
     [Test]
     [Category("Medium")]
-    public async Task An_encrypted_snapshot_opens_with_its_journal_its_note_and_the_login()
+    public async Task An_encrypted_snapshot_opens_with_its_journal_its_note_and_the_login([Values("note-1", "release-0.8")] string fixture)
     {
         await using var apps = new Applications();
 
-        WebApplication app = await StartAsync(apps, Copy("saved"));
+        WebApplication app = await StartAsync(apps, Copy($"{fixture}/saved"));
 
-        string login = await File.ReadAllTextAsync(Path.Combine(Fixture, "login.txt"));
+        string login = await File.ReadAllTextAsync(Path.Combine(Fixtures, fixture, "login.txt"));
         Assert.That(app.Services.GetDataProtector("login").Unprotect(login), Is.EqualTo("ann"));
         Assert.That(Keys.Select(app.Get<IDistributedCache>().GetString), Is.EqualTo(["apples", null, "paid"]));
         Assert.That(Errors(apps), Is.Empty);
@@ -30,11 +30,11 @@ public sealed class StoredNoteTests
 
     [Test]
     [Category("Medium")]
-    public async Task The_note_of_a_crash_is_logged_as_the_reason_for_the_loss()
+    public async Task The_note_of_a_crash_is_logged_as_the_reason_for_the_loss([Values("note-1", "release-0.8")] string fixture)
     {
         await using var apps = new Applications();
 
-        await StartAsync(apps, Copy("crashed"));
+        await StartAsync(apps, Copy($"{fixture}/crashed"));
 
         await Eventually.Async(() => Errors(apps).Any());
         Assert.That(Errors(apps), Has.One.Contains("All instances ended without saving"));
@@ -46,10 +46,21 @@ public sealed class StoredNoteTests
     {
         await using var apps = new Applications();
 
-        await StartAsync(apps, Copy("crashed"), "environment=Development");
+        await StartAsync(apps, Copy("note-1/crashed"), "environment=Development");
 
         await Eventually.Async(() => apps.Log.Entries.Any(entry => entry is { Id: 232, Level: LogLevel.Information }));
         Assert.That(Errors(apps), Is.Empty);
+    }
+
+    [Test]
+    [Category("Medium")]
+    public async Task The_record_of_unsaved_entries_is_logged_as_a_loss()
+    {
+        await using var apps = new Applications();
+
+        await StartAsync(apps, Copy("release-0.8/unsaved"), "Gossip:DistributedCache:Folder=none");
+
+        await Eventually.Async(() => apps.Log.Entries.Any(entry => entry is { Id: 12, Level: LogLevel.Error }));
     }
 
     private static IEnumerable<string> Errors(Applications apps) =>
@@ -58,7 +69,7 @@ public sealed class StoredNoteTests
     private static string Copy(string state)
     {
         string registry = TemporaryFolder.Create("registry");
-        foreach (string file in Directory.GetFiles(Path.Combine(Fixture, state)))
+        foreach (string file in Directory.GetFiles(Path.Combine(Fixtures, state)))
         {
             File.Copy(file, Path.Combine(registry, Path.GetFileName(file)));
         }

@@ -27,6 +27,9 @@ internal static class History
     /// <summary>Version 0.7, which pushes and repairs broadcasts.</summary>
     public const string SeventhRelease = "092cc9d2f7466d43803fb72de17e00568a809aed";
 
+    /// <summary>Version 0.8, whose members announce their runs.</summary>
+    public const string EighthRelease = "eed0e5bfcd55b9e2aadc15304754002909c013ad";
+
     /// <summary>Writes files of a commit into a folder. Skips the test if this copy of the repository does not have the commit.</summary>
     /// <param name="commit">The commit.</param>
     /// <param name="folder">An existing folder.</param>

@@ -15,7 +15,7 @@ public sealed class NativeWebTests
             <ImplicitUsings>enable</ImplicitUsings>
             <PublishAot>true</PublishAot>
           </PropertyGroup>
-          <ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="0.8.0" /></ItemGroup>
+          <ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="0.9.0" /></ItemGroup>
         </Project>
         """;
 

@@ -20,7 +20,10 @@ internal enum Code
     /// <summary>Commit 58eec014, the first with a note beside the snapshot.</summary>
     WithNote,
 
-    /// <summary>Commit 092cc9d2, the release before this tree.</summary>
+    /// <summary>Commit 092cc9d2, the first that pushes and repairs broadcasts.</summary>
+    WithRepair,
+
+    /// <summary>Commit eed0e5bf, the release before this tree.</summary>
     LastRelease,
 
     /// <summary>This tree.</summary>
@@ -42,7 +45,8 @@ internal static class InstanceProgram
         [Code.WithMajority] = new(() => BuildReleasedAsync(History.FourthRelease)),
         [Code.WithEarlySave] = new(() => BuildReleasedAsync(History.FifthRelease)),
         [Code.WithNote] = new(() => BuildReleasedAsync(History.SixthRelease)),
-        [Code.LastRelease] = new(() => BuildReleasedAsync(History.SeventhRelease)),
+        [Code.WithRepair] = new(() => BuildReleasedAsync(History.SeventhRelease)),
+        [Code.LastRelease] = new(() => BuildReleasedAsync(History.EighthRelease)),
     };
 
     /// <summary>Call this first, so that no process starts for a test that is skipped, and none runs during a build.</summary>

@@ -5,6 +5,8 @@ namespace Gossip.CompatibilityTests.MixedCluster;
 [RequiresPeer("git")]
 [TestFixture(Code.LastRelease, Code.Present)]
 [TestFixture(Code.Present, Code.LastRelease)]
+[TestFixture(Code.WithRepair, Code.Present, Category = "Release")]
+[TestFixture(Code.Present, Code.WithRepair, Category = "Release")]
 [TestFixture(Code.Released, Code.Present, Category = "Release")]
 [TestFixture(Code.Present, Code.Released, Category = "Release")]
 internal sealed class RollingUpgradeTests(Code staying, Code other)

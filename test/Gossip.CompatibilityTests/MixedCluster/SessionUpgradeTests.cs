@@ -23,6 +23,7 @@ internal sealed class SessionUpgradeTests
 
     /// <summary>As in Kubernetes, the next instance starts while the last one drains.</summary>
     [TestCase(Code.LastRelease)]
+    [TestCase(Code.WithRepair, Category = "Release")]
     [TestCase(Code.WithSessions, Category = "Release")]
     [TestCase(Code.WithMajority, Category = "Release")]
     [TestCase(Code.WithEarlySave, Category = "Release")]
