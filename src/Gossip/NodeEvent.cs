@@ -28,7 +28,8 @@ public sealed record MembersListed(Member Member, DateTimeOffset Time) : NodeEve
 
 /// <summary>
 /// A member changed its metadata or its address, or restarted before it was missed. The address changes if the node moves while it runs, or
-/// restarts elsewhere.
+/// restarts elsewhere. A watcher that gets no <see cref="MemberRefuted"/> also gets this event when a member that it has read as
+/// <see cref="MemberState.Suspect"/> is alive again.
 /// </summary>
 /// <inheritdoc cref="NodeEvent" path="/param"/>
 public sealed record MemberUpdated(Member Member, DateTimeOffset Time) : NodeEvent(Member, Time)

@@ -46,7 +46,7 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
         {
             foreach (EventSubscription subscription in _subscriptions)
             {
-                subscription.Offer(subscription.WantsSuspicions ? _raised : _raised.Where(IsForAll));
+                subscription.Offer(_raised);
             }
         }
 
@@ -64,7 +64,7 @@ internal sealed class EventHub(MemberTable table, TimeProvider timeProvider)
     /// <param name="marker">This node, if the watcher wants a <see cref="MembersListed"/> between the two.</param>
     public EventSubscription Subscribe(bool wantsSuspicions = false, Member? marker = null)
     {
-        var subscription = new EventSubscription { WantsSuspicions = wantsSuspicions };
+        var subscription = new EventSubscription { WantsSuspicions = wantsSuspicions || ReportsSuspicions };
         lock (_gate)
         {
             // A change that is in the snapshot but not yet flushed is offered twice; the subscription merges the two.

@@ -20,8 +20,8 @@ internal sealed class EventSubscription
     private readonly Dictionary<string, Told> _told = new(StringComparer.Ordinal);
     private int _unreadConflicts;
 
-    /// <summary>Whether the watcher has asked for suspicions and refutations.</summary>
-    public bool WantsSuspicions { get; init; }
+    /// <summary>Whether the watcher gets suspicions and refutations.</summary>
+    public bool WantsSuspicions { get; init; } = true;
 
     public void Offer(IEnumerable<NodeEvent> changes)
     {
@@ -96,8 +96,8 @@ internal sealed class EventSubscription
     private void Merge(NodeEvent change)
     {
         (string Name, Kind Kind) key = (change.Member.Name, KindOf(change));
-        NodeEvent? merged = key.Kind == Kind.Membership ? SinceTold(change) : change;
         bool waits = _unreadByName.TryGetValue(key, out LinkedListNode<NodeEvent>? node);
+        NodeEvent? merged = key.Kind == Kind.Membership ? SinceTold(change, node?.Value) : change;
         if (merged is null)
         {
             if (waits)
@@ -145,7 +145,7 @@ internal sealed class EventSubscription
         || (told.EndPoint.Equals(now.EndPoint) && told.MetadataArray.AsSpan().SequenceEqual(now.MetadataArray));
 
     /// <summary>Returns what a change means to a watcher that knows only what it has read.</summary>
-    private NodeEvent? SinceTold(NodeEvent change)
+    private NodeEvent? SinceTold(NodeEvent change, NodeEvent? unread)
     {
         bool isThere = change is not (MemberLeft or MemberFailed);
         if (!_told.TryGetValue(change.Member.Name, out Told told))
@@ -167,7 +167,7 @@ internal sealed class EventSubscription
         bool isRestart = change.Member.RunId is { } run && run != told.RunId;
         if (!isRestart && SaysTheSame(told.Change.Member, change.Member))
         {
-            return SuspicionSinceTold(told.Change, change);
+            return told.Change.Member.State == change.Member.State ? null : AsChangeOfState(change, unread);
         }
 
         return change is MemberUpdated updated && updated.IsRestart == isRestart
@@ -175,16 +175,24 @@ internal sealed class EventSubscription
             : new MemberUpdated(change.Member, change.Time) { IsRestart = isRestart };
     }
 
-    /// <summary>Drops a suspicion that began and ended unread. Reports one that still exists, or that the watcher has read about.</summary>
-    private static NodeEvent? SuspicionSinceTold(NodeEvent told, NodeEvent change) => change switch
+    /// <summary>
+    /// Returns the event for a suspicion that has begun or ended since the watcher's last event, whichever change shows that. A watcher
+    /// that wants no suspicions can still have read a suspect, in a join or an update. It learns of the end by an update.
+    /// </summary>
+    private NodeEvent? AsChangeOfState(NodeEvent change, NodeEvent? unread)
     {
-        MemberSuspected when told.Member.State != MemberState.Suspect => change,
-        MemberRefuted when told.Member.State == MemberState.Suspect => change,
+        if (change.Member.State == MemberState.Alive)
+        {
+            return WantsSuspicions ? new MemberRefuted(change.Member, change.Time) : new MemberUpdated(change.Member, change.Time);
+        }
 
-        // It failed and came back unread, or was updated and changed back.
-        not MemberSuspected when told is MemberSuspected && change.Member.State == MemberState.Alive => new MemberRefuted(change.Member, change.Time),
-        _ => null,
-    };
+        if (!WantsSuspicions)
+        {
+            return null;
+        }
+
+        return change is not MemberSuspected && unread is MemberSuspected ? unread with { Member = change.Member } : change;
+    }
 
     /// <summary>The last change of a member that the watcher has read, and the last of its runs that was known by then.</summary>
     private readonly record struct Told(NodeEvent Change, uint? RunId);

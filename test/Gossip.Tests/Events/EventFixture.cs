@@ -87,6 +87,7 @@ internal sealed class EventFixture
     {
         (false, MemberState.Alive) => new MemberJoined(member, DateTimeOffset.UnixEpoch),
         (true, MemberState.Alive) => new MemberUpdated(member, DateTimeOffset.UnixEpoch),
+        (true, MemberState.Suspect) => new MemberSuspected(member, "c", DateTimeOffset.UnixEpoch),
         (true, MemberState.Failed) => new MemberFailed(member, DateTimeOffset.UnixEpoch),
         (true, MemberState.Left) => new MemberLeft(member, DateTimeOffset.UnixEpoch),
         _ => null,

@@ -221,7 +221,7 @@ public sealed class EventSubscriptionTests
     }
 
     [Test]
-    public void A_state_change_without_an_event_is_not_reported_twice()
+    public void A_suspicion_before_the_watch_begins_is_not_reported_twice()
     {
         _cluster.Change("b", MemberState.Alive);
         _cluster.Change("b", MemberState.Suspect);
