@@ -99,7 +99,7 @@ public sealed class BroadcastQueue
         }
 
         AnnounceToRelay(message.Span);
-        TaskCompletionSource<BroadcastOutcome> ended = Completions.New<BroadcastOutcome>();
+        TaskCompletionSource<BroadcastOutcome> ended = CallerCompletions.New<BroadcastOutcome>(_node.Options.Scheduler);
         KeptBroadcast? added;
         lock (_gate)
         {
@@ -199,7 +199,7 @@ public sealed class BroadcastQueue
     {
         if (_isClosed)
         {
-            broadcast.Ended?.TrySetResult(BroadcastOutcome.Dropped);
+            broadcast.Ended?.Answer(BroadcastOutcome.Dropped);
             return null;
         }
 

@@ -23,13 +23,14 @@ public sealed partial class Cluster : IAsyncDisposable
     private readonly Node _node;
     private readonly Lazy<Task<bool>> _leaving;
     private readonly TaskCompletionSource _endRequested = Completions.New();
-    private readonly TaskCompletionSource _completion = Completions.New();
+    private readonly TaskCompletionSource<bool> _completion;
     private Exception? _failure;
     private Task _lifetime = Task.CompletedTask;
     private CancellationToken _leave;
 
     private Cluster(GossipOptions options, ITransport transport)
     {
+        _completion = CallerCompletions.New<bool>(options.Scheduler);
         _host = new ActorHost(options.Scheduler, options.TimeProvider, OnFailure);
         _node = new Node(options, transport);
         _leaving = new Lazy<Task<bool>>(() => _host.RunAsideAsync(LeaveInTimeAsync));
@@ -335,7 +336,7 @@ public sealed partial class Cluster : IAsyncDisposable
         _node.Messages.Inbox.Complete(_failure);
         if (_failure is null)
         {
-            _completion.TrySetResult();
+            _completion.Answer(true);
         }
         else
         {

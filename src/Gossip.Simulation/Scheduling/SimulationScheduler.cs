@@ -1,10 +1,12 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Simulation.Scheduling;
 
 /// <summary>
 /// Runs all tasks of a simulation on the thread that drives it, in the order in which they were queued.
 /// Work that comes back from another thread has escaped. It fails the simulation, because its order would be random.
 /// </summary>
-internal sealed class SimulationScheduler : TaskScheduler
+internal sealed class SimulationScheduler : TaskScheduler, ISimulatedScheduler
 {
     /// <summary>The number of tasks and timers that can run without the clock moving before this counts as a livelock.</summary>
     internal const long LivelockLimit = 50_000_000;
@@ -14,6 +16,7 @@ internal sealed class SimulationScheduler : TaskScheduler
     private int _ownerThread = Environment.CurrentManagedThreadId;
     private int _driving;
     private bool _looping;
+    private bool _refusesInlining;
     private volatile bool _retired;
     private long _runsAtThisInstant;
 
@@ -140,8 +143,28 @@ internal sealed class SimulationScheduler : TaskScheduler
     }
 
     /// <inheritdoc />
+    public void RunWithoutInlining(Action action)
+    {
+        bool before = _refusesInlining;
+        _refusesInlining = true;
+        try
+        {
+            action();
+        }
+        finally
+        {
+            _refusesInlining = before;
+        }
+    }
+
+    /// <inheritdoc />
     protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued)
     {
+        if (_refusesInlining)
+        {
+            return false;
+        }
+
         if (_retired || Volatile.Read(ref _driving) == 0 || !OnOwnerThread)
         {
             return false;

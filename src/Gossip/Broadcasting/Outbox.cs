@@ -243,7 +243,7 @@ internal sealed class Outbox
         {
             _queued.Remove(place);
             broadcast.Queued = null;
-            broadcast.Ended?.TrySetResult(broadcast.Outcome);
+            broadcast.Ended?.Answer(broadcast.Outcome);
             broadcast.Ended = null;
         }
 
