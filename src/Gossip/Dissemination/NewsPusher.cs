@@ -41,13 +41,15 @@ internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbou
     public void Remove(string subject) => _waiting.Remove(subject);
 
     /// <summary>Pushes the news that waits, now or as soon as the pace allows.</summary>
-    public void Flush()
+    public void Flush() => Flush(isPaced: false);
+
+    private void Flush(bool isPaced)
     {
         while (!_isPlanned && _waiting.Count > 0)
         {
             if (_pace.TryTake())
             {
-                Push(TakeNext());
+                Push(TakeNext(), isPaced);
             }
             else
             {
@@ -61,7 +63,7 @@ internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbou
     {
         await node.Time.DelayUntilAsync(_pace.Due, cancellationToken);
         _isPlanned = false;
-        Flush();
+        Flush(isPaced: true);
     }
 
     private List<(string Subject, byte[] Message)> TakeNext()
@@ -87,15 +89,29 @@ internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbou
         return next;
     }
 
-    private void Push(List<(string Subject, byte[] Message)> next)
+    private void Push(List<(string Subject, byte[] Message)> next, bool isPaced)
     {
         Member[] usual = neighbours.For(node.Local.Name);
         foreach (IGrouping<string, (Member Receiver, byte[] Message)> packet in
             from news in next
-            from receiver in usual.Any(member => member.Name == news.Subject) ? neighbours.For(news.Subject) : usual
+            from receiver in ReceiversOf(news.Subject, usual, isPaced)
             group (receiver, news.Message) by receiver.Name)
         {
             sender.SendAll(packet.Select(part => part.Message), packet.First().Receiver);
         }
+    }
+
+    /// <summary>
+    /// News about a neighbour goes to the member after it. At the full pace that could double the packets, so it is left to the neighbour,
+    /// which pushes its own updates there.
+    /// </summary>
+    private IEnumerable<Member> ReceiversOf(string subject, Member[] usual, bool isPaced)
+    {
+        if (!usual.Any(member => member.Name == subject))
+        {
+            return usual;
+        }
+
+        return isPaced ? usual.Where(member => member.Name != subject) : neighbours.For(subject);
     }
 }
