@@ -39,6 +39,7 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
     public LaneState State => _link switch
     {
         null => _hasFailed ? LaneState.Failed : LaneState.Opening,
+        MemberLink { IsOfFormerRun: true } => LaneState.Ended,
         { IsOpen: true } => _isAccepted ? LaneState.Open : LaneState.Opening,
         _ => LaneState.Ended,
     };

@@ -114,6 +114,19 @@ internal sealed class PacketLanes(
         }
     }
 
+    /// <summary>Ends the links for packets alone with one endpoint. Failed and unfinished attempts no longer hold back a new one.</summary>
+    public void Renew(IPEndPoint endPoint)
+    {
+        foreach (PacketLane lane in Own.Where(lane => lane.Peer.EndPoint.Equals(endPoint)))
+        {
+            _routes.TryRemove(KeyValuePair.Create(lane.Peer, lane));
+            if (lane.State == LaneState.Open)
+            {
+                lane.Close("the node has restarted");
+            }
+        }
+    }
+
     /// <summary>Ends the links for packets alone, and opens no more.</summary>
     public void Close()
     {

@@ -68,6 +68,9 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
     string? ICertifiedTransport.CertifiedName => _options.PeerIdentity == TlsPeerIdentity.NamesOfCertificate ? _options.NodeName : null;
 
     /// <inheritdoc />
+    void ICertifiedTransport.ForgetConnections(IPEndPoint endPoint) => _lanes?.Renew(endPoint);
+
+    /// <inheritdoc />
     public IReadOnlyList<IPEndPoint> LocalEndPoints => _localEndPoints;
 
     /// <inheritdoc />

@@ -141,7 +141,10 @@ public sealed partial record GossipOptions
     /// <summary>The gossip protocol version to speak, 1 to 5. 2 by default, which every peer of the last decade understands.</summary>
     public byte ProtocolVersion { get; set; } = 2;
 
-    /// <summary>The versions of the application's own protocol. 0, 0, 0 by default; a cluster of Serf agents needs 2, 5, 4.</summary>
+    /// <summary>
+    /// The versions of the application's own protocol. 0, 0, 0 by default. A cluster of Serf agents needs 2, 5, 4, and a
+    /// <see cref="RelayOnce"/> as the <see cref="MessageRelay"/>.
+    /// </summary>
     public ApplicationProtocol ApplicationProtocol { get; set; }
 
     /// <summary>
@@ -204,6 +207,13 @@ public sealed partial record GossipOptions
     /// got no answer either. Off. docs/measurements/evaluation.md shows the benefit and the cost.
     /// </summary>
     public bool AdaptiveProbeTimeout { get; set; }
+
+    /// <summary>
+    /// Whether a member that runs memberlist is declared failed after <see cref="GossipLimits.RestartTime"/> when its machine refuses
+    /// connections, like a node of this library. Off: it gets the whole time of a suspicion, as in a cluster of Go programs. With this
+    /// option, a quick restart of a Consul agent can become a failure, which ends its sessions.
+    /// </summary>
+    public bool DetectCrashesOfGoMembers { get; set; }
 
     /// <summary>
     /// The number of members that are asked to probe a member that did not answer (SWIM §3.1, k). 3 (local 1). Range 0 to 255.

@@ -4,7 +4,8 @@ namespace Gossip;
 /// <remarks>
 /// Called for every newer news of a member, and so also for an existing member that has changed. Calls for packets come one at a time;
 /// calls for a push/pull can come at any time. While it decides, only other news of members is delayed. An exception is logged and counts
-/// as a refusal, except for a live member.
+/// as a refusal, except for a live member. As in memberlist, a refused update removes no member: it stays listed as it was, until it
+/// leaves or is suspected.
 /// </remarks>
 public interface IMemberFilter
 {

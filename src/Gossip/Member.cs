@@ -134,6 +134,11 @@ public sealed class Member
     /// <inheritdoc />
     public override string ToString() => $"{Name} ({EndPoint}, {State}, incarnation {Incarnation})";
 
+    /// <summary>Whether this is certainly the run that an earlier record describes. Without a run, any update may be a restart.</summary>
+    internal bool IsSameRun(Member earlier) => Run.IsKnown || earlier.Run.IsKnown
+        ? Run.Id == earlier.Run.Id
+        : Arrival == earlier.Arrival && Incarnation == earlier.Incarnation;
+
     /// <summary>Returns the member with another incarnation, and in a state that begins now unless the member is in it.</summary>
     internal Member With(MemberState state, uint incarnation, TimeProvider timeProvider) => new(Name, EndPoint, _metadata, Versions, incarnation, state)
     {

@@ -3,6 +3,7 @@ using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Events;
 using Gossip.Members;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip;
@@ -11,7 +12,8 @@ namespace Gossip;
 /// Carries out the decisions of the membership rules with the broadcast queue, the timers, the health score, the prober and the watchers.
 /// </summary>
 internal sealed class MembershipEffects(
-    NodeContext node, Announcements announcements, DetectionParts detection, EventHub events, Mailboxes mailboxes) : IMembershipEffects
+    NodeContext node, Announcements announcements, NetworkParts network, DetectionParts detection, EventHub events, Mailboxes mailboxes)
+    : IMembershipEffects
 {
     private bool _hasRefuted;
     private bool _hasReturned;
@@ -119,6 +121,14 @@ internal sealed class MembershipEffects(
         {
             node.Differences.Unsettle(); // in a small cluster, gossip sends each message only a few times
         }
+    }
+
+    public void ForgetFormerRun(Member member)
+    {
+        (network.Transport as ICertifiedTransport)?.ForgetConnections(member.EndPoint);
+        network.Links.ForgetFormerRun(member);
+        detection.Watches.ForgetFormerRun(member);
+        detection.Crashes.ForgetFormerRun(member);
     }
 
     public void Raise(NodeEvent change)

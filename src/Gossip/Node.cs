@@ -106,6 +106,7 @@ internal sealed class Node
         host.Start("prober", Detection.Prober.RunAsync);
         host.Start("gossiper", Membership.Gossiper.RunAsync);
         host.Start("broadcast pusher", Messages.Pusher.RunAsync);
+        host.Start("reader watch", new ReaderWatch(Context, Messages.Inbox).RunAsync);
         host.Start("push/pull syncer", Joining.Syncer.RunAsync);
         host.Start("view repair", Joining.Repair.RunAsync);
         host.Start("member finder", Joining.Finder.RunAsync);
@@ -290,6 +291,7 @@ internal sealed class Node
             Reachability = () => Detection.Answers.Reachability,
             JoinState = () => Joining.Status.State,
             HealthScore = () => Context.Health.Score,
+            InboxAge = () => Messages.Inbox.OldestAge.TotalSeconds,
             Pings = () => Network.Pinger.Pending.Count - Detection.IndirectPinger.Count,
             IndirectPings = () => Detection.IndirectPinger.Count,
             Streams = () => _reception.Streams.Count,

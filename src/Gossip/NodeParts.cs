@@ -118,7 +118,7 @@ internal sealed class MembershipParts
         Neighbours = new Neighbours(node, network.Links.IsForeign, node.NewRandom());
         var pusher = new NewsPusher(node, network.Sender, Neighbours, errands);
         var announcements = new Announcements(node, network.Queues.News, network.Sender, pusher);
-        var effects = new MembershipEffects(node, announcements, detection, Events, mailboxes);
+        var effects = new MembershipEffects(node, announcements, network, detection, Events, mailboxes);
         var rules = new MembershipRules(node.Table, node.Local, effects, node.Options);
         News = new NewsReader(node.Table, node.Local);
         Admission = new MemberAdmission(node, mailboxes.Membership, News);

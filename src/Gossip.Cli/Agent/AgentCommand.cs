@@ -27,7 +27,8 @@ internal sealed class AgentCommand
         DefaultValueFactory = _ => [],
     };
     private readonly Option<ApplicationProtocol> _protocol = ParsedOption.Of<ApplicationProtocol>(
-        "--delegate-versions", "MIN,MAX,CUR", "The application's protocol versions; a cluster of Serf agents needs 2,5,4", AgentOptionText.DelegateVersions, "--application-protocol");
+        "--delegate-versions", "MIN,MAX,CUR", "The application's protocol versions; a cluster of Serf agents needs 2,5,4 and --relay",
+        AgentOptionText.DelegateVersions, "--application-protocol");
     private readonly Option<LogLevel> _logLevel = ParsedOption.Of<LogLevel>(
         "--log-level", "LEVEL", "The minimum level to log to standard error: trace, debug, information, warning, error, critical or none. Default: warning", AgentOptionText.Level);
     private readonly Option<string[]> _join = new("--join", "--seeds", "--seed")
@@ -76,8 +77,8 @@ internal sealed class AgentCommand
         "--tls-ca", "FILE", "The certificates, in PEM, of the authorities that issue the other nodes' certificates", AgentOptionText.ExistingFilePath);
     private readonly Option<bool> _relay = new("--relay")
     {
-        Description = "Relay each broadcast once, which a cluster of more than 33 members needs. A memberlist peer's packets all count "
-            + "as broadcasts, and the same text from it counts as the same message",
+        Description = "Relay each broadcast once, which a cluster with Serf agents or of more than 33 members needs. "
+            + "A memberlist peer's packets all count as broadcasts, and the same text from it counts as the same message",
         Arity = ArgumentArity.Zero,
     };
     private readonly Option<string> _state = ParsedOption.Of<string>(

@@ -46,6 +46,7 @@ internal static class GossipConfiguration
         [nameof(GossipOptions.ProbeTimeout)] = Span((options, value) => options.ProbeTimeout = value),
         [nameof(GossipOptions.IndirectChecks)] = Number<int>((options, value) => options.IndirectChecks = value),
         [nameof(GossipOptions.AdaptiveProbeTimeout)] = Flag((options, value) => options.AdaptiveProbeTimeout = value),
+        [nameof(GossipOptions.DetectCrashesOfGoMembers)] = Flag((options, value) => options.DetectCrashesOfGoMembers = value),
         [nameof(GossipOptions.AllowStreamPing)] = Flag((options, value) => options.AllowStreamPing = value ? null : _ => false),
         [nameof(GossipOptions.RetransmitMultiplier)] = Number<int>((options, value) => options.RetransmitMultiplier = value),
         [nameof(GossipOptions.SuspicionMultiplier)] = Number<int>((options, value) => options.SuspicionMultiplier = value),

@@ -64,6 +64,8 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
         Start(member, isPatient && pause > restart ? pause : restart);
     }
 
+    public void ForgetFormerRun(Member member) => _checked.Remove(member.Address);
+
     /// <summary>Checks a member that another node has declared failed, and believes that if its machine refuses this node too.</summary>
     public void Confirm(Member member)
     {

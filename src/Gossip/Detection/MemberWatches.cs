@@ -36,10 +36,19 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     public int Count { get; private set; }
 
     /// <summary>
-    /// Checks a member that did not answer a probe, and whose machine refuses connections. A node of another implementation that has accepted
-    /// one before can only have ended.
+    /// Checks a member that did not answer a probe, and whose machine refuses connections. Go programs act on a failure, and rely on the
+    /// time of a suspicion for a restart. So only a node of this library is checked, unless the application asks for more.
     /// </summary>
-    public void CheckSilent(Member member) => crashes.Check(member, isPatient: !links.IsForeign(member));
+    public void CheckSilent(Member member)
+    {
+        if (links.IsGossip(member) || node.Options.DetectCrashesOfGoMembers)
+        {
+            // A node of another implementation that has accepted a connection before can only have ended.
+            crashes.Check(member, isPatient: !links.IsForeign(member));
+        }
+    }
+
+    public void ForgetFormerRun(Member member) => _excluded.Remove(member.Name);
 
     /// <summary>
     /// Chooses the members to watch soon after the membership has changed. While many join, the cost of looking at all members is shared by many

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.Diagnostics;
 
-/// <summary>Reports broadcasts that are late or lost.</summary>
+/// <summary>Reports broadcasts and other messages that are late or lost.</summary>
 internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle throttle, GossipMetrics metrics)
 {
     /// <summary>Shorter waits for a reader are only counted.</summary>
@@ -82,6 +82,23 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
         }
     }
 
+    public void ReaderLags(TimeSpan age, int unread)
+    {
+        if (throttle.Allows(LogCause.ReaderIsBehind, out LeftOut leftOut))
+        {
+            ReaderIsBehind(age, unread, leftOut);
+        }
+    }
+
+    /// <summary>Reports for how long this node's reliable messages have been waiting for the inbox of their receiver.</summary>
+    public void MessagesWaitFor(NodeAddress receiver, TimeSpan duration)
+    {
+        if (duration >= s_longWait && throttle.Allows(LogCause.SlowedByReceiver, out LeftOut leftOut))
+        {
+            SlowedByReceiver(receiver, duration, leftOut);
+        }
+    }
+
     [LoggerMessage(65, LogLevel.Warning, "This node shut down with {Count} of its broadcasts still queued, so members may miss them. "
         + "Await BroadcastAsync or LeaveAsync first")]
     public partial void BroadcastsUnsent(int count);
@@ -113,4 +130,12 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     [LoggerMessage(81, LogLevel.Warning, "This node has been slowing its senders for {Wait}, because its inbox is full with {Count} "
         + "messages. Read them faster, or raise Limits.MaximumInboxBytes, and Limits.InboxDepth if it is set{LeftOut}")]
     private partial void ReaderSlowsSenders(RoundedTime wait, int count, LeftOut leftOut);
+
+    [LoggerMessage(82, LogLevel.Warning, "The application is {Age} behind in reading its messages, and {Count} are unread. "
+        + "Check that the loop over ReceiveAsync or the message handler still runs, and make it faster{LeftOut}")]
+    private partial void ReaderIsBehind(RoundedTime age, int count, LeftOut leftOut);
+
+    [LoggerMessage(83, LogLevel.Warning, "{Receiver} has been slowing this node's reliable messages for {Wait}, because its inbox is full. "
+        + "Its application reads messages more slowly than they are sent{LeftOut}")]
+    private partial void SlowedByReceiver(NodeAddress receiver, RoundedTime wait, LeftOut leftOut);
 }

@@ -170,6 +170,8 @@ internal enum LogCause
     BroadcastsUnconfirmed,
     SlowedByMember,
     ReaderSlowsSenders,
+    ReaderIsBehind,
+    SlowedByReceiver,
 }
 
 /// <summary>What the log does with the repetitions of a message.</summary>
@@ -204,6 +206,7 @@ internal sealed record LogKind(LogCause Cause, string Name, LogLevel Level, Repe
         LogCause.JoinFailed or LogCause.SeedsNotTold => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.BroadcastsNeedRelay => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Once)],
         LogCause.SlowedByMember or LogCause.ReaderSlowsSenders => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
+        LogCause.ReaderIsBehind or LogCause.SlowedByReceiver => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.BroadcastBacklog => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.PolicyFailed or LogCause.PartFailed => [new(cause, $"{cause}", LogLevel.Error)],
         _ => [new(cause, $"{cause}", LogLevel.Warning)],

@@ -22,6 +22,7 @@ internal sealed class NodeGauges
     public required Func<JoinState> JoinState { get; init; }
     public required Func<int> HealthScore { get; init; }
     public required IReadOnlyList<QueueGauge> Queues { get; init; }
+    public required Func<double> InboxAge { get; init; }
     public required Func<int> Pings { get; init; }
     public required Func<int> IndirectPings { get; init; }
     public required Func<int> Streams { get; init; }
@@ -51,6 +52,7 @@ internal sealed class NodeGauges
         meter.CreateObservableGauge("gossip.health.score", HealthScore, "{point}", "The local health score; 0 is healthy.");
         meter.CreateObservableUpDownCounter("gossip.queue.length", LengthOfQueues, "{item}", "Items waiting in each queue.");
         meter.CreateObservableUpDownCounter("gossip.queue.capacity", CapacityOfQueues, "{item}", "Maximum length of each queue that has one.");
+        meter.CreateObservableGauge("gossip.inbox.age", InboxAge, "s", "How long the oldest unread message has waited.");
         meter.CreateObservableUpDownCounter("gossip.ping.active", Pings, "{ping}", "This node's own pings that wait for an answer.");
         meter.CreateObservableUpDownCounter("gossip.indirect_ping.active", IndirectPings, "{ping}", "Pings for other members that wait for an answer.");
         meter.CreateObservableUpDownCounter("gossip.stream.active", Streams, "{stream}", "Inbound streams being served.");

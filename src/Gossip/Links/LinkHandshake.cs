@@ -16,6 +16,9 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     /// <summary>Where a greeting has the source port of its connection.</summary>
     private const int PortOffset = (2 * sizeof(ulong)) + 1;
 
+    /// <summary>Where a greeting has the id of the sender's run.</summary>
+    private const int RunOffset = PortOffset + sizeof(ushort);
+
     private ulong _greetings;
 
     /// <summary>Asks a member for a link.</summary>
@@ -64,9 +67,10 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
 
     public Frame NewGreeting(FrameStream frames, StreamRole role)
     {
-        byte[] payload = new byte[PortOffset + sizeof(ushort)];
+        byte[] payload = new byte[RunOffset + sizeof(uint)];
         payload[2 * sizeof(ulong)] = node.Options.Rules.DetourPackets ? Greeting.TakesDatagramsBit : default;
         BinaryPrimitives.WriteUInt16BigEndian(payload.AsSpan(PortOffset), (ushort)SourcePort(frames, role));
+        BinaryPrimitives.WriteUInt32BigEndian(payload.AsSpan(RunOffset), node.Local.Run.Id);
         BinaryPrimitives.WriteUInt64BigEndian(payload, instances.Own);
         BinaryPrimitives.WriteUInt64BigEndian(payload.AsSpan(sizeof(ulong)), ++_greetings);
         return new Frame(FrameKind.Greeting, payload);
@@ -92,6 +96,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
                         TakesDatagrams = bytes[(2 * sizeof(ulong))..] is [var abilities, ..] && (abilities & Greeting.TakesDatagramsBit) != 0,
                         CanDecline = bytes.Length > 2 * sizeof(ulong),
                         Route = Routes.Between(port, ReadPort(bytes)),
+                        RunId = ReadRun(bytes),
                         IsAnswer = role == StreamRole.Dialler,
                     },
                 _ => throw new WireException("The first frame of a link is not a greeting."),
@@ -114,6 +119,9 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
 
     private static int ReadPort(ReadOnlySpan<byte> greeting) =>
         greeting.Length < PortOffset + sizeof(ushort) ? 0 : BinaryPrimitives.ReadUInt16BigEndian(greeting[PortOffset..]);
+
+    private static uint? ReadRun(ReadOnlySpan<byte> greeting) =>
+        greeting.Length < RunOffset + sizeof(uint) ? null : BinaryPrimitives.ReadUInt32BigEndian(greeting[RunOffset..]);
 
     /// <summary>A node without keys has no secret, and sends one byte instead.</summary>
     private byte[] NewSecret() => node.Layers.Keyring is null ? [0] : RandomNumberGenerator.GetBytes(LinkCipher.KeyLength);
@@ -139,6 +147,9 @@ internal readonly record struct Greeting(ulong Instance, ulong Number)
 
     /// <summary>Whether the node knows <see cref="FrameKind.Declined"/>. Commit 5f4fbe9 does not.</summary>
     public bool CanDecline { get; init; }
+
+    /// <summary>The <see cref="Member.RunId"/> of the node. Versions before 0.9 do not tell it.</summary>
+    public uint? RunId { get; init; }
 
     /// <summary>How it has come.</summary>
     public Route Route { get; init; }

@@ -26,6 +26,27 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
 
     public override bool IsDialled => greeting.IsAnswer;
 
+    /// <summary>
+    /// Whether another run has been listed at the member's address since the link began. A lost machine does not close its connections.
+    /// A link can also begin before its own run is listed, which the greeting shows.
+    /// </summary>
+    public bool IsOfFormerRun
+    {
+        get
+        {
+            uint? listed = node.Table.Find(member.Address)?.RunId;
+            if (listed is null || listed == member.RunId)
+            {
+                return false;
+            }
+
+            return greeting.RunId is { } own ? own != listed : AnsweringRun != listed;
+        }
+    }
+
+    /// <summary>The run that was listed when the link last got a receipt. Stands in for the run that a greeting does not tell.</summary>
+    public uint AnsweringRun { get; set; }
+
     public LinkedMessages Messages => field ??= new LinkedMessages(node, this);
 
     /// <summary>Whether the link can be a detour for packets. TLS has no datagrams, and chooses the links for its packets itself.</summary>

@@ -49,13 +49,34 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <inheritdoc cref="IMessengerNode.SetHasMessenger"/>
     public bool SetHasMessenger(bool value) => Interlocked.Exchange(ref _hasMessenger, value);
 
-    /// <summary>Returns the open link with the member that has this name and address, if there is one.</summary>
-    public MemberLink? Find(in NodeAddress address) =>
-        _partners.GetValueOrDefault(address.Name)?.Link is { IsOpen: true } link && link.Member.EndPoint.Equals(address.EndPoint) ? link : null;
+    /// <summary>Returns the open link with the current run of the member that has this name and address, if there is one.</summary>
+    public MemberLink? Find(in NodeAddress address)
+    {
+        MemberLink? link = _partners.GetValueOrDefault(address.Name)?.Link;
+        return link is { IsOpen: true, IsOfFormerRun: false } && link.Member.EndPoint.Equals(address.EndPoint) ? link : null;
+    }
 
     /// <summary>Whether a member is known to be of another implementation. With a new incarnation, it may be another program.</summary>
     public bool IsForeign(Member member) => _partners.GetValueOrDefault(member.Name) is { ForeignIncarnation: { } foreign } partner
         && (foreign == member.Incarnation || node.Time.GetTimestamp() < partner.ForeignUntil);
+
+    /// <summary>Whether a member is known to run this library, by its announcement or by its answer to a request for a link.</summary>
+    public bool IsGossip(Member member)
+    {
+        bool hasAnnouncedIt = member.Run.IsKnown || member.AnswersOffers;
+        bool hasAnswered = _partners.GetValueOrDefault(member.Name) is { HasAnsweredAsGossip: true };
+        return (hasAnnouncedIt || hasAnswered) && !IsForeign(member);
+    }
+
+    /// <summary>Asks a new run for a link without the pause that the answers of its predecessor have caused.</summary>
+    public void ForgetFormerRun(Member member)
+    {
+        if (_partners.GetValueOrDefault(member.Name) is { Link: null, Dialled: null } partner)
+        {
+            partner.ForeignIncarnation = null;
+            partner.Interrupt();
+        }
+    }
 
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
     public async Task KeepAsync(string name, LinkUse use, CancellationToken cancellationToken)
@@ -187,6 +208,11 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             bool isStillForeign = instance is Instances.None && partner.ForeignIncarnation is not null;
             partner.ForeignUntil = isStillForeign ? node.Time.After(node.Time.GetTimestamp(), ForeignPause) : long.MinValue;
             partner.ForeignIncarnation = instance is Instances.None ? member.Incarnation : null;
+            if (instance is not null)
+            {
+                partner.HasAnsweredAsGossip = instance != Instances.None;
+            }
+
             if (frames is null)
             {
                 if (use.IntroducesNode && instance is not (null or Instances.None))
@@ -243,6 +269,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         Partner partner = PartnerOf(link.Member.Name);
         MemberLink? former = partner.Link;
         (partner.Link, partner.ForeignIncarnation) = (link, null);
+        partner.HasAnsweredAsGossip = true;
         former?.Abort();
         if (node.Local.IsLeaving && !node.Local.HasNamesake)
         {
@@ -297,6 +324,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
                 break;
             case FrameKind.Receipt:
                 link.Messages.Receive(frame.Payload.Span);
+                link.AnsweringRun = node.Table.Find(link.Member.Address)?.RunId ?? link.AnsweringRun;
                 break;
         }
     }
@@ -335,6 +363,11 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             else if (partner.Users == 0 && !isLive)
             {
                 link.Close();
+            }
+            else if (link.IsOfFormerRun)
+            {
+                // Only its machine can say that the former run has ended. It answers this with a reset.
+                link.Messages.Ask();
             }
         }
         else if (partner.Dialled is { } dialled && HasMoved(dialled))
@@ -397,6 +430,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
         /// <summary>Whether this node has sent its greeting, and waits for the answer.</summary>
         public bool HasGreeted { get; set; }
+
+        /// <summary>Whether the member's last answer was that of a node of this library.</summary>
+        public bool HasAnsweredAsGossip { get; set; }
 
         /// <summary>The incarnation with which the member answered as a node of another implementation.</summary>
         public uint? ForeignIncarnation { get; set; }

@@ -98,7 +98,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
 
         // A name passes to another address only with newer news. Otherwise old news of an earlier address could bring back a member
         // that left. A new node with a known name hears of its predecessor when it joins, and announces itself with a higher incarnation.
-        if (!Overrides(news, record.Current))
+        if (!news.Overrides(record.Current))
         {
             stale.Apply(record, news, origin);
             return;
@@ -119,17 +119,11 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
     {
         if (node.Table.TryFind(settled.Name, out MemberRecord? record) && record.Claim is { Pending: not null }
             && claims.Settle(record, settled.Asked, settled.Outcome, out AliveNews claim)
-            && Overrides(claim, record.Current))
+            && claim.Overrides(record.Current))
         {
             TakeOver(record, claim, sent: null);
         }
     }
-
-    /// <summary>
-    /// Whether news is newer than what is known. An earlier run does not replace the live one, even with a higher incarnation.
-    /// </summary>
-    private static bool Overrides(in AliveNews news, Member known) =>
-        news.Incarnation > known.Incarnation && !(known.IsLive && news.Run.MayPrecede(known.Run));
 
     /// <summary>Whether news about this node keeps others from believing its own last message.</summary>
     private static bool Contradicts(in AliveNews news, Member own)
@@ -189,6 +183,11 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
 
         bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
         bool hasNewRun = after.Run.IsKnown && after.Run.Id != before.Run.Id;
+        if (hasNewRun && before.Incarnation > 0)
+        {
+            node.Effects.ForgetFormerRun(after);
+        }
+
         if (node.Local.Is(after.Name) || !news.IsArrival(before) || !node.Effects.Withholds(after.Name, together))
         {
             node.Effects.BroadcastAlive(after, sent);

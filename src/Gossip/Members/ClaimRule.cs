@@ -93,7 +93,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
     private bool GiveUp(MemberRecord record, in AliveNews claim)
     {
         Member holder = record.Current;
-        if (_passesImmediately && claim.Incarnation > holder.Incarnation)
+        if (_passesImmediately && claim.Overrides(holder))
         {
             return true;
         }
@@ -113,7 +113,8 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
     /// </summary>
     private void SpeakUp(MemberRecord record, in AliveNews claim)
     {
-        if (node.Local.Is(claim.Name) && !node.Local.IsLeaving && claim.Incarnation >= record.Current.Incarnation)
+        bool outranksThisRun = claim.Incarnation >= record.Current.Incarnation || record.Current.Run.MayPrecede(claim.Run);
+        if (node.Local.Is(claim.Name) && !node.Local.IsLeaving && outranksThisRun)
         {
             node.Effects.Returned();
             refute.Outbid(record, claim);

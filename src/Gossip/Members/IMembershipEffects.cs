@@ -81,6 +81,9 @@ internal interface IMembershipEffects
     /// <summary>Called when a member becomes live, so that it is probed.</summary>
     void BecameLive(Member member);
 
+    /// <summary>Called when a known member announces a new run, before watchers learn of it.</summary>
+    void ForgetFormerRun(Member member);
+
     /// <summary>Reports a change to the watchers.</summary>
     void Raise(NodeEvent change);
 

@@ -23,6 +23,11 @@ internal readonly record struct AliveNews(string Name, IPEndPoint EndPoint, byte
     /// <summary>Whether the member joins, returns, restarts or moves. Only such news can be part of a flood.</summary>
     public bool IsArrival(Member known) => !known.IsLive || !known.EndPoint.Equals(EndPoint) || Run.DiffersFrom(known.Run);
 
+    /// <summary>
+    /// Whether the news is newer than what is known. An earlier run does not replace the live one, even with a higher incarnation.
+    /// </summary>
+    public bool Overrides(Member known) => Incarnation > known.Incarnation && !(known.IsLive && Run.MayPrecede(known.Run));
+
     /// <summary>Creates the member as it would be if the news were believed.</summary>
     public Member ToMember(MemberState state, TimeProvider timeProvider) =>
         new(Name, EndPoint, Metadata, Versions ?? default, Incarnation, state) { StateChangedAt = timeProvider.GetUtcNow(), Run = Run };

@@ -34,7 +34,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     private static readonly TimeSpan Validity = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<ulong, AcceptedNumbers> _bySender = [];
-    private readonly Dictionary<NodeAddress, (ulong Instance, long Learnt)> _known = [];
+    private readonly Dictionary<NodeAddress, Answer> _known = [];
     private readonly Dictionary<(ulong Receiver, Delivery Delivery), (ulong From, ulong Number)> _lastSent = [];
 
     /// <summary>Creates a source of random numbers above 0. A node that has seen some of them cannot predict the next one.</summary>
@@ -81,7 +81,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     }
 
     /// <summary>Returns whether a message is for this run of this node, and has not arrived before.</summary>
-    public DirectVerdict Accept(in DirectHeader header)
+    public DirectVerdict Accept(in DirectHeader header, IPEndPoint sender)
     {
         if (header.To != Own)
         {
@@ -99,28 +99,32 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
             }
 
             _bySender.Add(header.From, numbers = new AcceptedNumbers(IsOfStreams(header) ? StreamWindow : PacketWindow));
+
+            // The first message of a new run can overtake the update that announces it, and a reply must reach that run.
+            Forget(sender);
         }
 
         return numbers.TryAccept(header.Number) ? DirectVerdict.Accepted : DirectVerdict.Repeated;
     }
 
-    /// <summary>Finds the instance number of the node at an address, if it is known.</summary>
-    public bool TryFind(in NodeAddress address, out ulong instance)
+    /// <summary>Finds the instance number of the node at an address, if it is known for the run that is listed there now.</summary>
+    public bool TryFind(in NodeAddress address, Member? listed, out ulong instance)
     {
-        bool isKnown = _known.TryGetValue(address, out (ulong Instance, long Learnt) known);
+        bool isKnown = _known.TryGetValue(address, out Answer known);
         instance = known.Instance;
-        return isKnown && timeProvider.GetElapsedTime(known.Learnt) < Validity;
+        return isKnown && known.HoldsFor(listed) && timeProvider.GetElapsedTime(known.Learnt) < Validity;
     }
 
-    /// <summary>Records the instance number of a node, or that it has none.</summary>
-    public void Learn(in NodeAddress address, ulong instance)
+    /// <summary>Records the instance number of a node, or that it has none, with the member that was listed when it was asked.</summary>
+    public void Learn(in NodeAddress address, Member? listed, ulong instance)
     {
         if (_known.Count >= Maximum)
         {
             _known.Clear();
         }
 
-        _known[address with { EndPoint = new IPEndPoint(address.EndPoint.Address, address.EndPoint.Port) }] = (instance, timeProvider.GetTimestamp());
+        NodeAddress copy = address with { EndPoint = new IPEndPoint(address.EndPoint.Address, address.EndPoint.Port) };
+        _known[copy] = new Answer(instance, listed, timeProvider.GetTimestamp());
     }
 
     /// <summary>
@@ -141,11 +145,24 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     /// </summary>
     public void Forget() => _known.Clear();
 
+    private void Forget(IPEndPoint endPoint)
+    {
+        foreach (NodeAddress address in _known.Keys.Where(address => address.EndPoint.Equals(endPoint)).ToArray())
+        {
+            _known.Remove(address);
+        }
+    }
+
     /// <summary>
     /// Returns whether a header belongs to a message over a stream. The numbers that stand for a sender are positive, and negative for
     /// streams, where their lower half is the <see cref="NameHash"/>.
     /// </summary>
     private static bool IsOfStreams(in DirectHeader header) => (long)header.From < 0;
+
+    private readonly record struct Answer(ulong Instance, Member? Listed, long Learnt)
+    {
+        public bool HoldsFor(Member? member) => member is null || (Listed is not null && member.IsSameRun(Listed));
+    }
 }
 
 /// <summary>What happens to a message that is for one node only.</summary>

@@ -29,6 +29,7 @@ internal sealed class MessageInbox(GossipOptions options)
     private bool _isSignalled;
     private bool _streamWasLast;
     private bool _isCompleted;
+    private TimeSpan? _firstRead;
 
     /// <summary>Raised on any thread, without the lock.</summary>
     public event Action<InboxChanges>? Changed;
@@ -36,6 +37,31 @@ internal sealed class MessageInbox(GossipOptions options)
     public int Count => _unread.Count;
 
     public TimeSpan Now => options.TimeProvider.GetElapsedTime(_started);
+
+    /// <summary>How long the oldest unread message has waited.</summary>
+    public TimeSpan OldestAge
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (Now - _unread.OldestArrival) ?? TimeSpan.Zero;
+            }
+        }
+    }
+
+    /// <summary>The <see cref="OldestAge"/>, without the time before the application began to read.</summary>
+    public TimeSpan Lag
+    {
+        get
+        {
+            lock (_gate)
+            {
+                TimeSpan reading = (Now - _firstRead) ?? TimeSpan.Zero;
+                return TimeSpan.FromTicks(Math.Min(reading.Ticks, OldestAge.Ticks));
+            }
+        }
+    }
 
     private bool IsAnyWaiting => _held.Count > 0 || _streams.Count > 0;
 
@@ -134,6 +160,7 @@ internal sealed class MessageInbox(GossipOptions options)
         InboxChanges changes;
         lock (_gate)
         {
+            _firstRead ??= Now;
             if (_unread.Count == 0)
             {
                 _rule.CaughtUp();

@@ -125,13 +125,14 @@ internal sealed class MessageReceiver
     }
 
     /// <summary>Receives a message from a stream. Waits for room, for as long as the sender can be expected to wait.</summary>
+    /// <returns>How long it has waited; <see langword="null"/> if there was room.</returns>
     /// <exception cref="WireException">There was no room in time.</exception>
-    public async Task ReceiveAsync(ReadOnlyMemory<byte> payload, IPEndPoint source, CancellationToken cancellationToken)
+    public async Task<TimeSpan?> ReceiveAsync(ReadOnlyMemory<byte> payload, IPEndPoint source, CancellationToken cancellationToken)
     {
         if (payload.IsEmpty)
         {
             _diagnostics.Metrics.Dropped(DropReason.Empty, TrafficKind.User);
-            return;
+            return null;
         }
 
         // Shorter than the sender's timeout, so that the sender learns the reason.
@@ -144,6 +145,7 @@ internal sealed class MessageReceiver
         {
             await posting;
             _diagnostics.Metrics.MessageReceived(Delivery.Reliable);
+            return waits ? _inbox.Now - began : null;
         }
         catch (OperationCanceledException)
         {

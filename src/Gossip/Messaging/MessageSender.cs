@@ -26,6 +26,8 @@ internal sealed class MessageSender(
     /// <summary>The destinations that a long message is being sent to.</summary>
     private readonly HashSet<IPEndPoint> _busy = [];
 
+    private readonly SlowReceivers _slow = new(node);
+
     public required MemberLinks Links { get; init; }
 
     /// <exception cref="DeliveryFailedException">The message did not arrive, or it is not certain that it did.</exception>
@@ -161,12 +163,12 @@ internal sealed class MessageSender(
         }
         else
         {
-            UserMessageHeader.Write(writer.Message, payload.Length, instances.NameHash);
+            UserMessageHeader.Write(writer.Message, payload.Length, instances.NameHash, asksWait: true);
         }
 
         writer.Message.Write(payload.Span);
         await writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken);
-        return await IsTakenAsync(reader, header, cancellationToken) ? null : instance;
+        return await IsTakenAsync(destination, reader, header, cancellationToken) ? null : instance;
     }
 
     /// <summary>
@@ -174,7 +176,8 @@ internal sealed class MessageSender(
     /// read one closes the connection in an orderly way. A node that refuses one breaks the connection, or sends the reason. For a node of
     /// this library, an orderly end means nothing, because an attacker on the path can cause it.
     /// </summary>
-    private static async Task<bool> IsTakenAsync(MessageStreamReader reader, DirectHeader? header, CancellationToken cancellationToken)
+    private async Task<bool> IsTakenAsync(
+        NodeAddress destination, MessageStreamReader reader, DirectHeader? header, CancellationToken cancellationToken)
     {
         if (!await reader.HasMoreAsync(cancellationToken))
         {
@@ -183,8 +186,8 @@ internal sealed class MessageSender(
 
         switch (await reader.ReadTypeAsync(cancellationToken))
         {
-            case MessageType.Ack when header is { } sent:
-                return IsTaken(await reader.ReadBodyAsync(cancellationToken), sent);
+            case MessageType.Ack:
+                return IsTaken(destination, await reader.ReadBodyAsync(cancellationToken), header);
             case MessageType.Error:
                 throw await reader.ReadRefusalAsync(cancellationToken);
             case var other:
@@ -196,10 +199,25 @@ internal sealed class MessageSender(
     /// Returns whether an acknowledgement accepts the message. An attacker on the path may have kept one for another message, which does
     /// not count.
     /// </summary>
-    private static bool IsTaken(ReadOnlyMemory<byte> body, in DirectHeader sent) =>
-        AckMessage.TryRead(body, out AckMessage ack) && DirectHeader.TryRead(ack.Payload, out DirectHeader received) && received == sent
-            ? ack.Instance == Instances.None
-            : throw new WireException("it acknowledged another message.");
+    private bool IsTaken(in NodeAddress destination, ReadOnlyMemory<byte> body, DirectHeader? sent)
+    {
+        if (!AckMessage.TryRead(body, out AckMessage ack) || !Acknowledges(ack, sent))
+        {
+            throw new WireException("it acknowledged another message.");
+        }
+
+        if (ack.WaitedMilliseconds is { } waited)
+        {
+            _slow.Add(destination, TimeSpan.FromMilliseconds(waited));
+        }
+
+        return ack.Instance == Instances.None;
+    }
+
+    /// <summary>A message without a header is acknowledged only if it has waited.</summary>
+    private static bool Acknowledges(in AckMessage ack, DirectHeader? sent) => sent is null
+        ? ack.WaitedMilliseconds is not null
+        : DirectHeader.TryRead(ack.Payload, out DirectHeader received) && received == sent;
 
     /// <returns>
     /// The instance number; <see cref="Instances.None"/> for a node that has none; <see langword="null"/> for a node that does not answer.
@@ -212,7 +230,8 @@ internal sealed class MessageSender(
             return Instances.None;
         }
 
-        if (instances.TryFind(destination, out ulong known))
+        Member? listed = ListedAt(destination);
+        if (instances.TryFind(destination, listed, out ulong known))
         {
             return known;
         }
@@ -220,9 +239,19 @@ internal sealed class MessageSender(
         ulong? found = await pinger.AskInstanceAsync(destination, overStream: delivery == Delivery.Reliable, cancellationToken);
         if (found is { } instance)
         {
-            instances.Learn(destination, instance);
+            instances.Learn(destination, listed, instance);
         }
 
         return found;
+    }
+
+    private Member? ListedAt(in NodeAddress destination)
+    {
+        if (destination.Name.Length > 0)
+        {
+            return node.Table.Find(destination);
+        }
+
+        return node.Table.Snapshot.TryFind(destination.EndPoint, out Member? member) ? member : null;
     }
 }

@@ -28,16 +28,14 @@ internal sealed class PacketReceiver(
     private const int PacketsOfOneTurn = 64;
 
     private readonly PacketReader _reader = new(node.Layers);
+    private readonly MessagePrefixes _prefixes = new();
     private IPEndPoint _source = new(IPAddress.None, 0);
     private long _receivedTimestamp;
     private TrafficKind _packetKind;
     private bool _isDatagram;
     private bool _heardGoodbye;
     private int _pings;
-    private ulong _broadcastNumber;
-    private BroadcastKey? _broadcastKey;
     private int _offers;
-    private bool _isForOne;
 
     /// <summary>Handles offers of broadcasts. Without it they are ignored, as memberlist does.</summary>
     public OfferReceiver? Offers { get; init; }
@@ -70,29 +68,21 @@ internal sealed class PacketReceiver(
 
     public void Handle(MessageType type, ReadOnlyMemory<byte> body)
     {
-        bool isDirect = _isForOne;
-        _isForOne = type == MessageType.Ack && body.Span.SequenceEqual(AckEnvelope.ForOne[1..]);
-        if (_isForOne || (type == MessageType.Ack && TryHandleRepair(body.Span)))
+        if (_prefixes.TryAdd(type, body.Span))
         {
-            _packetKind = _packetKind == TrafficKind.Unread ? TrafficKind.User : _packetKind;
-            _broadcastNumber = 0;
-            _broadcastKey = null;
+            NoteKind(TrafficKind.User);
             return;
         }
 
-        bool isNumber = NumberedBroadcast.TryReadNumber(type, body.Span, out ulong number);
-        BroadcastKey? key = KeyedBroadcast.ReadKey(type, body.Span);
-        TrafficKind kind = isNumber || key is not null ? TrafficKind.User : TrafficKinds.Of(type);
-        _packetKind = _packetKind == TrafficKind.Unread ? kind : _packetKind;
-        ulong broadcastNumber = _broadcastNumber;
-        BroadcastKey? broadcastKey = broadcastNumber == 0 ? null : _broadcastKey;
-        _broadcastKey = isNumber && broadcastNumber == 0 ? _broadcastKey : key;
-        _broadcastNumber = number;
-        if (isNumber || key is not null)
+        MessagePrefix prefix = _prefixes.Take();
+        if (type == MessageType.Ack && TryHandleRepair(body.Span))
         {
-            return; // a key belongs to the number that follows, and that to the next message
+            NoteKind(TrafficKind.User);
+            return;
         }
 
+        TrafficKind kind = TrafficKinds.Of(type);
+        NoteKind(kind);
         DropReason? fault = type switch
         {
             MessageType.Ping when ++_pings > MaximumPingsOfOnePacket => DropReason.Overload,
@@ -103,13 +93,22 @@ internal sealed class PacketReceiver(
             MessageType.Alive => news.OnAlive(body),
             MessageType.Suspect => news.OnSuspect(body),
             MessageType.Dead => news.OnDead(body, ref _heardGoodbye),
-            MessageType.User => OnMessage(body, broadcastNumber, broadcastKey, isDirect),
+            MessageType.User => OnMessage(body, prefix),
             MessageType.Direct => OnDirect(body),
             _ => DropReason.Malformed,
         };
         if (fault is { } reason)
         {
             Drop(reason, kind);
+        }
+    }
+
+    /// <summary>A packet is counted by the kind of its first message.</summary>
+    private void NoteKind(TrafficKind kind)
+    {
+        if (_packetKind == TrafficKind.Unread)
+        {
+            _packetKind = kind;
         }
     }
 
@@ -138,9 +137,9 @@ internal sealed class PacketReceiver(
         return true;
     }
 
-    private DropReason? OnMessage(ReadOnlyMemory<byte> body, ulong broadcastNumber, BroadcastKey? key, bool isDirect)
+    private DropReason? OnMessage(ReadOnlyMemory<byte> body, in MessagePrefix prefix)
     {
-        messages.Receive(body.Span, _source, broadcastNumber, key, isDirect);
+        messages.Receive(body.Span, _source, prefix.Number, prefix.Key, prefix.IsDirect);
         return null;
     }
 
@@ -152,10 +151,10 @@ internal sealed class PacketReceiver(
             return DropReason.Malformed;
         }
 
-        switch (instances.Accept(header))
+        switch (instances.Accept(header, _source))
         {
             case DirectVerdict.Accepted:
-                return OnMessage(body[DirectHeader.Length..], broadcastNumber: 0, key: null, isDirect: true);
+                return OnMessage(body[DirectHeader.Length..], new MessagePrefix(IsDirect: true));
             case DirectVerdict.Repeated:
                 return DropReason.Repeated;
             default:
@@ -193,9 +192,7 @@ internal sealed class PacketReceiver(
         _heardGoodbye = false;
         _pings = 0;
         _offers = 0;
-        _isForOne = false;
-        _broadcastNumber = 0;
-        _broadcastKey = null;
+        _prefixes.Clear();
         _packetKind = TrafficKind.Unread;
         if (node.Networks.Allows(_source.Address))
         {

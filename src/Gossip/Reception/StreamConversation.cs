@@ -112,8 +112,7 @@ internal sealed class StreamConversation(
             case MessageType.Ping:
                 return await AnswerPingAsync(connection, reader, cancellationToken);
             case MessageType.User:
-                ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(cancellationToken);
-                await messages.ReceiveAsync(payload, StreamSenders.Find(node.Table.Snapshot, connection, reader.Sender), cancellationToken);
+                await TakePlainMessageAsync(connection, reader, cancellationToken);
                 break;
             case MessageType.Direct:
                 await TakeMessageAsync(connection, reader, cancellationToken);
@@ -125,6 +124,18 @@ internal sealed class StreamConversation(
         return false;
     }
 
+    /// <summary>Receives a message as memberlist sends it. Only a sender that has asked is told of a wait.</summary>
+    private async Task TakePlainMessageAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(cancellationToken);
+        IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, reader.UserHeader.Sender);
+        TimeSpan? waited = await messages.ReceiveAsync(payload, sender, cancellationToken);
+        if (waited is not null && reader.UserHeader.AsksWait)
+        {
+            await AcknowledgeAsync(connection.Stream, header: null, Instances.None, waited, cancellationToken);
+        }
+    }
+
     /// <summary>
     /// Receives a message that is for this node only, once. The answer repeats the header, which proves that this node could read it. If
     /// the message was for another instance, the answer contains this node's.
@@ -132,7 +143,8 @@ internal sealed class StreamConversation(
     private async Task TakeMessageAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
     {
         DirectHeader header = await reader.ReadDirectHeaderAsync(cancellationToken);
-        DirectVerdict verdict = instances.Accept(header);
+        IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, (uint)header.From);
+        DirectVerdict verdict = instances.Accept(header, sender);
         if (verdict != DirectVerdict.Accepted)
         {
             node.Diagnostics.Metrics.Dropped(verdict == DirectVerdict.Repeated ? DropReason.Repeated : DropReason.WrongNode, TrafficKind.User);
@@ -141,12 +153,12 @@ internal sealed class StreamConversation(
         switch (verdict)
         {
             case DirectVerdict.Accepted:
-                IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, (uint)header.From);
-                await messages.ReceiveAsync(await reader.ReadDirectMessageAsync(header, cancellationToken), sender, cancellationToken);
-                await AcknowledgeAsync(connection.Stream, header, Instances.None, cancellationToken);
+                ReadOnlyMemory<byte> payload = await reader.ReadDirectMessageAsync(header, cancellationToken);
+                TimeSpan? waited = await messages.ReceiveAsync(payload, sender, cancellationToken);
+                await AcknowledgeAsync(connection.Stream, header, Instances.None, waited, cancellationToken);
                 break;
             case DirectVerdict.ForAnother:
-                await AcknowledgeAsync(connection.Stream, header, instances.Own, cancellationToken);
+                await AcknowledgeAsync(connection.Stream, header, instances.Own, waited: null, cancellationToken);
                 await codec.DrainAsync(connection.Stream, cancellationToken);
                 break;
             default:
@@ -154,12 +166,13 @@ internal sealed class StreamConversation(
         }
     }
 
-    private async Task AcknowledgeAsync(Stream stream, DirectHeader header, ulong instance, CancellationToken cancellationToken)
+    private async Task AcknowledgeAsync(
+        Stream stream, DirectHeader? header, ulong instance, TimeSpan? waited, CancellationToken cancellationToken)
     {
-        byte[] receipt = new byte[DirectHeader.Length];
-        header.Write(receipt);
+        byte[] receipt = header is null ? [] : new byte[DirectHeader.Length];
+        header?.Write(receipt);
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
-        AckMessage.Write(writer.Message, sequenceNumber: 0, receipt, instance);
+        AckMessage.Write(writer.Message, sequenceNumber: 0, receipt, instance, waited: waited);
         await writer.SendAsync(stream, compress: false, cancellationToken);
     }
 

@@ -124,6 +124,9 @@ internal interface ICertifiedTransport
 
     /// <summary>The endpoints that it was told to listen on.</summary>
     IReadOnlyList<IPEndPoint> BindEndPoints { get; }
+
+    /// <summary>Sends no more packets over its own connections with an endpoint, because the node there has restarted.</summary>
+    void ForgetConnections(IPEndPoint endPoint);
 }
 
 /// <summary>A connection that another node opened to this one.</summary>

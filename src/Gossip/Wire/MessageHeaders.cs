@@ -60,24 +60,33 @@ internal record struct UserMessageHeader(int Length) : IFields
     /// <summary>A hash of the sender's name. An extension of this library; others ignore it.</summary>
     public uint? Sender;
 
+    /// <summary>Whether the sender takes an ack with <see cref="AckMessage.WaitedMilliseconds"/>. An extension of this library.</summary>
+    public bool AsksWait;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out UserMessageHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("UserMsgLen"u8) ? reader.TryReadCount(WireLimits.MaximumUserMessage, out Length)
         : key.SequenceEqual("Sender"u8) ? reader.TryReadOptional(out Sender)
+        : key.SequenceEqual("Wait"u8) ? reader.TryReadBoolean(out AsksWait)
         : reader.TrySkip();
 
     /// <summary>Encodes a header. The message must follow.</summary>
-    public static void Write(IBufferWriter<byte> output, int length, uint? sender = null)
+    public static void Write(IBufferWriter<byte> output, int length, uint? sender = null, bool asksWait = false)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(length, WireLimits.MaximumUserMessage);
-        var writer = FieldWriter.Start(output, MessageType.User, sender is null ? 1 : 2);
+        var writer = FieldWriter.Start(output, MessageType.User, (sender is null ? 1 : 2) + (asksWait ? 1 : 0));
         if (sender is { } hash)
         {
             writer.Write("Sender"u8, hash);
         }
 
         writer.WriteCount("UserMsgLen"u8, length);
+        if (asksWait)
+        {
+            writer.Write("Wait"u8, true);
+        }
+
         writer.Flush();
     }
 }

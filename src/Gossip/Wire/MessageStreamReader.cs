@@ -24,8 +24,8 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
     /// </summary>
     public bool IsFromOurCluster { get; private set; }
 
-    /// <summary>The <see cref="UserMessageHeader.Sender"/> of the application message that was read last.</summary>
-    public uint? Sender { get; private set; }
+    /// <summary>The header of the application message that was read last.</summary>
+    public UserMessageHeader UserHeader { get; private set; }
 
     /// <summary>Creates a share of a limited resource for the peer, which is a member or a stranger.</summary>
     public Allowance.Share Share(long amount) => incoming.Share(amount);
@@ -151,7 +151,7 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
             throw new WireException("The header of the user message is malformed or announces more than is allowed.");
         }
 
-        Sender = header.Sender;
+        UserHeader = header;
         await incoming.WaitForAsync(header.Length, "the user message", cancellationToken);
         return incoming.TakeMessage(header.Length);
     }

@@ -36,6 +36,7 @@ public sealed class OptionBindingTests
             "ProbeTimeout": "00:00:00.25",
             "IndirectChecks": 5,
             "AdaptiveProbeTimeout": true,
+            "DetectCrashesOfGoMembers": true,
             "AllowStreamPing": false,
             "RetransmitMultiplier": 6,
             "SuspicionMultiplier": 7,

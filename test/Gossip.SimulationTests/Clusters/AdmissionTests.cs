@@ -44,6 +44,23 @@ public sealed class AdmissionTests
     }
 
     [Test]
+    public void A_member_whose_update_is_refused_stays_listed_until_it_is_suspected()
+    {
+        var filter = new Filter(candidate => candidate.Tags.Count == 0);
+        using VirtualCluster cluster = Joined(3, options => options with { MemberFilter = filter });
+        VirtualNode changed = cluster.Nodes[2];
+
+        cluster.Run(() => changed.Cluster.ChangeTagsAsync(tags => tags["blue"] = "yes"));
+        cluster.Advance(Enough);
+        Assert.That(cluster.Nodes[0].StateOf(changed), Is.EqualTo(MemberState.Alive));
+
+        changed.Pause();
+        cluster.RunUntil(() => cluster.Nodes[0].StateOf(changed) == MemberState.Suspect, Enough);
+        changed.Resume();
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(changed) == MemberState.Failed, Enough));
+    }
+
+    [Test]
     public void A_filter_that_throws_refuses_and_is_logged()
     {
         var filter = new Filter(candidate => candidate.Name != "late" ? true : throw new InvalidOperationException("broken filter"));

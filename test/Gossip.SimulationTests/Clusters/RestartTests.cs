@@ -64,6 +64,24 @@ public sealed class RestartTests
         Assert.That(Restarts(watcher, back), Is.EqualTo([back.Cluster.LocalMember.RunId]));
     }
 
+    [Test]
+    public void A_restart_elsewhere_is_known_as_soon_with_any_clock([Values(-1, 1, -250)] int daysOfFormer, [Range(1, 3)] int seed)
+    {
+        using var cluster = VirtualCluster.Start(7, seed);
+        VirtualNode[] others = [.. cluster.Nodes];
+        var run = Wire.NodeRun.Start(random: 7, cluster.Simulator.Time.GetUtcNow().AddDays(daysOfFormer));
+        VirtualNode former = cluster.AddNode("node", options => options with { Run = run });
+        cluster.JoinAll();
+        cluster.Advance(10.Seconds());
+
+        former.Crash();
+        VirtualNode back = cluster.AddNode("node", options => options with { Seeds = [$"{others[0].EndPoint}"] });
+        cluster.Simulator.Start(() => back.Cluster.ChangeTagsAsync(tags => tags["ready"] = "yes"));
+        cluster.Advance(3.Seconds());
+
+        Assert.That(others.Select(watcher => Restarts(watcher, back)), Has.All.EqualTo(new[] { back.Cluster.LocalMember.RunId }));
+    }
+
     private static uint?[] Restarts(VirtualNode watcher, VirtualNode member) =>
     [
         .. from update in watcher.Events.OfType<MemberUpdated>()

@@ -151,6 +151,19 @@ public sealed class BugFindingTests
     }
 
     [Test]
+    public void Direct_messages_that_a_restarted_member_lacks_are_found([Values] bool key)
+    {
+        ExplorationPlan plan = ExplorationPlan.Parse($"seed 1, nodes 3, starters 3, seconds 1, key {key}, restarts True");
+        int runs = 0;
+
+        ExplorationOutcome outcome = ExplorationRun.Execute(plan, (number, options) =>
+            number == plan.Nodes && ++runs == 2 ? options with { MessageRelay = new Relay(_ => RelayDecision.Discard) } : options);
+
+        Assert.That(outcome.Breach?.Invariant, Is.EqualTo(RestartCheck.Name), $"{outcome}");
+        Assert.That(ExplorationRun.Execute(plan).Breach, Is.Null);
+    }
+
+    [Test]
     [Category("Medium")]
     public void A_ghost_is_found_if_nodes_believe_old_tables()
     {

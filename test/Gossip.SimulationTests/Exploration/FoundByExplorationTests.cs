@@ -50,6 +50,11 @@ public sealed class FoundByExplorationTests
         at 13.29 restart 0,5
         """);
 
+    [Test]
+    [Category("Long")]
+    public void A_hundred_changes_a_second_stay_within_the_budget_of_packets() =>
+        Run($"{PlanGenerator.Draw(73001902, new ExplorationSettings { LongestLife = 10_000 }) with { Key = false }}");
+
     private static void Run(string plan)
     {
         ExplorationOutcome outcome = ExplorationRun.Execute(ExplorationPlan.Parse(plan));

@@ -21,6 +21,7 @@ internal static class Some
             JoinState = () => JoinState.Joining,
             HealthScore = () => 3,
             Queues = [new QueueGauge("bounded", () => 4, Capacity: 10), new QueueGauge("unbounded", () => 5)],
+            InboxAge = () => 12,
             Pings = () => 6,
             IndirectPings = () => 7,
             Streams = () => 8,

@@ -94,6 +94,10 @@ internal sealed class RecordedEffects : IMembershipEffects
 
     public void BecameLive(Member member) => _lines.Add($"{member.Name} to be probed");
 
+    public void ForgetFormerRun(Member member)
+    {
+    }
+
     public void Raise(NodeEvent change)
     {
         Events.Add(change);

@@ -16,7 +16,7 @@ public sealed class RefutationLogTests
         var node = new NodeContext(options, local, new MemberTable(capacity: 1), new NodeDiagnostics(options));
         using GossipMetrics metrics = node.Diagnostics.Metrics;
         var events = new EventHub(node.Table, node.Time);
-        var effects = new MembershipEffects(node, announcements: null!, detection: null!, events, new Mailboxes(options));
+        var effects = new MembershipEffects(node, announcements: null!, network: null!, detection: null!, events, new Mailboxes(options));
 
         effects.Refuted(isOfFormerLife: false);
         effects.Refuted(isOfFormerLife: false);

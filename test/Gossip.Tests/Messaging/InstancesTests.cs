@@ -9,6 +9,7 @@ namespace Gossip.Tests.Messaging;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class InstancesTests
 {
+    private static readonly IPEndPoint Source = new(IPAddress.Loopback, 1);
     private static readonly NodeAddress Peer = new("b", new IPEndPoint(IPAddress.Loopback, 7946));
 
     private readonly FakeTimeProvider _time = new();
@@ -28,7 +29,7 @@ public sealed class InstancesTests
     {
         DirectHeader first = _sender.NextTo(_receiver.Own, delivery, 1), second = _sender.NextTo(_receiver.Own, delivery, 1);
 
-        Assert.That(new[] { second, first, first, second }.Select(header => _receiver.Accept(header)), Is.EqualTo(
+        Assert.That(new[] { second, first, first, second }.Select(header => _receiver.Accept(header, Source)), Is.EqualTo(
             [DirectVerdict.Accepted, DirectVerdict.Accepted, DirectVerdict.Repeated, DirectVerdict.Repeated]));
     }
 
@@ -37,7 +38,7 @@ public sealed class InstancesTests
     {
         DirectHeader header = _sender.NextTo(_receiver.Own, Delivery.Reliable, 1);
 
-        Assert.That(NewInstance().Accept(header), Is.EqualTo(DirectVerdict.ForAnother));
+        Assert.That(NewInstance().Accept(header, Source), Is.EqualTo(DirectVerdict.ForAnother));
     }
 
     [Test]
@@ -70,26 +71,26 @@ public sealed class InstancesTests
     {
         ulong before = _receiver.Own;
         DirectHeader first = _sender.NextTo(before, Delivery.Reliable, 1);
-        Assert.That(_receiver.Accept(first), Is.EqualTo(DirectVerdict.Accepted));
+        Assert.That(_receiver.Accept(first, Source), Is.EqualTo(DirectVerdict.Accepted));
         for (ulong sender = 1000; _receiver.Own == before && sender < 200_000; sender++)
         {
-            _receiver.Accept(new DirectHeader(before, sender, 1, 1));
+            _receiver.Accept(new DirectHeader(before, sender, 1, 1), Source);
         }
 
-        Assert.That((_receiver.Own == before, _receiver.Accept(first)), Is.EqualTo((false, DirectVerdict.ForAnother)));
+        Assert.That((_receiver.Own == before, _receiver.Accept(first, Source)), Is.EqualTo((false, DirectVerdict.ForAnother)));
     }
 
     [Test]
     public void An_answer_counts_for_a_minute_or_until_it_is_known_to_be_wrong()
     {
-        _sender.Learn(Peer, 7);
-        Assert.That((_sender.TryFind(Peer, out ulong instance), instance), Is.EqualTo((true, 7UL)));
+        _sender.Learn(Peer, listed: null, 7);
+        Assert.That((_sender.TryFind(Peer, listed: null, out ulong instance), instance), Is.EqualTo((true, 7UL)));
         _time.Advance(TimeSpan.FromMinutes(1));
-        Assert.That(_sender.TryFind(Peer, out _), Is.False);
+        Assert.That(_sender.TryFind(Peer, listed: null, out _), Is.False);
 
-        _sender.Learn(Peer, 7);
+        _sender.Learn(Peer, listed: null, 7);
         _sender.Forget();
-        Assert.That(_sender.TryFind(Peer, out _), Is.False);
+        Assert.That(_sender.TryFind(Peer, listed: null, out _), Is.False);
     }
 
     [Test]
@@ -104,22 +105,22 @@ public sealed class InstancesTests
 
         for (int i = 0; i < 5000; i++)
         {
-            Assert.That(_receiver.Accept(_sender.NextTo(_receiver.Own, Delivery.Reliable, 1)), Is.EqualTo(DirectVerdict.Accepted));
+            Assert.That(_receiver.Accept(_sender.NextTo(_receiver.Own, Delivery.Reliable, 1), Source), Is.EqualTo(DirectVerdict.Accepted));
         }
 
-        Assert.That(_receiver.Accept(slow), Is.EqualTo(DirectVerdict.Accepted));
+        Assert.That(_receiver.Accept(slow, Source), Is.EqualTo(DirectVerdict.Accepted));
     }
 
     [Test]
     public void A_node_that_reports_a_new_instance_is_asked_again()
     {
-        _sender.Learn(Peer, _receiver.Own);
+        _sender.Learn(Peer, listed: null, _receiver.Own);
         _sender.NextTo(_receiver.Own, Delivery.BestEffort, 1);
         _sender.Correct(_receiver.Own);
-        Assert.That(_sender.TryFind(Peer, out _), Is.True, "that is who we send to");
+        Assert.That(_sender.TryFind(Peer, listed: null, out _), Is.True, "that is who we send to");
 
         _sender.Correct(NewInstance().Own);
-        Assert.That(_sender.TryFind(Peer, out _), Is.False);
+        Assert.That(_sender.TryFind(Peer, listed: null, out _), Is.False);
     }
 
     private Instances NewInstance() => new(() => ++_drawn, _time);

@@ -14,7 +14,7 @@ internal sealed class InvariantMonitor : INetworkObserver
     private readonly INetworkObserver? _next;
     private readonly Dictionary<InMemoryTransport, WatchedNode> _byTransport = [];
     private readonly Dictionary<string, List<NodeLife>> _livesByName = new(StringComparer.Ordinal);
-    private readonly SentPacket _packet = new();
+    private readonly SentPacket _plainPacket = new();
 
     /// <summary>Starts to watch a cluster. Existing nodes are not watched.</summary>
     public InvariantMonitor(VirtualCluster cluster, IReadOnlyList<Invariant>? invariants = null)
@@ -112,17 +112,18 @@ internal sealed class InvariantMonitor : INetworkObserver
     {
         if (_byTransport.TryGetValue(sender, out WatchedNode? node))
         {
-            _packet.Read(destination, payload);
+            SentPacket packet = node.EncryptedPacket ?? _plainPacket;
+            packet.Read(destination, payload);
             foreach (Invariant invariant in _invariants)
             {
-                invariant.OnPacketSent(node, _packet);
+                invariant.OnPacketSent(node, packet);
             }
 
-            if (_packet.HasNews)
+            if (packet.HasNews)
             {
                 foreach (Invariant invariant in _invariants)
                 {
-                    invariant.OnNewsSent(node, _packet);
+                    invariant.OnNewsSent(node, packet);
                 }
             }
         }

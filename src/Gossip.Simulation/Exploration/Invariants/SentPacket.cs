@@ -6,9 +6,9 @@ using Gossip.Wire;
 namespace Gossip.Simulation.Exploration.Invariants;
 
 /// <summary>A parsed packet. The object is reused for each packet.</summary>
-internal sealed class SentPacket : IMessageHandler
+internal sealed class SentPacket(LayerSettings? layers = null) : IMessageHandler
 {
-    private readonly PacketReader _reader = new(LayerSettings.Plain);
+    private readonly PacketReader _reader = new(layers ?? LayerSettings.Plain);
     private readonly List<SentMessage> _messages = [];
     private byte[] _payload = [];
 

@@ -22,6 +22,10 @@ internal sealed class WatchedNode : IMembershipObserver
 
     public GossipOptions Options { get; }
 
+    /// <summary>Reads the node's packets with its key, if it has one.</summary>
+    public SentPacket? EncryptedPacket =>
+        Options.Keyring is { } keyring ? field ??= new(new Wire.LayerSettings { Keyring = keyring }) : null;
+
     public InMemoryTransport Transport { get; }
 
     /// <summary>The number of this life of the name, from 1.</summary>

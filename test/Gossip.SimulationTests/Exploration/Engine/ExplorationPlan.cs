@@ -1,4 +1,5 @@
 using System.Globalization;
+using Gossip.Security;
 
 namespace Gossip.SimulationTests.Exploration.Engine;
 
@@ -28,6 +29,9 @@ internal sealed record ExplorationPlan
     /// <summary>See <see cref="GossipOptions.AllowStreamPing"/>.</summary>
     public bool StreamPings { get; init; } = true;
 
+    /// <summary>Whether the nodes encrypt.</summary>
+    public bool Key { get; init; }
+
     /// <summary>Whether node i speaks protocol 1 + i mod 5. Otherwise all nodes speak protocol 2.</summary>
     public bool MixedProtocols { get; init; }
 
@@ -48,6 +52,9 @@ internal sealed record ExplorationPlan
 
     /// <summary>What goes on during the last 30 s of the faults, and again when the views have become equal.</summary>
     public PlannedLoad Load { get; init; } = PlannedLoad.None;
+
+    /// <summary>Whether a <see cref="RestartCheck"/> ends the run.</summary>
+    public bool Restarts { get; init; }
 
     /// <summary>The faults, in any order.</summary>
     public IReadOnlyList<Fault> Faults { get; init; } = [];
@@ -80,6 +87,7 @@ internal sealed record ExplorationPlan
         GossipOptions options = preset with
         {
             EnableCompression = Compression,
+            Keyring = Key ? new Keyring(new byte[32]) : null,
             AllowStreamPing = StreamPings ? null : _ => false,
             ProtocolVersion = MixedProtocols ? (byte)(1 + (node % 5)) : preset.ProtocolVersion,
             DeadNodeReclaimTime = TimeSpan.FromSeconds(Reclaim),
@@ -104,7 +112,7 @@ internal sealed record ExplorationPlan
         $"""
         seed {Seed}, nodes {Nodes}, starters {Starters}, seconds {Seconds}, local-preset {LocalPreset}, compression {Compression}
         stream-pings {StreamPings}, mixed-protocols {MixedProtocols}, reclaim {Reclaim}, packet-size {PacketSize}, queue-depth {QueueDepth}
-        rejoin {Rejoin}, {Load}
+        rejoin {Rejoin}, key {Key}, restarts {Restarts}, {Load}
         {string.Join('\n', Faults)}
         """);
 
@@ -133,6 +141,8 @@ internal sealed record ExplorationPlan
         "reclaim" => this with { Reclaim = double.Parse(value, CultureInfo.InvariantCulture) },
         "packet-size" => this with { PacketSize = Integer(value) },
         "queue-depth" => this with { QueueDepth = Integer(value) },
+        "key" => this with { Key = bool.Parse(value) },
+        "restarts" => this with { Restarts = bool.Parse(value) },
         "rejoin" => this with { Rejoin = bool.Parse(value) },
         _ => this with { Load = Load.With(name, value) ?? throw new FormatException($"'{name}' is not a setting of a plan.") },
     };

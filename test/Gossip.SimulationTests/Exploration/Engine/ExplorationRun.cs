@@ -68,6 +68,7 @@ internal sealed class ExplorationRun : IDisposable
             stopped = _cluster.Elapsed;
             Converge();
             CheckLoad();
+            CheckRestarts();
             ShutDown();
         }
         catch (InvariantBrokenException)
@@ -115,6 +116,14 @@ internal sealed class ExplorationRun : IDisposable
         if (_plan.Load.IsSteady && _monitor.Breach is null && _injector.Running.Count() > 1)
         {
             new LoadBounds(_cluster, _plan, _injector, _monitor).Check();
+        }
+    }
+
+    private void CheckRestarts()
+    {
+        if (_plan.Restarts && _monitor.Breach is null && _injector.Running.Any())
+        {
+            new RestartCheck(_cluster, _plan, _injector, _monitor).Check();
         }
     }
 

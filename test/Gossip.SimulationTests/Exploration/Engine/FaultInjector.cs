@@ -209,7 +209,8 @@ internal sealed class FaultInjector
         }
     }
 
-    private GossipOptions Configure(int number, GossipOptions assigned)
+    /// <summary>Returns the options of the node with a number, with the bugs that a test inserts.</summary>
+    public GossipOptions Configure(int number, GossipOptions assigned)
     {
         GossipOptions options = _plan.OptionsOf(number, assigned);
         return _tamper?.Invoke(number, options) ?? options;

@@ -34,6 +34,8 @@ internal static class PlanGenerator
             Rejoin = settings.Rejoin,
             Faults = DrawFaults(random, nodes, settings),
             Load = random.NextDouble() < settings.LoadShare ? PlannedLoad.Draw(random) : PlannedLoad.None,
+            Restarts = true,
+            Key = random.Next(4) == 0,
         };
     }
 

@@ -15,6 +15,7 @@ internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute
     public ExplorationOutcome Shrink(ExplorationOutcome failing)
     {
         ExplorationOutcome best = StopAtTheBreach(failing);
+        best = Better(best, best.Plan with { Restarts = false }) ?? best;
         best = LeaveOutLoad(best);
         int size;
         do

@@ -140,6 +140,35 @@ public sealed class TlsClusterTests
         Assert.That(missed.Distinct(), Is.EqualTo(new[] { "forgotten" }));
     }
 
+    [Test]
+    public async Task A_failed_connection_to_a_former_run_holds_back_no_packet(CancellationToken cancellationToken)
+    {
+        TlsTransportOptions restarting = _authority.Options("restarting") with { BindEndPoints = [FreePort.Next()] };
+        Cluster sender = await StartAsync(_authority.Options("sender") with { RetryDelay = TimeSpan.FromHours(1) });
+        Cluster former = await StartAsync(restarting);
+        Member member = former.LocalMember;
+        await former.JoinAsync([$"{sender.LocalMember.EndPoint}"], cancellationToken);
+        await ExpectMembersAsync(2, cancellationToken);
+        await KillAsync(former);
+        await Eventually.Async(() => !sender.Context.Options.Transport!.TrySendPacket([0], member.Address));
+
+        // Without gossip and probes, the new run opens no link that the sender could use instead.
+        GossipOptions quiet = Unhurried.ProbingNode() with { ProbeInterval = TimeSpan.Zero, GossipInterval = TimeSpan.Zero };
+        Cluster next = await StartAsync(new TlsTransport(Unhurried.Tls(restarting)), quiet with { NodeName = member.Name });
+        Task sending = SendWhenListedAsync();
+        await next.JoinAsync([$"{sender.LocalMember.EndPoint}"], cancellationToken);
+        await next.JoinAsync([$"{sender.LocalMember.EndPoint}"], cancellationToken);
+        await sending;
+
+        Assert.That((await MessageAsync(next, cancellationToken)).Payload.ToArray(), Is.EqualTo("hello"u8.ToArray()));
+
+        async Task SendWhenListedAsync()
+        {
+            await sender.WatchAsync(cancellationToken).FirstAsync(each => each.Member.RunId == next.LocalMember.RunId, cancellationToken);
+            await sender.SendAsync(member, "hello"u8.ToArray(), Delivery.BestEffort, cancellationToken);
+        }
+    }
+
     private Task<Cluster> StartAsync(TlsTransportOptions transport) =>
         StartAsync(new TlsTransport(Unhurried.Tls(transport)), Unhurried.ProbingNode() with { NodeName = transport.NodeName });
 

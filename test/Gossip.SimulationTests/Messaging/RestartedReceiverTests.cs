@@ -1,0 +1,92 @@
+using Gossip.Security;
+using Gossip.Simulation;
+using Gossip.Simulation.Network;
+using Gossip.Simulation.Scenarios;
+using Gossip.Wire;
+using static Gossip.SimulationTests.Messaging.MessagingFixture;
+
+namespace Gossip.SimulationTests.Messaging;
+
+/// <summary>What a node has cached to reach one run of a member is not used for the next.</summary>
+public sealed class RestartedReceiverTests
+{
+    [Test]
+    public void The_first_message_to_a_new_run_arrives(
+        [Values] bool key, [Values] Delivery delivery, [Values] bool named, [Values(null, CrashKind.MachineLost)] CrashKind? crash)
+    {
+        using VirtualCluster cluster = Joined(3, key ? Keyed : null);
+        VirtualNode sender = cluster.Nodes[0];
+        VirtualNode former = cluster.Nodes[2];
+        var address = new NodeAddress(named ? former.Name : "", former.EndPoint);
+        cluster.Advance(2.Seconds());
+        cluster.Send(sender, address, Bytes("before"), delivery);
+        cluster.Advance(20.Milliseconds());
+
+        End(former, crash);
+        VirtualNode next = cluster.AddNode(former.Name, key ? Keyed : null, former.EndPoint);
+        List<UserMessage> received = cluster.Read(next);
+        cluster.Simulator.Start(() => next.JoinAsync(cluster.Nodes[1]));
+        cluster.Run(async () =>
+        {
+            await sender.Cluster.WatchAsync().FirstAsync(change => change.Member.RunId == next.Cluster.LocalMember.RunId);
+            await sender.Cluster.SendAsync(address, Bytes("after"), delivery);
+        });
+        cluster.Advance(1.Seconds());
+
+        Assert.That(received.Select(message => message.Text()), Is.EqualTo(["after"]));
+    }
+
+    [Test]
+    public void The_first_message_arrives_at_a_restarted_member_that_announces_no_run()
+    {
+        static GossipOptions Earlier(GossipOptions options) => Keyed(options) with { Run = default(NodeRun) };
+        using VirtualCluster cluster = Joined(2, Earlier);
+        VirtualNode sender = cluster.Nodes[0];
+        VirtualNode former = cluster.Nodes[1];
+        cluster.Send(sender, former.Cluster.LocalMember, Bytes("before"));
+
+        former.Leave();
+        VirtualNode next = cluster.AddNode(former.Name, Earlier, former.EndPoint);
+        List<UserMessage> received = cluster.Read(next);
+        cluster.Run(() => next.JoinAsync(sender));
+        cluster.Advance(1.Seconds());
+        cluster.Send(sender, next.Cluster.LocalMember, Bytes("after"));
+        cluster.Advance(1.Seconds());
+
+        Assert.That(received.Select(message => message.Text()), Is.EqualTo(["after"]));
+    }
+
+    [Test]
+    public void A_reply_reaches_a_new_run_that_is_not_listed_yet([Values] Delivery question)
+    {
+        using VirtualCluster cluster = Joined(2, Keyed);
+        VirtualNode server = cluster.Nodes[0];
+        VirtualNode former = cluster.Nodes[1];
+        cluster.Send(server, former.Cluster.LocalMember, Bytes("before"));
+        cluster.Advance(20.Milliseconds());
+
+        former.Crash();
+        VirtualNode next = cluster.AddNode(former.Name, Keyed, former.EndPoint);
+        List<UserMessage> received = cluster.Read(next);
+        cluster.Send(next, server.Cluster.LocalMember, Bytes("question"), question);
+        cluster.Advance(2.Milliseconds());
+        cluster.Send(server, next.Cluster.LocalMember, Bytes("reply"));
+        cluster.Advance(1.Seconds());
+
+        Assert.That(received.Select(message => message.Text()), Is.EqualTo(["reply"]));
+    }
+
+    private static GossipOptions Keyed(GossipOptions options) => options with { Keyring = new Keyring(new byte[32]) };
+
+    private static void End(VirtualNode node, CrashKind? crash)
+    {
+        if (crash is { } kind)
+        {
+            node.Crash(kind);
+        }
+        else
+        {
+            node.Leave();
+        }
+    }
+}
