@@ -92,7 +92,7 @@ internal sealed class DefaultSettingsTests : ClusterTest
 
     [Test]
     [RequiresPeer("go", Package = "golang-go")]
-    [RequiresPeer("/usr/share/gocode/src/github.com/hashicorp/memberlist", Package = "golang-github-hashicorp-memberlist-dev")]
+    [RequiresMemberlist]
     public async Task A_Go_program_keeps_its_name_when_a_node_joins()
     {
         string program = await MemberlistProgram.BuiltAsync();

@@ -5,7 +5,8 @@ namespace Gossip.InteropTests;
 /// <summary>Finds the errors that the Go programs of a test have logged, and that the test has not announced.</summary>
 internal sealed class PeerLogs
 {
-    private static readonly string[] s_errorMarks = ["[ERR]", "[ERROR]", "level=error", "panic:", "Conflicting address", "name conflict"];
+    private static readonly string[] s_errorMarks =
+        ["[ERR]", "[ERROR]", "level=error", "level=ERROR", "panic:", "Conflicting address", "name conflict"];
 
     /// <summary>A peer logs these when a member ends or stalls during a connection, which any test may cause.</summary>
     private readonly List<string> _expected =
@@ -15,7 +16,8 @@ internal sealed class PeerLogs
     public void Expect(params string[] texts) => _expected.AddRange(texts);
 
     /// <summary>Allows errors about another key or label. memberlist reads an encrypted packet as an indirect ping.</summary>
-    public void ExpectUnreadableMessages() => Expect("failed to receive", "Decrypt packet failed", "invalid msgType", "indirect ping");
+    public void ExpectUnreadableMessages() =>
+        Expect("failed to receive", "Decrypt packet failed", "invalid msgType", "indirect ping", "unacceptable label");
 
     public string[] FindUnexpected(IEnumerable<IParticipant> participants) =>
     [

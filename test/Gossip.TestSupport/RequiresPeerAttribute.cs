@@ -8,7 +8,7 @@ namespace Gossip.TestSupport;
 /// </summary>
 /// <param name="needed">A program's name, or the path of something else that has to be there.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, AllowMultiple = true)]
-internal sealed class RequiresPeerAttribute(string needed) : NUnitAttribute, IApplyToTest
+internal class RequiresPeerAttribute(string needed) : NUnitAttribute, IApplyToTest
 {
     /// <summary>The Debian package that brings it, where it is not called the same as the program.</summary>
     public string? Package { get; init; }
@@ -22,8 +22,11 @@ internal sealed class RequiresPeerAttribute(string needed) : NUnitAttribute, IAp
         }
 
         test.RunState = Missing.IsFailure ? RunState.NotRunnable : RunState.Ignored;
-        test.Properties.Set(PropertyNames.SkipReason, $"{needed} is not installed: apt-get install {Package ?? needed}");
+        test.Properties.Set(PropertyNames.SkipReason, $"{needed} is not installed: {Installation}");
     }
+
+    /// <summary>How to get it.</summary>
+    protected virtual string Installation => $"apt-get install {Package ?? needed}";
 
     private bool IsInstalled() => Path.IsPathRooted(needed)
         ? Path.Exists(needed)

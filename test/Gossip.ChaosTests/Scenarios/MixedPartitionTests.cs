@@ -21,7 +21,7 @@ internal sealed class MixedPartitionTests : ChaosTest
 
     [Test]
     [RequiresPeer("go", Package = "golang-go")]
-    [RequiresPeer("/usr/share/gocode/src/github.com/hashicorp/memberlist", Package = "golang-github-hashicorp-memberlist-dev")]
+    [RequiresMemberlist]
     public Task A_partition_of_Go_nodes_heals_within_two_heal_intervals() => HealAsync(StartGoAsync);
 
     private async Task HealAsync<T>(Func<Host, Host, Task<T>> startOther)

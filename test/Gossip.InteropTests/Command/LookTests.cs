@@ -36,7 +36,7 @@ internal sealed class LookTests : ClusterTest
 
     [Test]
     [RequiresPeer("go", Package = "golang-go")]
-    [RequiresPeer("/usr/share/gocode/src/github.com/hashicorp/memberlist", Package = "golang-github-hashicorp-memberlist-dev")]
+    [RequiresMemberlist]
     public async Task Reading_a_memberlist_node_shows_its_members_and_goes_unnoticed([Values] bool isEncrypted)
     {
         MemberlistPeer peer = await StartPeerAsync("peer", ["--meta", "mine", .. KeyOption(isEncrypted)]);

@@ -44,6 +44,7 @@ internal sealed class EncryptionMigrationTests : MemberlistTest
     /// <summary>Two nodes and two peers: while one of each restarts, messages flow between the others, which are a step behind or ahead.</summary>
     [Test]
     [Category("Long")]
+    [NonParallelizable] // a process that another test starts holds a copy of the closed sockets until it has loaded its program
     public async Task Rolling_restarts_turn_on_encryption_in_a_mixed_cluster()
     {
         Pair first = await StartPairAsync("first"), second = await StartPairAsync("second");

@@ -6,9 +6,9 @@ namespace Gossip.InteropTests.Go;
 internal sealed class FailureTests : MemberlistTest
 {
     [Test]
-    public async Task A_killed_memberlist_peer_fails_as_soon_as_a_probe_finds_its_port_closed()
+    public async Task With_the_option_a_killed_memberlist_peer_fails_at_the_next_probe()
     {
-        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync();
+        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(LanRules.DetectCrashes);
 
         DateTimeOffset killed = DateTimeOffset.UtcNow;
         await peer.Process.KillAsync();
@@ -19,9 +19,9 @@ internal sealed class FailureTests : MemberlistTest
     }
 
     [Test]
-    public async Task A_silent_memberlist_peer_fails_when_its_suspicion_expires_and_not_before()
+    public async Task A_killed_memberlist_peer_fails_when_its_suspicion_expires_and_not_before()
     {
-        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync(LanRules.WaitForSuspicions);
+        (GossipNode node, MemberlistPeer peer) = await StartNodeWithPeerAsync();
 
         DateTimeOffset killed = DateTimeOffset.UtcNow;
         await peer.Process.KillAsync();

@@ -3,7 +3,7 @@ using Gossip.Security;
 
 namespace Gossip.InteropTests.Go;
 
-/// <summary>Labels keep clusters apart, also from members that are too old to know what a label is, as this memberlist.</summary>
+/// <summary>Labels keep clusters apart, also from members that are too old to know what a label is.</summary>
 internal sealed class LabelTests : MemberlistTest
 {
     [Test]

@@ -4,7 +4,7 @@ namespace Gossip.InteropTests.Go;
 
 /// <summary>A test with a peer built on hashicorp/memberlist.</summary>
 [RequiresPeer("go", Package = "golang-go")]
-[RequiresPeer("/usr/share/gocode/src/github.com/hashicorp/memberlist", Package = "golang-github-hashicorp-memberlist-dev")]
+[RequiresMemberlist]
 internal abstract class MemberlistTest : ClusterTest
 {
     /// <summary>Starts a node and a peer that are one cluster and know it.</summary>

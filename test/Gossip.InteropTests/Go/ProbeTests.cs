@@ -25,7 +25,7 @@ internal sealed class ProbeTests : MemberlistTest
         await Eventually.Async(
             () => peer.Process.Errors.ToList().Reverse()
                 .TakeWhile(line => !line.Contains($"Suspect {node.Name}", StringComparison.Ordinal))
-                .Count(line => line.Contains($"Was able to connect to {node.Name} but other probes failed", StringComparison.Ordinal)) >= 3,
+                .Count(line => line.Contains($"Was able to connect to {node.Name} ", StringComparison.Ordinal)) >= 3,
             s_severalProbes,
             "three probes in a row are answered over a stream, without a suspicion");
     }
@@ -65,7 +65,7 @@ internal sealed class ProbeTests : MemberlistTest
 
         // Without help, each failed ping is followed by a suspicion.
         await Eventually.Async(
-            () => CountLogged(peer, "Failed ping: mute") - CountLogged(peer, "Suspect mute has failed") >= 2,
+            () => CountLogged(peer, " ping: mute (timeout reached)") - CountLogged(peer, "Suspect mute has failed") >= 2,
             s_severalProbes,
             "the peer does not suspect the node though its ping failed");
     }

@@ -62,6 +62,13 @@ internal sealed class PrivateMachine : IParticipant
         return machine;
     }
 
+    /// <summary>Removes the default route, which leads nowhere. Some programs need it to choose their address.</summary>
+    public async Task RemoveRouteAsync()
+    {
+        await RunAsync("ip", "route", "delete", "default");
+        Assert.That(await RunAsync("ip", "route"), Does.Not.Contain("default"));
+    }
+
     /// <summary>Runs a command to its end, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] commandLine) => (await ChildProcess.RunAsync([.. Enter, .. commandLine])).Output;
 

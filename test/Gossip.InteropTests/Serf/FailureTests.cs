@@ -8,9 +8,9 @@ namespace Gossip.InteropTests.Serf;
 internal sealed class FailureTests : ClusterTest
 {
     [Test]
-    public async Task A_killed_Serf_agent_fails_as_soon_as_a_probe_finds_its_port_closed()
+    public async Task With_the_option_a_killed_Serf_agent_fails_at_the_next_probe()
     {
-        (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync();
+        (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync(LanRules.DetectCrashes);
 
         DateTimeOffset killed = DateTimeOffset.UtcNow;
         await serf.Process.KillAsync();
@@ -21,9 +21,9 @@ internal sealed class FailureTests : ClusterTest
     }
 
     [Test]
-    public async Task A_silent_Serf_agent_fails_when_its_suspicion_expires_and_not_before()
+    public async Task A_killed_Serf_agent_fails_when_its_suspicion_expires_and_not_before()
     {
-        (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync(LanRules.WaitForSuspicions);
+        (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync();
 
         DateTimeOffset killed = DateTimeOffset.UtcNow;
         await serf.Process.KillAsync();
@@ -50,7 +50,7 @@ internal sealed class FailureTests : ClusterTest
     [Test]
     public async Task A_suspicion_that_Serf_agents_confirm_expires_early()
     {
-        (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync(LanRules.WaitForSuspicions);
+        (GossipNode node, SerfAgent serf) = await StartNodeWithSerfAsync();
         SerfAgent[] others = await Task.WhenAll(StartSerfAsync("other"), StartSerfAsync("victim"));
         await Task.WhenAll(others.Select(other => other.JoinAsync(serf)));
         await Task.WhenAll(others.Select(other => node.WaitForAsync<MemberJoined>(other.Name, Soon)));

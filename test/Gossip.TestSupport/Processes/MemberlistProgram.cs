@@ -12,6 +12,10 @@ internal static class MemberlistProgram
     private static readonly TimeSpan s_buildTime = TimeSpan.FromMinutes(10);
     private static readonly Lazy<Task<string>> s_build = new(BuildAsync);
 
+    /// <summary>Where the source of memberlist is: unpacked by test/peers/install, or installed by the system.</summary>
+    public static string GoPath =>
+        Environment.GetEnvironmentVariable("GOSSIP_GOPATH") is { Length: > 0 } path ? path : "/usr/share/gocode";
+
     /// <summary>Builds the program, unless that has been done.</summary>
     /// <returns>Its path.</returns>
     public static Task<string> BuiltAsync() => s_build.Value;
@@ -29,7 +33,7 @@ internal static class MemberlistProgram
             WorkingDirectory = Path.Combine(AppContext.BaseDirectory, "memberlist-peer"),
         };
         start.Environment["GO111MODULE"] = "off";
-        start.Environment["GOPATH"] = "/usr/share/gocode";
+        start.Environment["GOPATH"] = GoPath;
         start.Environment["CGO_ENABLED"] = "0"; // needs no C compiler
         start.Environment["GOFLAGS"] = "-buildvcs=false"; // git refuses a clone that belongs to another user
         if (!await HasCacheAsync())

@@ -113,7 +113,8 @@ internal sealed class SerfAgent : IParticipant
         return exitCode == 0 && ReadMembers(output).Any(member => member.Name == Name);
     }
 
-    private async Task<string> CommandAsync(string command, params string[] arguments)
+    /// <summary>Runs a command of Serf against this agent, and returns its output.</summary>
+    public async Task<string> CommandAsync(string command, params string[] arguments)
     {
         (int exitCode, string output, string errors) = await RunAsync(command, arguments);
         Assert.That(exitCode, Is.Zero, $"serf {command} {string.Join(' ', arguments)}: {output} {errors}");

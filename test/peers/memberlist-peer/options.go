@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ type options struct {
 	bind             string
 	join             texts
 	keys             keys
+	label            string
 	noCompression    bool
 	protocol         uint
 	meta             string
@@ -43,6 +45,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.StringVar(&o.bind, "bind", "127.0.0.1:0", "where to listen, as `IP:PORT`; port 0 for a free one")
 	flags.Var(&o.join, "join", "a member to join through, as `HOST:PORT`; repeatable")
 	flags.Var(&o.keys, "key", "a key in `BASE64`; repeatable, the first is the primary")
+	flags.StringVar(&o.label, "label", "", "the cluster's label")
 	flags.BoolVar(&o.noCompression, "no-compression", false, "compress nothing")
 	flags.UintVar(&o.protocol, "protocol", memberlist.ProtocolVersion2Compatible, "the protocol version to speak")
 	flags.StringVar(&o.meta, "meta", "", "the node's metadata")
@@ -89,6 +92,14 @@ func (o *options) config(app *application) (*memberlist.Config, error) {
 	if o.patient {
 		c.ProbeInterval, c.ProbeTimeout, c.TCPTimeout = 20*time.Second, 10*time.Second, time.Minute
 		c.GossipInterval = 20 * time.Millisecond
+	}
+	if o.label != "" {
+		// By name, so that the program also builds with 0.2.2.
+		label := reflect.ValueOf(c).Elem().FieldByName("Label")
+		if !label.IsValid() {
+			return nil, fmt.Errorf("--label %s: this version of memberlist has no labels", o.label)
+		}
+		label.SetString(o.label)
 	}
 	if o.refuseMember != "" {
 		c.Alive = refusal(o.refuseMember)
