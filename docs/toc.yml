@@ -6,6 +6,7 @@
 - name: The cluster in your own code
   items:
   - href: cluster/getting-started.md
+  - href: cluster/membership.md
   - href: cluster/joining.md
   - href: cluster/failure-detection.md
   - href: cluster/broadcasts.md
@@ -65,7 +66,7 @@
   - href: design/replication.md
   - href: design/snapshots.md
   - href: design/protocol.md
-  - href: design/known-problems.md
+  - href: design/lessons-from-memberlist.md
 - name: Contributing
   items:
   - href: contributing/contributing.md
