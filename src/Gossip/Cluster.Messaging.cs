@@ -40,7 +40,7 @@ public sealed partial class Cluster
     /// <param name="cancellationToken">Cancels sending. A reliable message may have arrived nevertheless.</param>
     /// <returns>
     /// A task that completes, for best effort, when the network has accepted the packet, and for reliable delivery, when the receiver has
-    /// accepted the message.
+    /// accepted the message. With a key, a best-effort message to a silent member can still be waiting for it then.
     /// </returns>
     /// <exception cref="ArgumentException">The address has no endpoint, or has no name although one is required.</exception>
     /// <exception cref="ArgumentOutOfRangeException">

@@ -192,7 +192,8 @@ internal sealed class MessageParts
         var support = new OfferSupport(node, outbox.Gate);
         Broadcasts = new BroadcastQueue(node, outbox, support, longest, numbers) { PacketCapacity = network.Sender.Capacity };
         Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
-        Sender = new MessageSender(node, network.Transport, network.Sender, network.Codec, network.Instances, network.Pinger)
+        var packets = new PacketMessages(node, network.Sender, network.Instances, network.Pinger, errands);
+        Sender = new MessageSender(node, network.Transport, packets, network.Codec, network.Instances, network.Pinger)
         {
             Links = network.Links,
         };

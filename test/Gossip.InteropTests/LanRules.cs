@@ -13,8 +13,9 @@ internal static class LanRules
     public static TimeSpan MinimumSuspicion { get; } = SuspicionMultiplier * Math.Max(1, Math.Log10(2)) * s_probeInterval;
 
     /// <summary>
-    /// The latest moment at which a node with <see cref="DetectCrashes"/> declares a killed peer failed: a probe interval until it is probed, one until the
-    /// probe has failed, two for a peer that was killed before the node first watched it, and what a busy machine may add. The peer's machine
+    /// The latest moment at which a node with <see cref="DetectCrashes"/> declares a killed peer failed: a probe interval until it is
+    /// probed, one until the probe has failed,
+    /// two for a peer that was killed before the node first watched it, and what a busy machine may add. The peer's machine
     /// refuses connections then, so there is no suspicion to wait for.
     /// </summary>
     public static TimeSpan LatestCrash { get; } = (4 * s_probeInterval) + TimeSpan.FromSeconds(1.5);

@@ -44,6 +44,17 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     public Member? Find(in NodeAddress address) =>
         TryFind(address.Name, out MemberRecord? record) && record.Current.EndPoint.Equals(address.EndPoint) ? record.Current : null;
 
+    /// <summary>Like <see cref="Find"/>, but an address without a name stands for the live member at its endpoint.</summary>
+    public Member? FindAt(in NodeAddress address)
+    {
+        if (address.Name.Length > 0)
+        {
+            return Find(address);
+        }
+
+        return Snapshot.TryFind(address.EndPoint, out Member? member) ? member : null;
+    }
+
     /// <summary>Finds a member by its name on the wire, without creating a string.</summary>
     public bool TryFind(ReadOnlySpan<byte> utf8Name, [NotNullWhen(true)] out MemberRecord? record)
     {

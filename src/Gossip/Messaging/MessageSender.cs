@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Net;
 using Gossip.Detection;
-using Gossip.Diagnostics;
-using Gossip.Dissemination;
 using Gossip.Links;
 using Gossip.Scheduling;
 using Gossip.Transports;
@@ -16,7 +14,7 @@ namespace Gossip.Messaging;
 /// messages as memberlist sends them.
 /// </summary>
 internal sealed class MessageSender(
-    NodeContext node, ITransport transport, PacketSender sender, StreamCodec codec, Instances instances, Pinger pinger)
+    NodeContext node, ITransport transport, PacketMessages packets, StreamCodec codec, Instances instances, Pinger pinger)
 {
     /// <summary>
     /// The memory for all long messages that are being sent. Messages wait here, before there is a connection that could time out.
@@ -36,19 +34,7 @@ internal sealed class MessageSender(
         cancellationToken.ThrowIfCancellationRequested();
         return delivery == Delivery.Reliable
             ? SendStreamAsync(destination, payload, cancellationToken)
-            : SendPacketAsync(destination, payload, cancellationToken);
-    }
-
-    /// <summary>
-    /// Sends a message in a packet. Completes when the network has accepted the packet. If the receiver answers no ping, the message is
-    /// lost.
-    /// </summary>
-    private async Task SendPacketAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
-    {
-        if (await FindAsync(destination, Delivery.BestEffort, cancellationToken) is { } instance && !TrySend(destination, instance, payload.Span))
-        {
-            throw new DeliveryFailedException($"The message to {destination} could not be handed to the network.");
-        }
+            : packets.SendAsync(destination, payload, cancellationToken);
     }
 
     /// <summary>
@@ -121,30 +107,12 @@ internal sealed class MessageSender(
         _memory.Return(share);
     }
 
-    private bool TrySend(in NodeAddress destination, ulong instance, ReadOnlySpan<byte> payload)
-    {
-        sender.Begin();
-        if (instance == Instances.None)
-        {
-            sender.Add(AckEnvelope.ForOne);
-            sender.Message.Write([(byte)MessageType.User]);
-        }
-        else
-        {
-            instances.NextTo(instance, Delivery.BestEffort, payload.Length).Write(sender.Message);
-        }
-
-        sender.Message.Write(payload);
-        return sender.AddMessage()
-            && sender.Send(destination, node.Table.Find(destination)?.Versions.ProtocolMaximum ?? 0, kind: TrafficKind.User);
-    }
-
     /// <returns>
     /// <see langword="null"/> if the message was delivered; otherwise the instance that it was for and that no longer exists.
     /// </returns>
     private async Task<ulong?> SendStreamOnceAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, ulong gone, CancellationToken cancellationToken)
     {
-        ulong instance = await FindAsync(destination, Delivery.Reliable, cancellationToken)
+        ulong instance = await FindAsync(destination, cancellationToken)
             ?? throw new TransportException("it answers no ping. It is not there, or its cluster name (label), keys or versions differ from those of this node.");
         if (instance == gone && instance != Instances.None)
         {
@@ -222,7 +190,7 @@ internal sealed class MessageSender(
     /// <returns>
     /// The instance number; <see cref="Instances.None"/> for a node that has none; <see langword="null"/> for a node that does not answer.
     /// </returns>
-    private async ValueTask<ulong?> FindAsync(NodeAddress destination, Delivery delivery, CancellationToken cancellationToken)
+    private async ValueTask<ulong?> FindAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         // Without a key, an instance number proves nothing. A transport with certificates needs none.
         if (node.Options.Keyring is null)
@@ -230,28 +198,18 @@ internal sealed class MessageSender(
             return Instances.None;
         }
 
-        Member? listed = ListedAt(destination);
+        Member? listed = node.Table.FindAt(destination);
         if (instances.TryFind(destination, listed, out ulong known))
         {
             return known;
         }
 
-        ulong? found = await pinger.AskInstanceAsync(destination, overStream: delivery == Delivery.Reliable, cancellationToken);
+        ulong? found = await pinger.AskInstanceAsync(destination, overStream: true, cancellationToken);
         if (found is { } instance)
         {
             instances.Learn(destination, listed, instance);
         }
 
         return found;
-    }
-
-    private Member? ListedAt(in NodeAddress destination)
-    {
-        if (destination.Name.Length > 0)
-        {
-            return node.Table.Find(destination);
-        }
-
-        return node.Table.Snapshot.TryFind(destination.EndPoint, out Member? member) ? member : null;
     }
 }

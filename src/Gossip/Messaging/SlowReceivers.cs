@@ -1,5 +1,4 @@
 using System.Net;
-using Gossip.Broadcasting;
 
 namespace Gossip.Messaging;
 
@@ -9,25 +8,31 @@ internal sealed class SlowReceivers(NodeContext node)
     /// <summary>With this many receivers, the measuring starts again.</summary>
     private const int Maximum = 1024;
 
-    private readonly long _started = node.Time.GetTimestamp();
-    private readonly Dictionary<IPEndPoint, WaitingSpell> _spells = [];
+    /// <summary>Waits that are at most this far apart add up. A sender may work between its messages.</summary>
+    private static readonly TimeSpan s_longestGap = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<IPEndPoint, (long Ended, TimeSpan Total)> _waits = [];
 
     /// <summary>Records how long a message has waited for room, by the word of its receiver.</summary>
     public void Add(in NodeAddress receiver, TimeSpan waited)
     {
-        if (_spells.Count == Maximum)
+        if (_waits.Count == Maximum)
         {
-            _spells.Clear();
+            _waits.Clear();
         }
 
-        if (!_spells.TryGetValue(receiver.EndPoint, out WaitingSpell? spell))
+        TimeSpan total = waited;
+        if (_waits.TryGetValue(receiver.EndPoint, out (long Ended, TimeSpan Total) earlier))
         {
-            spell = new WaitingSpell(node.Options.ProbeTimeout);
-            _spells.Add(receiver.EndPoint, spell);
+            TimeSpan since = node.Time.GetElapsedTime(earlier.Ended);
+            if (since - waited <= s_longestGap)
+            {
+                // Concurrent waits count once.
+                total = earlier.Total + (since < waited ? since : waited);
+            }
         }
 
-        TimeSpan now = node.Time.GetElapsedTime(_started);
-        spell.Add(now - waited, now);
-        node.Diagnostics.Broadcasts.MessagesWaitFor(receiver, spell.Duration);
+        _waits[receiver.EndPoint] = (node.Time.GetTimestamp(), total);
+        node.Diagnostics.Broadcasts.MessagesWaitFor(receiver, total);
     }
 }

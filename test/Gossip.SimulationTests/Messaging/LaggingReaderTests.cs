@@ -80,6 +80,22 @@ public sealed class LaggingReaderTests
     }
 
     [Test]
+    public void The_waits_of_a_sender_that_works_between_its_messages_add_up()
+    {
+        using var log = new RecordedLog();
+        using VirtualCluster cluster = Joined(2, options => options with { LoggerFactory = log, Limits = new() { InboxDepth = 1 } });
+        ReadSlowly(cluster, 2.Seconds());
+
+        for (int i = 0; i < 7; i++)
+        {
+            Send(cluster, count: 1, Delivery.Reliable);
+            cluster.Advance(1.Seconds());
+        }
+
+        Assert.That(Lines(log, SlowedByReceiver), Has.Length.EqualTo(1));
+    }
+
+    [Test]
     public void A_slow_network_is_not_reported_as_a_slow_reader()
     {
         using var log = new RecordedLog();

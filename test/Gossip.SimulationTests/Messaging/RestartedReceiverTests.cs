@@ -76,6 +76,28 @@ public sealed class RestartedReceiverTests
         Assert.That(received.Select(message => message.Text()), Is.EqualTo(["reply"]));
     }
 
+    [TestCase(3, 3)]
+    [TestCase(300, 256)]
+    public void Messages_wait_in_order_for_a_paused_member_and_their_callers_do_not(int sent, int kept)
+    {
+        using VirtualCluster cluster = Joined(2, Keyed);
+        VirtualNode slow = cluster.Nodes[1];
+        List<UserMessage> received = cluster.Read(slow);
+        string[] texts = [.. Enumerable.Range(0, sent).Select(number => $"{number}")];
+        TimeSpan began = cluster.Elapsed;
+        long packets = cluster.Network.Statistics.PacketsSent;
+
+        slow.Pause();
+        cluster.Run(() => Task.WhenAll(texts.Select(text => cluster.Nodes[0].Cluster.SendAsync(slow.Cluster.LocalMember, Bytes(text)))));
+        Assert.That(cluster.Elapsed - began, Is.AtMost(GossipOptions.Lan().ProbeTimeout));
+        Assert.That(cluster.Network.Statistics.PacketsSent - packets, Is.LessThan(10));
+        cluster.Advance(1100.Milliseconds());
+        slow.Resume();
+        cluster.Advance(1.Seconds());
+
+        Assert.That(received.Select(message => message.Text()), Is.EqualTo(texts[..kept]));
+    }
+
     private static GossipOptions Keyed(GossipOptions options) => options with { Keyring = new Keyring(new byte[32]) };
 
     private static void End(VirtualNode node, CrashKind? crash)

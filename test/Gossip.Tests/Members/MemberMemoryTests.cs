@@ -38,7 +38,8 @@ public sealed class MemberMemoryTests
         var detection = new DetectionParts(node, network, mailboxes, errands);
         _prober = detection.Prober;
         var pusher = new NewsPusher(node, network.Sender, new Neighbours(node, network.Links.IsForeign, new Random(1)), errands);
-        _effects = new MembershipEffects(node, new Announcements(node, _news, network.Sender, pusher), network, detection, events, mailboxes);
+        _effects = new MembershipEffects(
+            node, new Announcements(node, _news, network.Sender, pusher), network, detection, events, mailboxes);
         _rules = new MembershipRules(_table, local, _effects, _options);
     }
 
