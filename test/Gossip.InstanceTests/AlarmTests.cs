@@ -18,13 +18,13 @@ internal sealed class AlarmTests
     [TestCase("registry 1 start:a ready wait:2 kill:a start:b ready wait:1 term:b gone")]
     [TestCase("registry 1 start:a ready wait:2 term:a:8 wait:1 start:b ready wait:1 term:b gone")]
     public async Task A_stop_does_not_blame_the_seeds_if_the_predecessor_was_killed_or_drains(string script) =>
-        Assert.That(await CommandAsync("trace", script), Does.Contain("passed").And.Not.Contain("Warning 211"));
+        Assert.That(await TraceAsync(script), Does.Contain("passed").And.Not.Contain("Warning 211"));
 
     [Test]
     public async Task A_start_in_the_last_moment_of_a_container_logs_no_error()
     {
-        string log = await CommandAsync(
-            "trace", "registry 3101108 slow busy container:ce start:c ready wait:1.2 term:c:0 wait:0.309 start:e ready");
+        string log = await TraceAsync(
+            "registry 3101108 slow busy container:ce start:c ready wait:1.2 term:c:0 wait:0.309 start:e ready");
 
         Assert.That(log, Does.EndWith("passed").And.Contain("Warning 224").And.Not.Contain("Error "));
     }
@@ -46,8 +46,8 @@ internal sealed class AlarmTests
     [TestCase("", true)]
     public async Task A_kill_during_a_pause_is_an_error_only_if_no_third_has_served(string third, bool isError)
     {
-        string log = await CommandAsync(
-            "trace", $"registry 1 start:a ready start:b ready {third} wait:2 pause:a wait:2.7 kill:b resume wait:2");
+        string log = await TraceAsync(
+            $"registry 1 start:a ready start:b ready {third} wait:2 pause:a wait:2.7 kill:b resume wait:2");
 
         Assert.That(log, Does.Contain("passed"));
         Assert.That(log, isError ? Does.Contain("Error 228") : Does.Not.Contain("Error "));

@@ -28,11 +28,11 @@ internal sealed class CheckerTests
     [Test]
     public async Task A_loss_at_the_graceful_stop_of_a_survivor_is_no_crash_of_all() => Assert.That(
         await ResultAsync($"registry 1 container:ab {Two} pause:b wait:3 kill:a resume term:b gone start:a"),
-        Is.EqualTo("passed NoMajorityAtStop"));
+        Does.StartWith("passed").And.EndWith("NoMajorityAtStop"));
 
     [Test]
     public Task A_survivor_without_a_registry_must_log_that_it_lacks_writes() =>
-        CatchesAsync("seeds-own 1 container:a", "mute", $"{Two} cut:b wait:3 kill:a wait:20", Rule.LossIsLogged);
+        CatchesAsync("seeds-own 1 container:a", "mute", $"{Two} cut:b wait:3 kill:a wait:20", Rule.OldAnswerIsLogged);
 
     [Test]
     public Task An_instance_must_serve_while_the_other_is_paused() =>

@@ -26,12 +26,12 @@ internal sealed class DurabilityTests
 
     [Test]
     public async Task A_flush_that_fails_is_an_error_and_no_save() => Assert.That(
-        await CommandAsync("trace", $"folder 1 {One} quota:a:folder term:a gone"),
+        await TraceAsync($"folder 1 {One} quota:a:folder term:a gone"),
         Does.Match("Error 204: .*quota").And.Not.Contain(" 230: ").And.EndWith("passed FolderFailed"));
 
     [Test]
     public async Task A_snapshot_that_hangs_and_then_succeeds_is_not_called_failed() => Assert.That(
-        await CommandAsync("trace", $"seeds 1 slow {One} term:a after:a:file after:a:file after:a:file hang:a wait:31"),
+        await TraceAsync($"seeds 1 slow {One} term:a after:a:file after:a:file after:a:file hang:a wait:31"),
         Does.Contain("Error 261").And.Not.Contain("Error 204").And.EndWith("passed"));
 
     [Test]

@@ -26,6 +26,9 @@ internal sealed class ExplorerProcess
 
     public static async Task<string> ResultAsync(string script) => (await RunAsync(script)).Result;
 
+    /// <summary>Returns all that happens in a run, and its result as the last line.</summary>
+    public static async Task<string> TraceAsync(string script) => (await ResultAsync($"trace {script}")).Replace('\t', '\n');
+
     /// <summary>Runs a command of the explorer in a process of its own.</summary>
     public static async Task<string> CommandAsync(params string[] arguments)
     {

@@ -89,7 +89,7 @@ internal sealed class FoundByExplorationTests
     [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
         + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
     [TestCase("folder 3 catchup:2 slow busy latency:25 start:a ready start:b ready wait:1.2 term:ab:5 wait:0.12 start:d after:d:join "
-        + "cut:d kill:d wait:0.95 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll KilledWhileSaving NoMajorityAtStop")]
+        + "cut:d kill:d wait:0.95 cut:a kill:a wait:3.768 gone heal start:b", "CrashOfAll NoMajorityAtStop")]
     [TestCase("own 2609 busy start:b ready term:b:5 start:a after:a:serve kill:a gone start:a", "SaveElsewhere")]
     [TestCase("own 1960 start:a wait:11 term:a after:a:save start:b after:b:file after:b:file term:b:2 start:a", "SaveElsewhere")]
     [TestCase("registry 700560 slow busy start:a term:a:0 start:b ready start:c start:a wait:1.753 start:d term:b:2 after:abcde:file "
@@ -100,11 +100,11 @@ internal sealed class FoundByExplorationTests
     [TestCase("own 700833 stealth:abcde start:e start:a ready wait:0.039 term:e:2 term:ad:8 after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file sleep:a wait:1.117 kill:e", "SaveElsewhere")]
     [TestCase("folder 701273 catchup:2 savetime:4 start:a ready start:d start:e wait:2.239 hang:abcde cut:a start:c ready kill:e term:c:8 "
-        + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "NoMajorityAtStop")]
+        + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "FolderFailed NoMajorityAtStop")]
     [TestCase("folder 715520 slow busy start:a ready start:b ready wait:1.2 cut:b wait:21 start:c after:c:join term:abc:0 gone",
         "NoMajorityAtStop")]
     [TestCase("own 1200715 start:a start:c check reject:a wait:1.819 heal term:c:0 term:a:5 gone start:c",
-        "ForgedReset SaveElsewhere NoTrace")]
+        "ForgedReset NoTrace")]
     [TestCase("registry 1502541 start:a start:b ready reject:a start:c wait:21", "ForgedReset")]
     [TestCase("own 1501005 start:d wait:17 blackout:abcde:torn start:a ready start:b ready wait:0.5 kill:a", "CrashOfAll")]
     [TestCase("folder 1603949 start:a wait:3.625 term:a:8 start:b after:b:serve cut:be kill:b gone", "NoMajorityAtStop")]
@@ -122,10 +122,10 @@ internal sealed class FoundByExplorationTests
         + "start:e ready blackout:abcde", "CrashOfAll")]
     [TestCase("own 1901958 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file after:abcde:file cut:b kill:b wait:1.576 start:e ready wait:1.145 term:e:2",
-        "Takeover SaveElsewhere")]
+        "SaveElsewhere")]
     [TestCase("seeds 1902689 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
-        + "wait:21 blackout:abcde", "LoneStart")]
+        + "wait:21 blackout:abcde", "LoneStart NoTrace")]
     [TestCase("own 3300018 slow start:a start:b ready start:c wait:1.2 term:b:8 term:ac:0.3 reject:b wait:0.847 reject:a wait:3.522 heal "
         + "gone start:a", "ForgedReset NoTrace")]
     [TestCase("seeds-none 3507141 latency:25 start:a ready wait:1.2 start:e wait:1.283 cut:e kill:e wait:0.149 start:e after:e:join "
@@ -144,8 +144,8 @@ internal sealed class FoundByExplorationTests
     [Test]
     public async Task A_second_newcomer_waits_as_long_as_the_one_that_has_inherited_an_old_copy()
     {
-        string log = await CommandAsync(
-            "trace", "own 1708116 start:a start:b ready pause:b wait:21 term:ab:0 resume start:c ready start:e");
+        string log = await TraceAsync(
+            "own 1708116 start:a start:b ready pause:b wait:21 term:ab:0 resume start:c ready start:e");
 
         Assert.That(log, Does.Contain("passed").And.Contain("Error 223"));
         Assert.That(log[..log.IndexOf("Error 223", StringComparison.Ordinal)], Does.Not.Contain(" answered "));
@@ -234,11 +234,11 @@ internal sealed class FoundByExplorationTests
     [Test]
     public async Task A_newcomer_serves_the_copy_of_a_paused_unready_instance_only_after_an_error()
     {
-        string log = await CommandAsync(
-            "trace", "folder 2402580 latency:25 container:abcde start:a ready start:e after:e:link pause:e start:b ready term:b:0.3 "
+        string log = await TraceAsync(
+            "folder 2402580 latency:25 container:abcde start:a ready start:e after:e:link pause:e start:b ready term:b:0.3 "
             + "gone resume kill:a wait:2.297 start:a");
 
-        Assert.That(log, Does.EndWith("passed Takeover").And.Contain("Error 223"));
+        Assert.That(log, Does.EndWith("passed LastCopyEnded").And.Contain("Error 223"));
         Assert.That(log[..log.IndexOf("Error 223", StringComparison.Ordinal)], Does.Not.Contain(" answered "));
     }
 

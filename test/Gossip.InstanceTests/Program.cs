@@ -17,7 +17,7 @@ internal static class Program
         trace SEED | SCRIPT            prints all that happens in one run
         digest FIRST COUNT             prints a hash of each seed's trace, to show that a change has altered no behaviour
         shrink SEED | SCRIPT           prints the few steps that break the same rule
-        serve                          answers each script of the standard input with one line
+        serve                          answers each script of the standard input with one line; after "trace", with its trace
         """;
 
     public static int Main(string[] arguments)
@@ -96,8 +96,9 @@ internal static class Program
     {
         while (Console.ReadLine() is { } line)
         {
-            var run = Run.Of(ScriptOf([line]));
-            Console.WriteLine($"{run.Events} {run}".ReplaceLineEndings(" "));
+            using StringWriter? trace = line.StartsWith("trace ", StringComparison.Ordinal) ? new() : null;
+            var run = Run.Of(ScriptOf([trace is null ? line : line["trace ".Length..]]), trace);
+            Console.WriteLine($"{run.Events} {trace}{run}".ReplaceLineEndings("\t"));
         }
     }
 

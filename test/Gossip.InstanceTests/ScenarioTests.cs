@@ -45,7 +45,7 @@ internal sealed class ScenarioTests
     public async Task Paused_instances_answer_only_when_they_have_the_writes_of_a_stand_in(
         [Values("term:c gone resume:a wait:0.15 resume:b", "resume:a wait:0.15 resume:b", "kill:b resume:a")] string ending)
     {
-        string trace = await CommandAsync("trace", $"registry 1 {Two} pause:ab start:c ready wait:2 {ending} wait:20");
+        string trace = await TraceAsync($"registry 1 {Two} pause:ab start:c ready wait:2 {ending} wait:20");
 
         Assert.That(trace, Does.Contain("==== c3 answered").And.Not.Match("==== (a1|b2) answered").And.EndWith("passed LoneStart"));
     }

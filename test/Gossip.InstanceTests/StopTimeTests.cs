@@ -29,8 +29,7 @@ internal sealed class StopTimeTests
     [TestCase(12, true)]
     public async Task A_newcomer_that_stops_unready_reads_a_slow_snapshot_while_it_has_time(int seconds, bool reportsLoss)
     {
-        string trace = await CommandAsync(
-            "trace",
+        string trace = await TraceAsync(
             "registry 75 start:a ready wait:2 term:a:0 start:b after:b:link start:c after:c:link term:c:0 wait:0.378 "
             + $"hang:b term:b:0 wait:{seconds} allow gone start:d ready");
 

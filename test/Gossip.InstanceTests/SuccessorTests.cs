@@ -15,8 +15,8 @@ internal sealed class SuccessorTests
     [Test]
     public async Task The_successors_keep_serving_when_it_wakes_minutes_after_a_deployment()
     {
-        string log = await CommandAsync(
-            "trace", $"registry 1 container:abcde {Three} sleep:a wait:20 start:de ready term:bc gone wait:150 heal resume wait:25");
+        string log = await TraceAsync(
+            $"registry 1 container:abcde {Three} sleep:a wait:20 start:de ready term:bc gone wait:150 heal resume wait:25");
 
         Assert.That(log, Does.EndWith("passed").And.Not.Match("(d4|e5) +Warning 220"));
     }

@@ -15,25 +15,21 @@ internal sealed class Alarms(Site site, Observer observer)
     /// <param name="firstLoss">From when on an instance may have lacked a write.</param>
     public LogLine? FindFalse(double firstLoss) =>
         site.Log.Find(line => line.Level >= LogLevel.Warning && line.Time < firstLoss && IsOrdinaryUntil(line.Time)
-            && !HasComeTooLate(line) && !Foretells(line, firstLoss) && !StartsBeforeSnapshot(line)
+            && !HasComeTooLate(line) && !StartsBeforeSnapshot(line)
             && (line.Level >= LogLevel.Error || (!IsOfSetup(line) && IsUndisturbed(line))));
-
-    /// <summary>Returns whether an instance says that it does not save, and the next start does lack the entries.</summary>
-    private bool Foretells(LogLine line, double firstLoss) =>
-        line.Id == 260 && site.Instances.Find(next => next.Started >= line.Time)?.Started >= firstLoss;
 
     /// <summary>Returns whether an instance reports that it starts empty, before the one with the latest snapshot has joined it.</summary>
     private bool StartsBeforeSnapshot(LogLine line)
     {
-        bool reportsEmptyStart = line.Id is 232 or (LogLine.OfCache + 12) && line.Instance.Copy?.StartedEmpty == true;
-        LogLine? save = site.Log.FindLast(earlier => earlier.Id == 230 && earlier.Time < line.Time && !observer.IsWithdrawn(earlier));
+        bool reportsEmptyStart = line.Id is 232 or (LogLine.OfCache + 12);
+        Snapshot? save = observer.Folders.All.FindLast(one => one.Placed < line.Time && !(one.Removed < line.Instance.Started));
         if (!reportsEmptyStart || site.Layout.Saves != SavePlace.OwnFolder || save is null)
         {
             return false;
         }
 
-        return save.Instance.Machine != line.Instance.Machine && !site.Instances.Exists(other =>
-            other.Machine == save.Instance.Machine && other.Started > save.Time && observer.Of(other).FirstServed < line.Instance.Started);
+        return save.Writer.Machine != line.Instance.Machine && !site.Instances.Exists(other =>
+            other.Machine == save.Writer.Machine && other.Started > save.Placed && observer.Of(other).FirstServed < line.Instance.Started);
     }
 
     /// <summary>Separate folders and a proxy weaken the guarantees.</summary>
@@ -42,6 +38,7 @@ internal sealed class Alarms(Site site, Observer observer)
     private bool IsOrdinaryUntil(double time) =>
         !site.Interruptions.Concat(site.Blackouts).Any(began => began <= time)
         && !site.Instances.Exists(instance => instance.HasStore != site.HasStore && instance.Started <= time)
+        && !observer.Divisions.All.Exists(division => division.Parted <= time)
         && !site.Store.Outages.Overlaps(0, time)
         && !site.Machines.Exists(machine => machine.Registry.Failures.Overlaps(0, time) || machine.Folder.Failures.Overlaps(0, time))
         && site.Instances.Where(instance => instance.WasKilled && instance.Ended <= time).All(IsSingleKill);

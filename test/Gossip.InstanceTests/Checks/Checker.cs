@@ -4,19 +4,18 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.InstanceTests.Checks;
 
 /// <summary>
-/// Checks the rules. It knows each write that has returned, and who had it. Only the <see cref="Judge"/> can excuse a wrong answer.
+/// Checks the rules. It knows each write that has returned, and who must have it. Only the <see cref="Checks.Judge"/> can excuse a
+/// wrong answer. The log can be required, and can be wrong, but it excuses nothing.
 /// </summary>
 internal sealed class Checker
 {
-    /// <summary>The messages which say that entries are lost, may be lost, or may be old.</summary>
-    private static readonly int[] Reports = [203, 222, 223, 226, 227, 228, 232, 240, 250, 252, 262, LogLine.OfCache + 12];
-
     private readonly Site _site;
     private readonly Observer _observer;
     private readonly Judge _judge;
+    private readonly Reports _reports;
     private readonly Availability _availability;
     private readonly HashSet<(Write Write, Instance? Reader, bool IsOld)> _excused = [];
-    private readonly List<WrongAnswer> _unreported = [];
+    private readonly List<(WrongAnswer Answer, List<Ground> Grounds)> _unreported = [];
     private double _firstLoss = double.MaxValue;
     private bool _isClosed;
 
@@ -25,12 +24,14 @@ internal sealed class Checker
         _site = site;
         _observer = new Observer(site);
         _judge = new Judge(site, _observer);
+        _reports = new Reports(site, _observer, _judge);
         _availability = new Availability(site, _observer);
         Bugs = new PlantedBugs(site);
         site.Happened += Notice;
     }
 
-    public IReadOnlyList<Key> Keys { get; } = [new("order"), new("cart"), new("ticket"), new("basket"), new("login"), new("session")];
+    /// <summary>The <see cref="Logins"/> add theirs.</summary>
+    public List<Key> Keys { get; } = [new("order"), new("cart"), new("ticket"), new("basket"), new("login"), new("session")];
 
     /// <summary>Is written again only when it is lost, so that no later write hides a loss.</summary>
     public Key Order => Keys[0];
@@ -44,14 +45,24 @@ internal sealed class Checker
     /// <inheritdoc cref="Observer.AreAllOne"/>
     public bool AreAllOne => _observer.AreAllOne;
 
-    public bool AwaitsReport => _unreported.Exists(answer => !IsReported(answer) && !_judge.LeavesNoTrace(answer));
+    public bool AwaitsReport => _unreported.Exists(open => !IsReported(open) && !LeavesNoTrace(open));
 
     public void Observe()
     {
         _observer.Observe();
         _availability.Observe();
-        ForgetDiscardedCopies();
         Bugs.Act();
+    }
+
+    /// <inheritdoc cref="Folders.FollowBlackout"/>
+    public void FollowBlackout() => _observer.Folders.FollowBlackout();
+
+    /// <summary>A write has returned.</summary>
+    public void Return(Write write)
+    {
+        _observer.NoteAnswer(write.Writer);
+        write.Key.End(write);
+        _observer.Copies.Return(write);
     }
 
     /// <summary>A request has ended.</summary>
@@ -81,56 +92,41 @@ internal sealed class Checker
     /// <param name="value">The answer.</param>
     public void Judge(Instance reader, Key key, Write? latest, int? value)
     {
-        _observer.NoteAnswer(reader, value == latest?.Number ? latest : null);
+        _observer.NoteAnswer(reader);
         if (latest is null || key.Allows(value, latest))
         {
-            // By its end, a write that never returns may have replaced the value.
-            if (value is not null && latest?.IsAt(reader) == true)
+            if (value is not null && value == latest?.Number && !_site.HasStore)
             {
-                latest.Holders.Add(reader);
+                _observer.Copies.Show(reader, latest);
             }
 
             return;
         }
 
-        // A write that is gone is judged once. While an instance still serves it, each other one needs an exception of its own.
+        // A write that is gone is judged once. While an instance still has it, each other one needs an exception of its own.
         bool isFirst = _excused.Add((latest, null, value is not null));
         bool isNewReader = _excused.Add((latest, reader, value is not null));
-        if (!isFirst && !(isNewReader && _observer.IsDivided && !_judge.IsGone(latest)))
+        if (isFirst || (isNewReader && _observer.Divisions.IsOn && !Checks.Judge.IsGone(latest)))
         {
-            return;
-        }
-
-        NoteHolders(latest);
-        string text = $"{reader} answered {(value is null ? "nothing" : $"{value}")} after {latest} had returned";
-        Excuse? found = _judge.FindExcuse(reader, latest, isOld: value is not null);
-        found ??= value is { } shown ? _judge.FindExcuseForMerge(key.WriteOf(shown), latest) : null;
-        if (found is { } excuse)
-        {
-            _site.Trace(null, $"==== {text}: {excuse}");
-            Excuses.Add(excuse);
-            _firstLoss = Math.Min(_firstLoss, Math.Max(latest.Returned, FindFirstWithout(latest, reader).Started));
-            _unreported.Add(new WrongAnswer(latest, reader, IsOld: value is not null, excuse));
-        }
-        else
-        {
-            bool isLoss = value is null && latest.Holders.All(holder => holder.HasEnded);
-            Fail(isLoss ? Rule.StopKeepsSessions : Rule.NoOldAnswer, $"{text}.");
+            Write? shown = value is { } number ? key.WriteOf(number) : null;
+            JudgeWrong(new WrongAnswer(latest, reader, shown, _judge.FindSources(reader, latest), _site.Log.Count));
         }
     }
 
     /// <summary>Checks the log, once all instances serve again.</summary>
     public void Conclude()
     {
-        foreach (WrongAnswer answer in _unreported.Where(answer => !IsReported(answer)))
+        _unreported.RemoveAll(IsReported);
+        foreach ((WrongAnswer answer, List<Ground> grounds) in _unreported.OrderBy(open => !open.Answer.IsOld))
         {
-            if (_judge.LeavesNoTrace(answer))
+            if (LeavesNoTrace((answer, grounds)))
             {
                 Excuses.Add(Excuse.NoTrace);
+                _site.Trace(null, $"==== no trace of {answer.Write}");
             }
             else
             {
-                Fail(Rule.LossIsLogged, $"{answer.Reader} lacked {answer.Write} because of {answer.Excuse}, and no instance has said so.");
+                Fail(answer.IsOld ? Rule.OldAnswerIsLogged : Rule.LossIsLogged, $"{answer}, and {grounds[0].Excuse} was not reported.");
             }
         }
 
@@ -148,49 +144,31 @@ internal sealed class Checker
 
     public void Close() => _isClosed = true;
 
-    /// <summary>Before the reader, another may have taken over without a write, and have ended before its first answer.</summary>
-    private Instance FindFirstWithout(Write write, Instance reader) => _site.Instances.First(other => other == reader
-        || (!write.Holders.Contains(other) && HasTakenOverAfter(other, write.Holders)));
-
-    private bool HasTakenOverAfter(Instance instance, IEnumerable<Instance> holders) => _observer.Of(instance).Takeovers
-        .Append(_observer.Of(instance).FirstServed ?? double.MinValue)
-        .Any(time => holders.All(holder => holder.Ended <= time));
-
-    /// <summary>A new instance discards a snapshot that another has taken over.</summary>
-    private void ForgetDiscardedCopies()
+    private void JudgeWrong(WrongAnswer answer)
     {
-        foreach (Instance empty in _site.Running.Where(MayHaveDiscarded))
+        List<Ground> grounds = [.. _judge.FindGrounds(answer)];
+        if (grounds is not [var first, ..])
         {
-            foreach (Write write in Keys.Select(key => key.Latest).OfType<Write>().Where(write => write.Writer != empty))
-            {
-                write.Holders.Remove(empty);
-            }
+            bool isLoss = !answer.IsOld && Checks.Judge.IsGone(answer.Write);
+            string holders = string.Join(", ", answer.Write.Holders.Keys);
+            Fail(isLoss ? Rule.StopKeepsSessions : Rule.NoOldAnswer, $"{answer}. Its holders: {holders}.");
+            return;
         }
+
+        _site.Trace(null, $"==== {answer}: {first.Excuse}");
+        Excuses.Add(first.Excuse);
+        _firstLoss = Math.Min(_firstLoss, first.Since);
+        _unreported.Add((answer, grounds));
     }
-
-    private bool MayHaveDiscarded(Instance instance) =>
-        _observer.Of(instance).FirstServed is null && instance.Copy?.Count == 0
-        && _site.Instances.Exists(other => other != instance && _observer.Of(other).Takeovers.Exists(time => time >= instance.Started));
-
-    private void NoteHolders(Write write) => write.Holders.UnionWith([.. _site.Running.Where(write.IsAt)]);
 
     private static bool IsRefusedByFolder(Instance instance) =>
         instance.Failure is InvalidOperationException { InnerException: UnauthorizedAccessException or IOException };
 
-    /// <summary>A side that went on alone has said so when it began.</summary>
-    private bool IsReported(WrongAnswer answer) => _site.Log.Exists(line => IsReport(line, answer)
-        && (line.Time >= answer.Write.Returned
-            || answer.Excuse is Excuse.LongPartition or Excuse.Takeover or Excuse.LoneStart or Excuse.UncheckedSave));
+    private bool IsReported((WrongAnswer Answer, List<Ground> Grounds) open) =>
+        open.Grounds.Exists(ground => _reports.IsReported(open.Answer, ground));
 
-    private static bool IsReport(LogLine line, WrongAnswer answer) => line.Id switch
-    {
-        // Sides that do not know each other's instances can only say that the registry lists some which they do not reach.
-        LogLine.OfHosting + 120 => answer.Excuse == Excuse.ForgedReset,
-
-        // A start that has the snapshot of one side cannot know that the other has failed to save.
-        204 => answer.Write.Holders.Contains(line.Instance) && answer.Reader.Copy?.StartedEmpty == false,
-        _ => Reports.Contains(line.Id),
-    };
+    private bool LeavesNoTrace((WrongAnswer Answer, List<Ground> Grounds) open) =>
+        open.Grounds.Exists(ground => _reports.LeavesNoTrace(open.Answer, ground));
 
     private void Notice(Instance instance, string moment)
     {
@@ -199,35 +177,19 @@ internal sealed class Checker
             Fail(Rule.LossIsLogged, $"{instance} ends as the last instance, and has neither saved nor logged an error.");
         }
 
-        if (moment is "end" or "signal")
-        {
-            Keys.Select(key => key.Latest).OfType<Write>().ToList().ForEach(NoteHolders);
-        }
-        else if (moment is "log" or "save")
+        if (moment is "log" or "save")
         {
             CheckStatement(_site.Log[^1]);
         }
     }
 
-    /// <summary>
-    /// Returns whether an instance that has served ends well after all others, without an error, and without a snapshot that it has
-    /// written, or has found and left in place.
-    /// </summary>
+    /// <summary>Returns whether an instance that has served ends well after all others, without an error and without a snapshot.</summary>
     private bool LeavesQuietlyWithOnlyCopy(Instance instance) =>
         !instance.WasKilled && !_site.HasStore && _site.Layout.Saves != SavePlace.None
-        && _observer.Of(instance).LastInCharge is { } served && Order.ValueAt(instance) is not null
+        && _observer.Of(instance).LastInCharge is { } served && Order.Latest?.IsAt(instance) == true
         && _site.Instances.TrueForAll(other => other == instance || other.Ended < _site.Clock.Now - 2)
-        && _observer.LastSnapshot < served && !KeepsLastSnapshot()
-        && !_site.Log.Exists(line => line.Time >= served && line.Instance == instance && ExplainsEnd(line));
-
-    /// <summary>Returns whether nothing has deleted or outdated it. The next start shows whether it has all writes.</summary>
-    private bool KeepsLastSnapshot() =>
-        _observer.LastSnapshot >= 0 && !_site.Instances.Exists(other => _observer.Of(other).Takeovers.Exists(IsAfterLastSnapshot));
-
-    private bool IsAfterLastSnapshot(double time) => time >= _observer.LastSnapshot;
-
-    private bool ExplainsEnd(LogLine line) =>
-        line.Id is 204 or 260 or 261 || (line.Id == 231 && !_observer.Of(line.Instance).Takeovers.Exists(time => time > line.Time));
+        && !_observer.Folders.All.Exists(snapshot => snapshot.Placed >= served || _observer.Folders.IsLoadable(snapshot))
+        && !_site.Log.Exists(line => line.Time >= served && line.Instance == instance && line.Id is 204 or 260 or 261);
 
     /// <summary>An instance without the store leaves a note in its own folder, and cannot know that the entries have moved back.</summary>
     private bool HadNoStore(Machine machine) =>
@@ -243,8 +205,10 @@ internal sealed class Checker
         else if (statesLoss && !_site.HasStore && Order.Latest is { } order && order.Returned < line.Instance.Started)
         {
             bool isCertain = !line.Text.Contains("unless", StringComparison.Ordinal);
-            if (_site.Running.FirstOrDefault(other => (isCertain || (other == line.Instance && other.Copy!.StartedEmpty != true))
-                && Order.ValueAt(other) == order.Number) is { } holder)
+
+            // With separate folders or sides, the entries can arrive between an empty start and its report.
+            bool mayComeLate = _site.Layout.Saves == SavePlace.OwnFolder || _observer.Divisions.All.Count > 0;
+            if (_site.Running.Where(order.IsAt).FirstOrDefault(other => isCertain || (other == line.Instance && !mayComeLate)) is { } holder)
             {
                 Fail(Rule.LossIsLogged, $"{line.Instance} states a loss, although {holder} has the entries: {line.Text}");
             }

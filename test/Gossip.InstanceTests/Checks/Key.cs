@@ -10,12 +10,14 @@ internal sealed class Key(string name)
 
     public string Name => name;
 
+    public IReadOnlyList<Write> Writes => _writes;
+
     /// <summary>The highest write that has returned.</summary>
     public Write? Latest => _register.Latest == 0 ? null : _writes[_register.Latest - 1];
 
-    public Write Begin(Instance writer, bool isRemoval)
+    public Write Begin(Instance writer, bool isRemoval, double now)
     {
-        _writes.Add(new Write(this, _register.BeginWrite(), writer, isRemoval));
+        _writes.Add(new Write(this, _register.BeginWrite(), writer, isRemoval) { Began = now });
         return _writes[^1];
     }
 
@@ -27,14 +29,6 @@ internal sealed class Key(string name)
         : _writes.Exists(write => write.IsRemoval && _register.Allows(write.Number, latest.Number));
 
     public Write WriteOf(int value) => _writes[value - 1];
-
-    public Instance WriterOf(int value) => WriteOf(value).Writer;
-
-    /// <summary>Looks into the memory of an instance, whether or not that serves.</summary>
-    public int? ValueAt(Instance instance) =>
-        instance.Copy is { } copy && copy.TryGetValue(name, out ReadOnlyMemory<byte> value) && value.Length == sizeof(int)
-            ? BitConverter.ToInt32(value.Span)
-            : null;
 }
 
 /// <summary>A write, whose value is its number.</summary>
@@ -48,34 +42,20 @@ internal sealed class Write(Key key, int number, Instance writer, bool isRemoval
 
     public bool IsRemoval => isRemoval;
 
-    public double Returned { get; private set; }
+    public double Began { get; init; }
 
-    /// <summary>The instances that have been seen to have it.</summary>
-    public HashSet<Instance> Holders { get; } = [writer];
+    public double Returned { get; set; }
 
-    /// <summary>
-    /// Returns whether an instance has it, or a concurrent write. A copy without the key may never have had it, so only the moment of a
-    /// removal counts.
-    /// </summary>
-    public bool IsAt(Instance instance) => isRemoval
-        ? Holders.Contains(instance)
-        : key.ValueAt(instance) is { } value && key.Allows(value, this) && IsOnItsSide(value);
+    /// <summary>The instances that must have it, and since when: see <see cref="Copies"/>.</summary>
+    public Dictionary<Instance, double> Holders { get; } = [];
 
-    /// <summary>Notes which instances have it, or a concurrent write, now that it has returned.</summary>
-    public void Return(double time, IEnumerable<Instance> running)
-    {
-        Returned = time;
-        Holders.UnionWith(running.Where(Holds));
+    /// <summary>The running instances that a fault had parted from its writer when it returned, and since when.</summary>
+    public Dictionary<Instance, double> KeptFrom { get; } = [];
 
-        // What a paused instance has in place of this write is its own, which has not returned. An earlier write can still replace that.
-        bool Holds(Instance other) => other.Clock.IsPaused
-            ? key.ValueAt(other) == number
-            : (other.Serves || key.ValueAt(other) is not null) && key.Allows(key.ValueAt(other), this);
-    }
+    public bool IsAt(Instance instance) => Holders.ContainsKey(instance);
+
+    /// <summary>Returns whether an instance had to have it when it returned.</summary>
+    public bool ReturnedWith(Instance instance) => Holders.TryGetValue(instance, out double since) && since <= Returned;
 
     public override string ToString() => $"{key.Name}={(isRemoval ? $"none({number})" : $"{number}")}";
-
-    /// <summary>A concurrent write on the other side of a partition has not replaced this one.</summary>
-    private bool IsOnItsSide(int value) =>
-        Holders.Contains(key.WriterOf(value)) || Holders.Any(holder => !holder.HasEnded && key.ValueAt(holder) == value);
 }

@@ -2,13 +2,14 @@ using Gossip.InstanceTests.World;
 
 namespace Gossip.InstanceTests.Checks;
 
-/// <summary>Keeps the <see cref="History"/> of each instance, and notes each <see cref="Division"/> whose condition holds.</summary>
+/// <summary>
+/// Keeps the <see cref="History"/> of each instance, and the <see cref="Bond"/> of each pair. It sees the faults, the disks, and whether a
+/// call would be answered.
+/// </summary>
 internal sealed class Observer
 {
-    /// <summary>
-    /// In seconds. The least silence after which an instance may be given up: 15 s, less the times of a lease and of a round.
-    /// </summary>
-    private const double Patience = 10;
+    /// <summary>In seconds. After a longer pause, an instance knows that it may have been replaced.</summary>
+    public const double LongPause = 7.5;
 
     /// <summary>In seconds. By then the registry has shown that a killed container no longer renews its entry.</summary>
     public const double TimeToConfirmEnd = 21;
@@ -19,25 +20,25 @@ internal sealed class Observer
     private readonly Site _site;
     private readonly Dictionary<Instance, History> _histories = [];
 
-    /// <summary>When a save was last loaded, which can bring a write from another side.</summary>
-    private double _lastLoad = double.MinValue;
-
     public Observer(Site site)
     {
         _site = site;
+        Copies = new Copies(site);
+        Divisions = new Divisions(site, Copies);
+        Folders = new Folders(site);
+        Folders.TakenOver += NoteTakeover;
         site.Happened += Notice;
     }
 
-    public List<Division> Divisions { get; } = [];
+    public Copies Copies { get; }
 
-    /// <summary>When a snapshot was last put in its place. Its writer may have been killed before it could log that.</summary>
-    public double LastSnapshot { get; private set; } = double.MinValue;
+    public Divisions Divisions { get; }
+
+    public Folders Folders { get; }
 
     /// <summary>Whether all instances that run are linked with each other, and serve.</summary>
     public bool AreAllOne => _site.Running.ToList() is var running && running.TrueForAll(instance =>
         instance.Serves && instance.Links == running.Count - 1 && instance.Machine.Side == running[0].Machine.Side);
-
-    public bool IsDivided => Divisions.Exists(division => division.Ended > Now);
 
     private double Now => _site.Clock.Now;
 
@@ -46,37 +47,30 @@ internal sealed class Observer
 
     public void Observe()
     {
+        ForEachPair(ObserveFaults);
         _site.Instances.ForEach(Observe);
-        bool isParted = _site.Resets.IsOn && _site.Running.DistinctBy(instance => instance.Machine.Side).Count() > 1;
-        if (isParted && new Division(Excuse.ForgedReset, _site.Interruptions[^1]) is var forged && !Divisions.Contains(forged))
+        if (!Divisions.IsOn)
         {
-            Divisions.Add(forged);
+            ForEachPair(ObserveService);
         }
-
-        if (IsDivided && !_site.Resets.IsOn && _site.Running.Any() && AreAllOne)
+        else if (!_site.Resets.IsOn && _site.Running.Any() && AreAllOne)
         {
-            // Sides that have just met still compare their copies.
-            Divisions.ForEach(division => division.Ended = Math.Min(division.Ended, Now + 1));
+            Divisions.End();
         }
     }
 
-    /// <summary>An instance has answered a read. Its server may have closed while that waited.</summary>
-    /// <param name="reader">The instance.</param>
-    /// <param name="shown">The latest write, if that was the answer.</param>
-    public void NoteAnswer(Instance reader, Write? shown)
+    /// <summary>An instance has answered a call. Its server may have closed while that waited.</summary>
+    public void NoteAnswer(Instance instance)
     {
-        Observe(reader);
-        if (reader.Copy is { IsBehind: false })
+        if (Of(instance).LastServed == Now)
         {
-            NoteService(reader);
+            return;
         }
 
-        // Without a link, the write has come through the folder.
-        if (shown is { Writer: var writer } && Now - shown.Returned < 0.5 && !AreApart(reader, writer) && _lastLoad < Now - 1
-            && (writer == reader || (writer.Links > 0 && reader.Links > 0)))
+        Observe();
+        if (!instance.HasStore)
         {
-            Of(reader).Acquaintances.Add(writer);
-            Of(reader).Companions.TryAdd(writer, Now);
+            NoteService(instance);
         }
     }
 
@@ -95,10 +89,61 @@ internal sealed class Observer
             other.Pauses.Overlaps(end, end + TimeToConfirmEnd) || other.Machine.Registry.Failures.Overlaps(end, end + TimeToConfirmEnd));
     }
 
-    /// <summary>Returns whether the writer of a snapshot has deleted a journal since.</summary>
-    public bool IsWithdrawn(LogLine save) => Of(save.Instance).LastDeletion >= save.Time;
+    private void ForEachPair(Action<Instance, Instance> observe)
+    {
+        List<Instance> running = _site.Instances.FindAll(instance => !instance.HasEnded);
+        foreach (Instance one in running)
+        {
+            foreach (Instance other in running)
+            {
+                if (one != other)
+                {
+                    observe(one, other);
+                }
+            }
+        }
+    }
 
-    private static bool AreApart(Instance one, Instance other) => one.Machine.Side != other.Machine.Side || !one.Serves || !other.Serves;
+    private void ObserveFaults(Instance one, Instance other)
+    {
+        Bond bond = Copies.Between(one, other);
+        bool isCut = one.Machine.Side != other.Machine.Side;
+        bool isPaused = one.Clock.IsPaused || other.Clock.IsPaused;
+        bool isAborted = Math.Max(one.Machine.LastAbort, other.Machine.LastAbort) > Now - TimeToKnowCrash;
+        bool isHidden = !bond.HasMet && (one.IsHiddenFrom(other) || other.IsHiddenFrom(one));
+        bond.Cuts.Set(isCut);
+        bond.Faults.Set(isCut || isPaused || isAborted);
+        if (bond.Faults.IsOn || isHidden)
+        {
+            bond.Follows = false;
+            bond.PartedSince ??= Now;
+        }
+
+        if (!isCut && !isPaused)
+        {
+            bond.LastReached = Now;
+        }
+
+        if (isCut && _site.Resets.IsOn)
+        {
+            Divisions.NoteReset(one, other);
+        }
+    }
+
+    private void ObserveService(Instance one, Instance other)
+    {
+        Bond bond = Copies.Between(one, other);
+        if (bond.Follows || bond.Faults.IsOn || !one.Serves)
+        {
+            return;
+        }
+
+        bool hasCopy = (Of(other).FirstServed ?? Of(other).TookOver) is not null;
+        if (other.Serves || (hasCopy && bond.PartedSince is null))
+        {
+            Copies.Follow(one, other);
+        }
+    }
 
     private void Observe(Instance instance)
     {
@@ -111,19 +156,9 @@ internal sealed class Observer
             history.EndedApartFrom.UnionWith(_site.Running.Where(other => other.Machine.Side != instance.Machine.Side));
         }
 
-        if (instance.Clock.IsRunning && instance.Copy is { IsBehind: false })
-        {
-            history.LastCurrent = Now;
-        }
-
         if (instance.Server.IsOpen && !instance.HasEnded)
         {
             history.LastOpen = Now;
-        }
-
-        foreach (Instance former in history.Companions.Keys.Where(other => AreApart(instance, other)))
-        {
-            history.Companions.Remove(former);
         }
 
         if (instance.Serves)
@@ -139,81 +174,35 @@ internal sealed class Observer
     private void NoteService(Instance instance)
     {
         History history = Of(instance);
+        if (!(history.LastServed > history.LastIdle))
+        {
+            Divisions.NoteService(instance, isFirst: history.FirstServed is null, history.LastServed ?? instance.Started);
+        }
+
+        history.FirstServed ??= Now;
         history.LastServed = Now;
         history.LastInCharge = instance.Signalled is null ? Now : history.LastInCharge;
-        if (history.FirstServed is null)
-        {
-            history.FirstServed = Now;
-            if (_site.Instances.Exists(other => other != instance && IsOverlooked(other, instance)))
-            {
-                Divisions.Add(new Division(Excuse.LoneStart, Now));
-            }
-        }
     }
 
-    /// <summary>
-    /// Returns whether no registry listed another instance when a new one started. Without a registry, it must have been out of reach.
-    /// </summary>
-    private bool IsOverlooked(Instance other, Instance newcomer)
+    private void NoteTakeover(Instance instance, Snapshot snapshot)
     {
-        bool isUnreached = !(other.Ended < newcomer.Started) && Of(other).Separations.Overlaps(newcomer.Started, Now);
-        return _site.Layout.HasRegistry ? (isUnreached || !other.HasEnded) && IsUnlisted(other) : isUnreached;
-    }
+        Of(instance).TookOver = Now;
 
-    private bool IsUnlisted(Instance instance) => instance.HasEnded
-        || instance.Pauses.SecondsWithin(Now - 30, Now) + instance.Machine.Registry.Failures.SecondsWithin(Now - 30, Now) >= Patience
-        || instance.Machine.Registry.Failures.Overlaps(instance.Started, instance.Started + 1);
+        // In a split-brain, the other side adds to the journals without regard to this one.
+        double until = Divisions.IsOn ? snapshot.Readers[instance] : Now;
+        Copies.Learn(instance, write => snapshot.Has(write) && write.Returned <= until);
+    }
 
     private void Notice(Instance instance, string moment)
     {
-        if (moment == "signal")
+        if (moment is "signal" or "end")
         {
             Observe();
-            Of(instance).ServedAtSignal = instance.Serves;
         }
-        else if (moment == "end")
+
+        if (moment == "end")
         {
-            Observe();
             Of(instance).EndedInTouch = _site.Running.All(other => other.Serves && Of(other).LastIdle < Now - 0.5);
-        }
-        else if (moment == "log" && _site.Log[^1].Id is 222 or 223)
-        {
-            NoteGivingUp(instance);
-        }
-        else if (moment == "save" || (moment.StartsWith("places", StringComparison.Ordinal) && Path.GetExtension(moment) == ".map"))
-        {
-            LastSnapshot = Now;
-            Observe(instance);
-        }
-        else if (moment == "load")
-        {
-            _lastLoad = Now;
-        }
-        else if (IsTakeover(moment))
-        {
-            Of(instance).Takeovers.Add(Now);
-            Of(instance).LastDeletion = Path.GetExtension(moment) == ".journal" ? Now : Of(instance).LastDeletion;
-        }
-    }
-
-    private static bool IsTakeover(string change) =>
-        (change.StartsWith("deletes", StringComparison.Ordinal) && Path.GetExtension(change) is ".map" or ".journal")
-        || (change.StartsWith("places", StringComparison.Ordinal) && change.Contains("-00000000", StringComparison.Ordinal));
-
-    /// <summary>An instance that has ended out of sight stays silent.</summary>
-    private bool IsLongSilent(Instance instance) => Of(instance).Separations.SecondsWithin(0, Now) >= Patience
-        || (instance.Ended is { } end && Of(instance).Separations.Overlaps(end - 1, end)) || MayLookLost(instance);
-
-    private void NoteGivingUp(Instance instance)
-    {
-        List<Instance> silent = _site.Instances.FindAll(other => other != instance && IsLongSilent(other));
-        if (!_site.Layout.HasRegistry && silent.Count > 0)
-        {
-            Divisions.Add(new Division(Excuse.LongPartition, Now));
-        }
-        else if (silent.Exists(IsUnlisted))
-        {
-            Divisions.Add(new Division(Excuse.Takeover, Now));
         }
     }
 }

@@ -21,6 +21,7 @@ internal sealed class PlantedBugs(Site site)
                 case "stall" when machine is { Running.Signalled: not null, Folder.Fault: MountFault.None }:
                     machine.Folder.Fail(MountFault.Hanging);
                     machine.Folder.Failures.Set(false);
+                    machine.Folder.Hangs.Set(false);
                     break;
                 case "unlisted" when machine.Registry.Fault == MountFault.Denied:
                     machine.Registry.Volume = new Volume();
@@ -48,10 +49,25 @@ internal sealed class PlantedBugs(Site site)
         }
     }
 
-    /// <summary>Called before each start. With "wipe" it finds no save, and with "restore" it finds the first that there was.</summary>
+    /// <summary>
+    /// Called before each start. With "wipe" it finds no snapshot, and with "restore" it finds the first that there was. With "outdated"
+    /// it takes the snapshot of an outdated epoch for current.
+    /// </summary>
     public void ChangeFolder(Machine machine)
     {
-        Dictionary<string, StoredFile> files = machine.Folder.Files;
+        if (site.Bug is "wipe" or "restore")
+        {
+            ReplaceSnapshot(machine.Folder.Files);
+        }
+        else if (site.Bug == "outdated")
+        {
+            Dictionary<string, StoredFile> registry = machine.Registry.Files;
+            registry.Keys.Where(name => Folders.EpochOfDocument(name) != 0).ToList().ForEach(name => registry.Remove(name));
+        }
+    }
+
+    private void ReplaceSnapshot(Dictionary<string, StoredFile> files)
+    {
         KeyValuePair<string, StoredFile>[] save = [.. files.Where(file => Path.GetExtension(file.Key) is ".map" or ".journal")];
         if (site.Bug == "restore" && _first.Length == 0)
         {

@@ -12,6 +12,9 @@ internal enum Rule
     /// <summary>Every loss is logged, and the log states a loss only if it happened.</summary>
     LossIsLogged,
 
+    /// <summary>An old value that an exception allows is reported. Outside a split-brain, that comes before the answer.</summary>
+    OldAnswerIsLogged,
+
     /// <summary>When the faults end, all instances serve and write again.</summary>
     ServiceReturns,
 

@@ -5,12 +5,16 @@ using Microsoft.Extensions.Caching.Distributed;
 namespace Gossip.InstanceTests.Checks;
 
 /// <summary>
-/// The requests of each instance, for as long as its web server takes any: one visitor reads all keys, and another writes them.
+/// The requests of each instance, for as long as its web server takes any: one visitor reads all keys, another writes some
+/// again and again, and others log in and out.
 /// </summary>
 internal sealed class Visitors(Site site, Checker checker)
 {
     private static readonly DistributedCacheEntryOptions Session = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
     private static readonly DistributedCacheEntryOptions Lasting = new();
+
+    private readonly Logins _logins = new(site, checker.Keys);
+    private readonly Key[] _rewritten = [.. checker.Keys];
 
     /// <summary>When the last reading of all keys, and the last write, began that succeeded.</summary>
     private readonly Dictionary<Instance, double> _read = [], _written = [];
@@ -23,7 +27,8 @@ internal sealed class Visitors(Site site, Checker checker)
 
     public Task VisitAsync(Instance instance, CancellationToken closing) => Task.WhenAll(
         RepeatAsync(instance, ReadAllAsync, _read, first: 0, closing),
-        RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing));
+        RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing),
+        RepeatAsync(instance, LogInOrOutAsync, succeeded: [], first: 0.05, closing));
 
     private async Task RepeatAsync(
         Instance instance, Func<Instance, Task> request, Dictionary<Instance, double> succeeded, double first, CancellationToken closing)
@@ -62,7 +67,7 @@ internal sealed class Visitors(Site site, Checker checker)
 
     private async Task ReadAllAsync(Instance instance)
     {
-        foreach (Key key in checker.Keys)
+        foreach (Key key in checker.Keys.ToArray())
         {
             Write? latest = key.Latest;
             byte[]? value = await instance.Cache.GetAsync(key.Name);
@@ -78,24 +83,36 @@ internal sealed class Visitors(Site site, Checker checker)
         }
     }
 
-    private async Task WriteOneAsync(Instance instance)
+    private Task LogInOrOutAsync(Instance instance) =>
+        instance.IsReady || instance.Serves ? WriteAsync(instance, _logins.Begin(instance)) : Task.CompletedTask;
+
+    private Task WriteOneAsync(Instance instance)
     {
-        Key key = _lackOrder.Contains(instance) ? checker.Order : checker.Keys[instance.Random.Next(1, checker.Keys.Count)];
-        Write write = key.Begin(instance, isRemoval: key != checker.Order && instance.Random.Next(4) == 0);
+        Key key = _lackOrder.Contains(instance) ? checker.Order : _rewritten[instance.Random.Next(1, _rewritten.Length)];
+        return WriteAsync(instance, key.Begin(instance, isRemoval: key != checker.Order && instance.Random.Next(4) == 0, site.Clock.Now));
+    }
+
+    private async Task WriteAsync(Instance instance, Write? write)
+    {
+        if (write is null)
+        {
+            return;
+        }
+
+        Key key = write.Key;
         if (write.IsRemoval)
         {
             await instance.Cache.RemoveAsync(key.Name);
         }
         else
         {
-            await instance.Cache.SetAsync(key.Name, BitConverter.GetBytes(write.Number), key == checker.Keys[^1] ? Session : Lasting);
+            await instance.Cache.SetAsync(key.Name, BitConverter.GetBytes(write.Number), key == _rewritten[^1] ? Session : Lasting);
         }
 
         if (!instance.HasEnded)
         {
             _lackOrder.RemoveWhere(other => other == instance && key == checker.Order);
-            key.End(write);
-            write.Return(site.Clock.Now, site.Running);
+            checker.Return(write);
             site.Trace(instance, $"has written {write}");
         }
     }

@@ -61,6 +61,12 @@ internal sealed class Operator(Site site, Checker checker)
             case "late": // folders of saves show the files of other machines up to 10 s late
                 site.Machines.ForEach(machine => machine.Folder.ListsLate = site.Layout.Saves != SavePlace.Registry);
                 break;
+            case "share": // the registry shows the files that other machines create and delete up to 10 s late
+                site.Machines.ForEach(machine => machine.Registry.ListsLate = machine.Registry.ListsDeleted = true);
+                break;
+            case "loadtime": // reading the entries of a snapshot takes so many seconds
+                site.LoadTime = Number(value);
+                break;
             case "latency": // of the network, in milliseconds
                 site.Network.Conditions =
                     new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(Number(value))) };
@@ -153,6 +159,7 @@ internal sealed class Operator(Site site, Checker checker)
                 TryAct("kill", machines, value);
                 site.Blackouts.Add(site.Clock.Now);
                 Volume.LosePower(site, machines, isTorn: value == "torn");
+                checker.FollowBlackout();
                 break;
             case "sync": // the system writes all to the disks, as it does by itself now and then
                 Volume.Sync(site);
@@ -174,7 +181,7 @@ internal sealed class Operator(Site site, Checker checker)
     {
         "wait" => PassAsync(Number(first)),
         "sever" => site.SeverAsync(machines, ErrorOf(second)),
-        "after" => AimAsync(machines, second), // one of them does this: join, link, serve, leave, save, load, file or end
+        "after" => AimAsync(machines, second), // one of them does this: join, link, serve, leave, save, look, read, load, file or end
         "ready" => UntilAsync(() => Wanted.All(instance => instance.IsReady || !instance.Clock.IsRunning), LongestWait),
         "gone" => UntilAsync(() => _stopped.All(instance => !instance.Clock.IsRunning), LongestWait),
         "works" => RequireWorkAsync(machines), // while the faults last
@@ -186,11 +193,7 @@ internal sealed class Operator(Site site, Checker checker)
     {
         if (machine.Running is null)
         {
-            if (site.Bug is "wipe" or "restore")
-            {
-                checker.Bugs.ChangeFolder(machine);
-            }
-
+            checker.Bugs.ChangeFolder(machine);
             machine.Latest = new Instance(site, machine, hasStore, _visitors.VisitAsync);
             site.Instances.Add(machine.Latest);
 
@@ -286,7 +289,7 @@ internal sealed class Operator(Site site, Checker checker)
 
         var happened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         site.Happened += Notice;
-        site.WatchesFiles = moment == "file";
+        site.WatchesFiles = moment is "file" or "look" or "read";
         await Task.WhenAny(happened.Task, UntilAsync(() => happened.Task.IsCompleted, LongestAim));
         site.WatchesFiles = false;
         site.Happened -= Notice;

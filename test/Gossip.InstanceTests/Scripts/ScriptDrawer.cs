@@ -37,6 +37,8 @@ internal sealed class ScriptDrawer
         AddSometimes("late", layout.Saves == SavePlace.SharedFolder ? 0.15 : 0);
         AddSometimes($"latency:{Pick(3, 10, 25)}", 0.4);
         AddSometimes("savetime:40", 0.2);
+        AddSometimes("share", layout.Saves == SavePlace.Registry ? 0.1 : 0);
+        AddSometimes($"loadtime:{Pick(1, 1, 3, 7)}", 0.1);
         ChooseMachines();
         ChooseMoves(hasStore);
 
@@ -115,6 +117,11 @@ internal sealed class ScriptDrawer
             _steps.AddRange(_cures.Distinct());
             WaitUntilGone();
             AddSometimes(Pick("sync", Blackout(Site.MachineNames)), _losesPower ? 0.8 : 0);
+            if (Chance(0.2))
+            {
+                DisturbRestart();
+            }
+
             StartSome();
             if (_losesPower && Chance(0.5))
             {
@@ -135,6 +142,25 @@ internal sealed class ScriptDrawer
             StartOne();
             AddSometimes("ready", together && count > 1 ? 0 : 1);
         }
+    }
+
+    /// <summary>Instances start after a full shutdown. One is paused, cut off or ended between its first look and its service.</summary>
+    private void DisturbRestart()
+    {
+        string first = string.Concat(Free.Take(Pick(1, 1, 2, 3)));
+        string hit = One(first);
+        _running += first;
+        _steps.AddRange([$"start:{first}", $"after:{hit}:{Pick("look", "look", "read", "load", "file", "join")}"]);
+        Pick(() => Begin($"pause:{hit}", "resume"), () => Begin($"cut:{hit}", "heal"), () => EndOneBut(""))();
+        StartOne();
+        _steps.AddRange([Pick("ready", Wait(3)), Wait(3)]);
+        if (Chance(0.6))
+        {
+            EndOneBut(hit);
+            Pass();
+        }
+
+        _steps.AddRange(Chance(0.5) ? ["heal", "resume"] : []);
     }
 
     private void StartOne()

@@ -22,6 +22,10 @@ internal sealed class Instance
     private readonly IClusterAccessor _node;
     private readonly IHostApplicationLifetime _lifetime;
     private Messenger? _messenger;
+    private ReplicatedMap<ReadOnlyMemory<byte>>? _copy;
+
+    /// <summary>The name of its file in the registry.</summary>
+    private string? _entry;
 
     public Instance(Site site, Machine machine, bool hasStore, Func<Instance, CancellationToken, Task> visit)
     {
@@ -63,12 +67,10 @@ internal sealed class Instance
 
     public IDistributedCache Cache => _host.Services.GetRequiredService<IDistributedCache>();
 
-    /// <summary>Its copy, which the checker can look into at any time; <see langword="null"/> until the cache has opened it.</summary>
-    public ReplicatedMap<ReadOnlyMemory<byte>>? Copy { get; private set; }
-
     public int Links => _messenger?.LinkCount ?? 0;
 
-    public bool Serves => Clock.IsRunning && Server.IsOpen && Copy is { IsBehind: false };
+    /// <summary>Whether a visitor's read would be answered now, without a wait.</summary>
+    public bool Serves => Clock.IsRunning && Server.IsOpen && _copy is { IsBehind: false };
 
     public bool IsReady => Clock.IsRunning && Server.IsOpen && _messenger!.NotReadyReason is null;
 
@@ -155,6 +157,14 @@ internal sealed class Instance
         }
     }
 
+    public bool RanWithin(double from, double to) => Started <= to && !(Ended < from);
+
+    public bool HadRegistryFailure(double from, double to) =>
+        RanWithin(from, to) && Machine.Registry.Failures.Overlaps(Math.Max(from, Started), Math.Min(to, Ended ?? to));
+
+    /// <summary>Returns whether another's listing of the registry is older than the entry of this instance.</summary>
+    public bool IsHiddenFrom(Instance other) => _entry is not null && other.Machine.Registry.Hides(_entry);
+
     public override string ToString() => Name;
 
     private void End(string how)
@@ -202,7 +212,7 @@ internal sealed class Instance
         services.OpenWithMessenger((_, messenger) =>
         {
             _messenger = messenger;
-            Copy = messenger.Map<ReadOnlyMemory<byte>>("IDistributedCache");
+            _copy = messenger.Map<ReadOnlyMemory<byte>>("IDistributedCache");
         });
         services.AddSingleton<IHostedService>(Server);
         return new TimedHost(builder.Build(), _site.ShutdownTimeout, Clock);
@@ -237,19 +247,33 @@ internal sealed class Instance
     private SimulatedDisk CreateDisk() => new(Machine, Clock, _site.FindFiber)
     {
         Latency = () => TimeSpan.FromMilliseconds(_site.HasSlowDisks ? Random.Next(1, 12) : 1),
-        IsInterrupted = () => _site.WatchesFiles || (_site.HasSlowDisks && (Signalled is not null || !Server.IsOpen)),
-        Changed = (change, name) =>
+        IsInterrupted = () => _site.WatchesFiles || MayLoadSlowly() || (_site.HasSlowDisks && (Signalled is not null || !Server.IsOpen)),
+        Changed = TellOfChange,
+        Looked = () => _site.Tell(this, "look"),
+        Loads = name =>
         {
-            if (!name.EndsWith(".json", StringComparison.Ordinal))
-            {
-                _site.Trace(this, change == "writes"
-                    ? $"writes {Path.GetExtension(name)}"
-                    : $"{change} {name[Math.Max(0, name.Length - 40)..]}");
-                _site.Tell(this, $"{change} {name}");
-                _site.Tell(this, "file");
-            }
+            _site.Trace(this, "reads the snapshot");
+            _site.TellOfFile(this, "reads", name);
+            _site.Tell(this, "read");
+            return TimeSpan.FromSeconds(Server.IsOpen || Signalled is not null ? 0 : _site.LoadTime);
         },
     };
+
+    private bool MayLoadSlowly() =>
+        _site.LoadTime > 0 && !Server.IsOpen && Machine.Folder.Files.Keys.Any(name => name.EndsWith(".map", StringComparison.Ordinal));
+
+    private void TellOfChange(string change, string name)
+    {
+        if (name.EndsWith(".json", StringComparison.Ordinal))
+        {
+            _entry = change == "deletes" ? _entry : name;
+            return;
+        }
+
+        _site.Trace(this, change == "writes" ? $"writes {Path.GetExtension(name)}" : $"{change} {name[Math.Max(0, name.Length - 40)..]}");
+        _site.TellOfFile(this, change, name);
+        _site.Tell(this, "file");
+    }
 
     private void Log(int id, LogLevel level, string text)
     {

@@ -27,6 +27,9 @@ internal sealed class Machine(char name, InMemoryTransport place, Mount registry
     /// <summary>Machines reach each other if this is equal.</summary>
     public int Side { get; set; }
 
+    /// <summary>When it last aborted its connections.</summary>
+    public double LastAbort { get; set; } = double.MinValue;
+
     public MachineKind Kind { get; set; }
 
     /// <summary>Whether a proxy takes each connection that its instances open.</summary>
@@ -74,6 +77,8 @@ internal sealed class Periods(VirtualClock clock)
     }
 
     public bool Overlaps(double from, double to) => _all.Exists(period => period.From <= to && period.To >= from);
+
+    public bool BeginsWithin(double from, double to) => _all.Exists(period => period.From >= from && period.From <= to);
 
     /// <summary>Returns the lengths of the periods that overlap a time, so far.</summary>
     public IEnumerable<double> Within(double from, double to) =>

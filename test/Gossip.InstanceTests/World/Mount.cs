@@ -8,7 +8,7 @@ internal sealed class Mount(Volume volume, VirtualClock clock)
     /// <summary>In seconds. The default of the SMB client of Windows.</summary>
     private const double ListingLifetime = 10;
 
-    private HashSet<string> _listing = [];
+    private Dictionary<string, StoredFile> _listing = [];
     private double _listed = double.MinValue;
 
     public Volume Volume { get; set; } = volume;
@@ -20,29 +20,48 @@ internal sealed class Mount(Volume volume, VirtualClock clock)
     /// <summary>Whether files that others create are unknown until the listing is renewed.</summary>
     public bool ListsLate { get; set; }
 
+    /// <summary>Whether files that others delete are listed until then too. They do not open.</summary>
+    public bool ListsDeleted { get; set; }
+
     public Periods Failures { get; } = new(clock);
+
+    public Periods Hangs { get; } = new(clock);
+
+    /// <summary>The files that a listing shows.</summary>
+    public IEnumerable<KeyValuePair<string, StoredFile>> Listed =>
+        Files.Concat(_listing.Where(file => !Files.ContainsKey(file.Key))).ToList().Where(file => Shows(file.Key));
 
     public void Fail(MountFault fault)
     {
         Fault = fault;
         Failures.Set(fault != MountFault.None);
+        Hangs.Set(fault == MountFault.Hanging);
     }
 
     public bool Shows(string name)
     {
         if (ListsLate && clock.Now - _listed >= ListingLifetime)
         {
-            _listing = [.. Files.Keys];
+            _listing = new(Files);
             _listed = clock.Now;
         }
 
-        return Files.ContainsKey(name) && (!ListsLate || _listing.Contains(name));
+        return (ListsDeleted || Files.ContainsKey(name)) && !Hides(name);
     }
+
+    /// <summary>Returns whether the present listing lacks a file.</summary>
+    public bool Hides(string name) => ListsLate && clock.Now - _listed < ListingLifetime && !_listing.ContainsKey(name);
 
     public void Add(string name, StoredFile file)
     {
         Files[name] = file;
-        _listing.Add(name);
+        _listing[name] = file;
+    }
+
+    public StoredFile? Remove(string name)
+    {
+        _listing.Remove(name);
+        return Files.Remove(name, out StoredFile? file) ? file : null;
     }
 }
 

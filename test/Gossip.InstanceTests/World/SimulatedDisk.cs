@@ -25,6 +25,12 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
     /// <summary>Called with the kind of a change and the file's name.</summary>
     public Action<string, string> Changed { get; init; } = (_, _) => { };
 
+    /// <summary>Called when a snapshot is opened.</summary>
+    public Action Looked { get; init; } = () => { };
+
+    /// <summary>Called with the name of a snapshot whose entries are read. Returns how long that takes.</summary>
+    public Func<string, TimeSpan> Loads { get; init; } = _ => TimeSpan.Zero;
+
     public override async Task<T> RunAsync<T>(Func<T> work, bool isLong = false)
     {
         await Task.Delay(Latency() * (isLong ? 20 : 1), clock);
@@ -57,8 +63,8 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
         Mount mount = Reach(folder);
         return
         [
-            .. from file in mount.Files
-               where FileSystemName.MatchesSimpleExpression(pattern, file.Key) && mount.Shows(file.Key)
+            .. from file in mount.Listed
+               where FileSystemName.MatchesSimpleExpression(pattern, file.Key)
                select new ListedFile(Path.Combine(folder, file.Key), file.Value.Content.Length, file.Value.Written),
         ];
     }
@@ -71,7 +77,7 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
         string name = Path.GetFileName(path);
         if (use is FileUse.Read or FileUse.ReadUnlocked or FileUse.Change)
         {
-            return mount.Shows(name) ? new OpenFile(this, path, mount.Files[name]) : throw new FileNotFoundException(null, path);
+            return OpenExisting(mount, path);
         }
 
         if (!mount.Files.TryGetValue(name, out StoredFile? file))
@@ -98,23 +104,44 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
     public override void Move(string path, string newPath)
     {
         Mount mount = Reach(path);
-        mount.Add(Path.GetFileName(newPath), mount.Files.Remove(Path.GetFileName(path), out StoredFile? file)
-            ? file
-            : throw new FileNotFoundException(null, path));
+        mount.Add(Path.GetFileName(newPath), mount.Remove(Path.GetFileName(path)) ?? throw new FileNotFoundException(null, path));
         Tell("places", Path.GetFileName(newPath));
     }
 
     public override void Delete(string path)
     {
         Mount mount = Reach(path);
-        if (mount.Shows(Path.GetFileName(path)))
+        if (mount.Shows(Path.GetFileName(path)) && mount.Remove(Path.GetFileName(path)) is not null)
         {
-            mount.Files.Remove(Path.GetFileName(path));
             Tell("deletes", Path.GetFileName(path));
         }
     }
 
     public override long? GetFreeSpace(string folder) => Reach(folder).Fault == MountFault.Full ? 0 : 1L << 30;
+
+    private static bool IsSnapshot(string path) => path.EndsWith(".map", StringComparison.Ordinal);
+
+    private OpenFile OpenExisting(Mount mount, string path)
+    {
+        string name = Path.GetFileName(path);
+        if (!mount.Shows(name) || !mount.Files.TryGetValue(name, out StoredFile? file))
+        {
+            throw new FileNotFoundException(null, path);
+        }
+
+        if (IsSnapshot(path))
+        {
+            Looked();
+        }
+
+        return new OpenFile(this, path, file);
+    }
+
+    private void Load(string path)
+    {
+        TimeSpan time = Loads(Path.GetFileName(path));
+        Fiber.Current?.Wait(clock, time + Latency());
+    }
 
     private Mount Reach(string path)
     {
@@ -137,6 +164,8 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
 
     private sealed class OpenFile(SimulatedDisk disk, string path, StoredFile stored) : Stream
     {
+        private bool _isLoading;
+
         public StoredFile Stored => stored;
 
         public override bool CanRead => true;
@@ -151,6 +180,13 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
 
         public override int Read(byte[] buffer, int offset, int count)
         {
+            // The first read is of the head, which names the journals.
+            if (Position > 0 && !_isLoading && IsSnapshot(path))
+            {
+                _isLoading = true;
+                disk.Load(path);
+            }
+
             disk.Reach(path);
             stored.Content.Position = Position;
             int read = stored.Content.Read(buffer, offset, count);

@@ -37,6 +37,9 @@ internal sealed class Site : ISeedProvider, IDisposable
     /// <summary>Raised with an instance and the name of something that it has just done.</summary>
     public event Action<Instance, string>? Happened;
 
+    /// <summary>Raised with an instance, what it has just done with a file, and the file's name.</summary>
+    public event Action<Instance, string, string>? FileUsed;
+
     public Layout Layout { get; }
 
     public VirtualClock Clock { get; }
@@ -78,6 +81,9 @@ internal sealed class Site : ISeedProvider, IDisposable
 
     /// <summary>The <c>ShutdownTimeout</c> of their hosts.</summary>
     public TimeSpan ShutdownTimeout { get; set; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>In seconds. How long it takes to read the entries of a snapshot.</summary>
+    public double LoadTime { get; set; }
 
     public bool IsBusy { get; set; }
 
@@ -130,6 +136,7 @@ internal sealed class Site : ISeedProvider, IDisposable
     {
         Interruptions.Add(Clock.Now);
         Aborts.Add(Clock.Now);
+        Array.ForEach(machines, machine => machine.LastAbort = Clock.Now);
         Array.ForEach(machines, machine => machine.Running?.Transport.AbortConnections(error));
     }
 
@@ -159,6 +166,8 @@ internal sealed class Site : ISeedProvider, IDisposable
     }
 
     public void Tell(Instance instance, string moment) => Happened?.Invoke(instance, moment);
+
+    public void TellOfFile(Instance instance, string use, string name) => FileUsed?.Invoke(instance, use, name);
 
     public void Trace(object? who, string text) =>
         _trace?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{Clock.Now,8:0.000} {who,-3} {text}"));

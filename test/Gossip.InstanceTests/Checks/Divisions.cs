@@ -1,0 +1,96 @@
+using Gossip.InstanceTests.World;
+
+namespace Gossip.InstanceTests.Checks;
+
+/// <summary>Notes each time in which the faults allow instances to serve without each other.</summary>
+internal sealed class Divisions(Site site, Copies copies)
+{
+    /// <summary>
+    /// In seconds. The least silence after which an instance may be given up: 15 s, less the times of a lease and of a round.
+    /// </summary>
+    private const double Patience = 10;
+
+    /// <summary>In seconds. Sides that have just met still compare their copies.</summary>
+    private const double TimeToCompare = 1;
+
+    public List<Division> All { get; } = [];
+
+    public bool IsOn => All.Exists(division => division.Ended > Now);
+
+    private double Now => site.Clock.Now;
+
+    /// <summary>An instance serves for the first time, or after a wait.</summary>
+    public void NoteService(Instance instance, bool isFirst, double lastServed)
+    {
+        foreach (Instance other in site.Instances)
+        {
+            if (copies.Between(instance, other).PartedSince is { } since && FindCause(instance, other, isFirst, lastServed) is { } cause)
+            {
+                Add(new Division(cause, instance, other, since, Now));
+            }
+        }
+    }
+
+    public void NoteReset(Instance one, Instance other)
+    {
+        double began = site.Interruptions[^1];
+        if (!All.Exists(division => division.Excuse == Excuse.ForgedReset && division.Began == began))
+        {
+            Add(new Division(Excuse.ForgedReset, one, other, began, began));
+        }
+    }
+
+    /// <summary>All instances that run are one cluster.</summary>
+    public void End() => All.ForEach(division => division.Ended = Math.Min(division.Ended, Now + TimeToCompare));
+
+    private void Add(Division division)
+    {
+        All.Add(division);
+        site.Trace(null, $"//// {division.Excuse}: {division.Instance} may serve without {division.Other}");
+    }
+
+    private Excuse? FindCause(Instance instance, Instance other, bool isFirst, double lastServed)
+    {
+        if (site.Layout.HasRegistry && !IsUnlisted(other, instance))
+        {
+            return null;
+        }
+
+        if (isFirst)
+        {
+            return Excuse.LoneStart;
+        }
+
+        double end = other.Ended ?? Now;
+        double parted = copies.Between(instance, other).PartedSince!.Value;
+        bool hasWaited = Now - lastServed > TimeToCompare && end - parted - instance.Pauses.SecondsWithin(parted, end) >= Patience;
+        if (!hasWaited)
+        {
+            return null;
+        }
+
+        return site.Layout.HasRegistry ? Excuse.Takeover : Excuse.LongPartition;
+    }
+
+    /// <summary>Returns whether a fault has kept the registry from showing an instance while that ran.</summary>
+    private bool IsUnlisted(Instance instance, Instance reader)
+    {
+        double end = instance.Ended ?? Now;
+        Periods failures = instance.Machine.Registry.Failures;
+        return instance.Pauses.SecondsWithin(Now - 30, end) + failures.SecondsWithin(Now - 30, end) >= Patience
+            || failures.Overlaps(instance.Started, instance.Started + 1)
+            || instance.IsHiddenFrom(reader);
+    }
+}
+
+/// <summary>A time in which instances may serve without each other.</summary>
+/// <param name="Excuse">The exception that allows this.</param>
+/// <param name="Instance">The instance that has gone on.</param>
+/// <param name="Other">The one that it has not waited for.</param>
+/// <param name="Parted">When the fault came between them.</param>
+/// <param name="Began">When it went on.</param>
+internal sealed record Division(Excuse Excuse, Instance Instance, Instance Other, double Parted, double Began)
+{
+    /// <summary>When all instances were one cluster again.</summary>
+    public double Ended { get; set; } = double.MaxValue;
+}
