@@ -67,7 +67,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     public bool? StartedEmpty => _replica.StartedEmpty;
 
     /// <summary>The number of entries. One that has expired can count for a few seconds more.</summary>
-    public int Count => _replica.Count;
+    public int Count => _replica.ShownCount;
 
     /// <summary>What this copy holds at this moment.</summary>
     public MapStatistics Statistics => _replica.Statistics;

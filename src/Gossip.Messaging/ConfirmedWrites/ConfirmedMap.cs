@@ -16,6 +16,9 @@ internal sealed class ConfirmedMap : MapConsistency
     private bool _isOpen;
     private bool? _startedEmpty;
 
+    /// <summary>Whether entries from before an empty start are still to be reported. Members that are joined by hand expect them.</summary>
+    private bool _reportsEarlierEntries;
+
     public ConfirmedMap(MapReplica replica, MapParts parts, Leases leases)
         : base(parts)
     {
@@ -23,6 +26,7 @@ internal sealed class ConfirmedMap : MapConsistency
         var coverage = new Coverage();
         Replica = replica;
         _parts = parts;
+        _reportsEarlierEntries = leases.CanBeReplaced && map.Options.AffectsReadiness;
         _quorum = new Quorum(leases, $"the map '{map.Name}'", map.Options.Scope, sharesData: true)
         {
             Capacity = map.Options.MaximumMemory ?? 0,
@@ -31,8 +35,7 @@ internal sealed class ConfirmedMap : MapConsistency
         Coverage = new ConfirmedCoverage(map, coverage);
         Partners = new MapPartners(parts, _quorum, coverage, replica.CaughtUp);
         Confirmations = new MapConfirmations(map, Partners);
-        Withdrawal = new MapWithdrawal(parts, Partners, coverage);
-        _room = new MapRoom(map, Partners, parts.Lifetimes, Withdrawal);
+        _room = new MapRoom(map, Partners, parts.Lifetimes, new MapWithdrawal(parts, Partners, coverage));
     }
 
     /// <summary>Gives a map that all instances save together its <see cref="Keeper"/>. Called once, before the map has links.</summary>
@@ -51,8 +54,6 @@ internal sealed class ConfirmedMap : MapConsistency
 
     /// <summary>The writes that wait for those.</summary>
     public MapConfirmations Confirmations { get; }
-
-    public MapWithdrawal Withdrawal { get; }
 
     public override MapCoverage Coverage { get; }
 
@@ -87,8 +88,6 @@ internal sealed class ConfirmedMap : MapConsistency
 
     public override void TakePart() => Partners.MayStart = true;
 
-    public override void PrepareToAsk() => Keeper?.PrepareToShare();
-
     public override void Asked(Connection connection) => Partners.Former.Meet(connection);
 
     public override void Lost(Connection connection) => Partners.Former.Lost(connection);
@@ -115,6 +114,17 @@ internal sealed class ConfirmedMap : MapConsistency
             default:
                 base.Receive(connection, message, ref reader);
                 break;
+        }
+    }
+
+    /// <summary>A copy that has started empty has none of the removals that a returning instance may have missed.</summary>
+    public override void Adding(MapLink link, MapEntry entry)
+    {
+        bool isEarlier = _startedEmpty == true && !entry.IsRemoval && entry.Stamp.Time < State.FirstServed - Contact.Lease;
+        if (isEarlier && _reportsEarlierEntries && link.Dialogue.AnsweredTerm is null)
+        {
+            _reportsEarlierEntries = false;
+            _quorum.Report.MayLackWrites($"It has started empty, and {link.Connection.Member.Name} now brings entries from before that.");
         }
     }
 

@@ -24,9 +24,6 @@ internal interface ISnapshotKeeper
     /// <summary>Returns what completes when the latest write is confirmed and in every snapshot; <see langword="null"/> if it is.</summary>
     TaskCompletionSource? Await();
 
-    /// <summary>Comes before the map tells a new connection what it has.</summary>
-    void PrepareToShare();
-
     /// <summary>Must come before a new verdict lets readers in again.</summary>
     void NoteIfBehind();
 

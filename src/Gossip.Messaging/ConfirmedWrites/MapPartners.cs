@@ -19,6 +19,7 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     private bool _isStarted;
     private string? _settledGap;
     private string? _settledUnwitnessedGap;
+    private string? _reportedReplacement;
 
     /// <summary>The latest verdict under which this copy was current.</summary>
     private Verdict? _served;
@@ -60,6 +61,9 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
 
         CloseGap();
     }
+
+    /// <summary>This copy is current, and has merged a snapshot.</summary>
+    public void CoverLoaded() => coverage.Serve(Verdict, _map.Now);
 
     public void Receive(MapLink link, MapMessage message, ref MapReader reader)
     {
@@ -117,8 +121,21 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
             TalkWithAll(); // an answer may have given this copy its majority, which calls for another comparison
         }
 
+        ReportReplacement();
         Publish(FindCurrentUntil());
         quorum.Report.Update(Verdict.BehindReason ?? Former.BehindReason, Verdict.Awake);
+    }
+
+    /// <summary>No snapshot settles this, and others may answer from this copy as soon as they are linked with it.</summary>
+    private void ReportReplacement()
+    {
+        bool isNews = !ReferenceEquals(Verdict.Replacement, _reportedReplacement);
+        bool hasCopy = _map.HasServed || _map.Contents.Shared.Count > 0;
+        _reportedReplacement = Verdict.Replacement;
+        if (isNews && hasCopy && _map.Options.AffectsReadiness)
+        {
+            quorum.Report.MayLackWrites(Verdict.Replacement!);
+        }
     }
 
     /// <summary>Members of version 0.3 have no quorum, and can shorten the time that the verdict gives.</summary>

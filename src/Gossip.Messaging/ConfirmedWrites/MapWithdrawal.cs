@@ -61,7 +61,7 @@ internal sealed class MapWithdrawal(MapParts parts, MapPartners partners, Covera
     private bool MayTryAgain(long largest) => _map.Clock.Age - _began >= _pause || largest < _largest;
 
     /// <summary>Empties a copy that has answered no call.</summary>
-    public void Discard()
+    private void Discard()
     {
         _map.Discards++;
         _map.Contents.ClearShared();

@@ -77,8 +77,8 @@ internal class MapConsistency(MapParts parts)
         }
     }
 
-    /// <summary>This copy is about to ask a member for its own.</summary>
-    public virtual void PrepareToAsk()
+    /// <inheritdoc cref="MapEntries.Adding"/>
+    public virtual void Adding(MapLink link, MapEntry entry)
     {
     }
 

@@ -17,6 +17,9 @@ internal sealed class MapContents
     private readonly ConcurrentDictionary<string, MapEntry> _latestOwned = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, Dictionary<string, MapEntry>> _owned = [];
     private readonly List<MapSubscription> _subscriptions = [];
+
+    /// <summary>The entries of a file that is not merged, for the keys of which this copy has had no version.</summary>
+    private volatile ConcurrentDictionary<string, MapEntry>? _preview;
     private long _bytes;
     private long _ownedMemory;
     private volatile int _ownedCount;
@@ -33,7 +36,10 @@ internal sealed class MapContents
     public MapLapses Lapses { get; }
 
     /// <summary>What readers see, with entries that have expired since the last sweep.</summary>
-    public IEnumerable<MapEntry> Visible => Shared.All.Concat(_latestOwned.Values).Where(entry => Find(entry.Key, entry.KeyHash) == entry);
+    public IEnumerable<MapEntry> Visible =>
+        Shared.All.Concat(_latestOwned.Values).Where(entry => Find(entry.Key, entry.KeyHash) == entry).Concat(_preview?.Values ?? []);
+
+    public int PreviewCount => _preview?.Count ?? 0;
 
     /// <summary>The number of keys that readers see.</summary>
     public int VisibleCount { get; private set; }
@@ -65,6 +71,39 @@ internal sealed class MapContents
 
     /// <summary>Returns what readers see of a key, even if it has expired since the last sweep. Can be called from any thread.</summary>
     public MapEntry? Find(string key) => MapEntry.TryHashKey(key, out ulong keyHash) ? Find(key, keyHash) : null;
+
+    /// <summary>Like <see cref="Find(string)"/>, with the preview. A key leaves that last, so it is read first.</summary>
+    public MapEntry? FindShown(string key) => _preview?.GetValueOrDefault(key) ?? Find(key);
+
+    /// <summary>Shows a version or a removal from a file, before this copy has entries or watchers.</summary>
+    public void Preview(MapEntry entry)
+    {
+        ConcurrentDictionary<string, MapEntry> preview = _preview ??= new(StringComparer.Ordinal);
+        if (preview.TryGetValue(entry.Key, out MapEntry? shown) && !entry.Replaces(shown))
+        {
+            return;
+        }
+
+        if (entry.IsRemoval)
+        {
+            preview.TryRemove(entry.Key, out _);
+        }
+        else
+        {
+            preview[entry.Key] = entry;
+        }
+    }
+
+    /// <summary>What has not been merged by now disappears.</summary>
+    public void EndPreview()
+    {
+        foreach (MapEntry entry in _preview?.Values ?? [])
+        {
+            Show(entry.Key, entry.KeyHash, shown: null);
+        }
+
+        _preview = null;
+    }
 
     /// <summary>Returns whether a version fits into the limits, in place of the one that it replaces. A map that evicts makes room for shared ones.</summary>
     /// <param name="entry">The version.</param>
@@ -216,6 +255,7 @@ internal sealed class MapContents
     private void Show(string key, ulong keyHash, MapEntry? shown)
     {
         MapEntry? latest = Find(key, keyHash);
+        _preview?.TryRemove(key, out _);
         VisibleCount += (latest is null ? 0 : 1) - (shown is null ? 0 : 1);
         foreach (MapSubscription subscription in _subscriptions)
         {

@@ -18,6 +18,9 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <summary>Called when this copy, while it is behind, discards a version that it has written. The write may still wait.</summary>
     public Action DiscardedOwn { get; set; } = () => { };
 
+    /// <summary>Called before this copy takes a shared version of a key of which it has no trace.</summary>
+    public Action<MapLink, MapEntry> Adding { get; set; } = (_, _) => { };
+
     /// <summary>Whether an entry was recently dropped for lack of room.</summary>
     public bool IsFull => map.Clock.Now < _fullUntil || map.Withdrawal is not null;
 
@@ -93,11 +96,6 @@ internal sealed class MapEntries(MapState map, MapLinks links)
             Write(entry, isOwned: false);
             entry.Arrival = MapEntry.Unknown;
         }
-
-        if (map.Options.SaveOnlyAtStop)
-        {
-            map.History.Coverage.Loaded(entry.Stamp); // only a copy that serves writes such a file
-        }
     }
 
     /// <summary>Stores a version that this member has made, and tells all others.</summary>
@@ -139,6 +137,11 @@ internal sealed class MapEntries(MapState map, MapLinks links)
                 hasAccepted = false;
                 map.Diagnostics.EntryRefused(map.Name, link.Connection.Member.Name, refusal);
                 continue;
+            }
+
+            if (present is null && kind == MapOffer.Shared)
+            {
+                Adding(link, entry);
             }
 
             map.History.Coverage.Received(link, entry);

@@ -248,7 +248,7 @@ internal sealed class MapExchange(
         {
             if (file.Read() is { } image)
             {
-                replica.Load(image, []);
+                replica.Load(image);
             }
 
             file.IsUnread = false;

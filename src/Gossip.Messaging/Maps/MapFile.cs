@@ -90,7 +90,7 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
     {
         if (Read() is { } image && _isExpected)
         {
-            replica.Load(image, []);
+            replica.Load(image);
         }
 
         if (!isClosed)

@@ -40,7 +40,11 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
     public MapCoverage Coverage { get; set; } = MapCoverage.None;
 
     /// <summary>Continues with what a file has kept.</summary>
-    public void Load(MapImage image, long now) => (Forgotten, _keepsAllUntil) = (image.Forgotten, now + options.RemovalMemory.Ticks);
+    public void Load(long forgotten, long now)
+    {
+        Forgotten = Math.Max(Forgotten, forgotten);
+        _keepsAllUntil = now + options.RemovalMemory.Ticks;
+    }
 
     /// <summary>The copy is emptied, and counts as new.</summary>
     public void Clear() => Forgotten = 0;

@@ -13,46 +13,89 @@ internal sealed partial class MapReplica
     public MapEntry? FindSameOrLater(MapEntry entry) =>
         _map.Contents.Shared.Find(entry.Key, entry.KeyHash) is { } own && !entry.Replaces(own) ? own : null;
 
-    /// <summary>Takes over what a file and its journals have kept. The later version of each key wins, even if it has expired since.</summary>
-    public void Load(MapImage? image, MapChanges changes)
+    /// <summary>Takes over what the file of this member has kept.</summary>
+    public void Load(MapImage image)
     {
         lock (_gate)
         {
-            SharedEntries shared = _map.Contents.Shared;
-            foreach (MapEntry entry in changes.Where(change => change.Key.Kind == MapOffer.Shared).Select(change => change.Value))
+            LoadPart(image.Entries, []);
+            EndLoad(image.Forgotten, writes: [], []);
+        }
+    }
+
+    /// <summary>
+    /// Shows the entries of a snapshot to the readers that accept old values, until the map is served. They are no part of this copy, so
+    /// they are neither sent nor saved.
+    /// </summary>
+    public void Preview(IEnumerable<MapEntry> entries, MapChanges journals)
+    {
+        _map.AssertLocked();
+        foreach (MapEntry entry in entries)
+        {
+            if (entry is ExpiringEntry { IsRemoval: false } expiring && journals.RenewalOf(entry) is { } renewal)
+            {
+                expiring.Extend(renewal.Deadline);
+            }
+
+            _map.Contents.Preview(entry);
+        }
+    }
+
+    /// <summary>Takes over some entries of a file. The later version of each key wins, even if it has expired since.</summary>
+    public void LoadPart(IEnumerable<MapEntry> entries, MapChanges journals)
+    {
+        _map.AssertLocked();
+        _map.History.Load(forgotten: 0, _map.Now);
+        foreach (MapEntry entry in entries)
+        {
+            if (!HasExpired(entry) || IsInJournals(entry.Key) || _map.Contents.Shared.Find(entry.Key, entry.KeyHash) is not null)
             {
                 _entries.Load(entry);
+                Renew(entry, journals);
             }
+        }
 
-            if (image is not null)
-            {
-                if (Options.SaveOnlyAtStop)
-                {
-                    _map.History.Coverage.LoadedSnapshot(image.Forgotten);
-                }
+        bool IsInJournals(string key) => journals.ContainsKey((key, MapOffer.Shared)) || journals.ContainsKey((key, MapOffer.Renewal));
+    }
 
-                // A new write must be later than the removals that are forgotten, even if the clock was ahead then.
-                _map.Follow(image.Forgotten);
-                _map.History.Load(image with { Forgotten = Math.Max(image.Forgotten, _map.History.Forgotten) }, _map.Now);
-                foreach (MapEntry entry in image.Entries.Where(
-                    entry => !HasExpired(entry) || changes.ContainsKey((entry.Key, MapOffer.Renewal)) || shared.Find(entry.Key, entry.KeyHash) is not null))
-                {
-                    _entries.Load(entry);
-                }
-            }
+    /// <summary>Only now does this copy claim the writes of the file. Earlier, it would take those that it lacks for removed.</summary>
+    /// <param name="forgotten">The <see cref="MapImage.Forgotten"/>.</param>
+    /// <param name="writes">The latest write of each writer, if the file has all their earlier ones.</param>
+    /// <param name="journals">What the journals have.</param>
+    public void EndLoad(long forgotten, IEnumerable<Stamp> writes, MapChanges journals)
+    {
+        _map.AssertLocked();
+        foreach (MapEntry renewal in journals.Renewals)
+        {
+            Renew(renewal, journals);
+        }
 
-            foreach (MapEntry renewal in changes.Where(change => change.Key.Kind == MapOffer.Renewal).Select(change => change.Value))
-            {
-                if (shared.Find(renewal.Key, renewal.KeyHash) is ExpiringEntry { IsRemoval: false } entry && entry.Stamp == renewal.Stamp && renewal.Replaces(entry))
-                {
-                    entry.Extend(renewal.Deadline);
-                    shared.Renew(entry, renewal.Renewed);
-                }
-            }
+        foreach (Stamp stamp in writes)
+        {
+            _map.History.Coverage.Loaded(stamp);
+        }
 
-            _lifetimes.Evict();
-            _clocks.FileWasRead();
-            _links.Pump(flushes: false);
+        if (Options.SaveOnlyAtStop)
+        {
+            _map.History.Coverage.LoadedSnapshot(forgotten);
+        }
+
+        // A new write must be later than the removals that are forgotten, even if the clock was ahead then.
+        _map.Follow(forgotten);
+        _map.History.Load(forgotten, _map.Now);
+        _lifetimes.Evict();
+        _clocks.FileWasRead();
+        _links.Pump(flushes: false);
+    }
+
+    private void Renew(MapEntry loaded, MapChanges journals)
+    {
+        SharedEntries shared = _map.Contents.Shared;
+        if (shared.Find(loaded.Key, loaded.KeyHash) is ExpiringEntry { IsRemoval: false } entry && journals.RenewalOf(entry) is { } renewal)
+        {
+            entry.Extend(renewal.Deadline);
+            shared.Renew(entry, renewal.Renewed);
+            _links.Offer(entry.Key, MapOffer.Shared);
         }
     }
 }

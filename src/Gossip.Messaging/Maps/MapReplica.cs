@@ -42,6 +42,7 @@ internal sealed partial class MapReplica
         _consistency = consistencyOf(this, new MapParts(map, _links, _loading, _lifetimes, _comparison.Differences));
         _map.History.Coverage = _consistency.Coverage;
         _entries.DiscardedOwn = _consistency.DiscardedOwnWrite;
+        _entries.Adding = _consistency.Adding;
     }
 
     public string Name => _map.Name;
@@ -56,6 +57,9 @@ internal sealed partial class MapReplica
     public MapClock Clock => _map.Clock;
 
     public int Count => _map.Contents.VisibleCount;
+
+    /// <summary>The same, with the entries of the <see cref="Preview"/>.</summary>
+    public int ShownCount => Count + _map.Contents.PreviewCount;
 
     /// <summary>Whether this copy may lack a confirmed write. Can be called from any thread, and does not wait.</summary>
     public bool IsBehind => IsBehindAt(Clock.Age);
@@ -116,7 +120,7 @@ internal sealed partial class MapReplica
         Read(() => (_links.All.Sum(link => link.WaitingCount), _map.Contents.Shared.RemovalCount));
 
     /// <summary>What readers see of a key. Can be called from any thread, and does not wait.</summary>
-    public MapEntry? Find(string key) => _map.Contents.Find(key) is { } entry && !HasExpired(entry) ? entry : null;
+    public MapEntry? Find(string key) => _map.Contents.FindShown(key) is { } entry && !HasExpired(entry) ? entry : null;
 
     public void CountRefusedWrite() => Interlocked.Increment(ref _refusedWrites);
 
@@ -280,7 +284,6 @@ internal sealed partial class MapReplica
     {
         lock (_gate)
         {
-            _consistency.PrepareToAsk();
             _links.Send(connection, MapMessage.Ask);
             _consistency.Asked(connection);
         }

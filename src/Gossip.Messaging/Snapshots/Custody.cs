@@ -2,7 +2,7 @@ namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
 /// Decides whether an instance has to look for a snapshot before it serves, and whether it may take that over. It has no clock, lock or
-/// I/O: <see cref="LoadPlan"/> looks, and reports the result.
+/// I/O: <see cref="TakeoverPlan"/> looks, and reports the result.
 /// </summary>
 /// <remarks>
 /// To take over is to delete the snapshot in this folder, and to outdate those in others. Only the entries in memory are current then. So

@@ -48,7 +48,7 @@ internal sealed class EpochRecorder(MapReplica replica, SnapshotState state, IEp
 
     /// <summary>Reads the registry's epoch, and raises it if that is due.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Each driver has its own exceptions.")]
-    public async Task<bool> TryUpdateAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryUpdateAsync(CancellationToken cancellationToken)
     {
         try
         {

@@ -61,10 +61,6 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
     /// </summary>
     public long ToWrite => Own.Recorded == 0 ? 0 : others.Where(MayGoOn).Select(LimitOf).Append(Own.Current).Min();
 
-    /// <summary>Whether another instance has yet to load its snapshot, which may be the same file.</summary>
-    public bool IsAnotherLoading =>
-        others.Exists(other => other is { Serves: true, Said: { Stage: SnapshotStage.Looking, Epoch.Current: 0 } });
-
     /// <summary>It differs between instances, so that two which do not know of each other never arrive at the same epoch.</summary>
     private long Stride => LeastStride + (long)(self % LeastStride);
 
@@ -122,8 +118,8 @@ internal sealed class Epochs(List<SnapshotPartner> others, ulong self)
         return wasAloneAndUnlisted && registryIsAhead;
     }
 
-    /// <summary>No snapshot is judged until the registry has been read again. Only before <see cref="Begin"/>.</summary>
-    public void ReadAgain() => _found = null;
+    /// <summary>This instance has no quorum, so others can begin an epoch. What it has read before its own counts no more.</summary>
+    public void FallBehind() => _found = Own.Current == 0 ? null : _found;
 
     /// <summary>The registry lists this instance again.</summary>
     public void NoteListed() => MayBePassed = true;

@@ -15,14 +15,29 @@ internal abstract record FolderWork
         public ulong[] Group { get; set; } = [];
     }
 
-    /// <summary>Reads a snapshot and its journals, unless the facts show that it is not current. The map gets nothing yet.</summary>
-    public sealed record ReadSnapshot(string Path, LoadFacts Facts, SnapshotVersion Loaded, bool MayRead) : FolderWork
+    /// <summary>Work of the <see cref="SnapshotReader"/>.</summary>
+    public abstract record Reading(string Path) : FolderWork
     {
-        public SnapshotReading Result { get; set; } = new(ReadOutcome.Missing);
+        /// <summary>Is <see langword="null"/> if there is no whole snapshot.</summary>
+        public SnapshotHead? Head { get; set; }
+
+        public bool LacksJournal { get; set; }
+
+        /// <summary>What is wrong with its bytes, if anything.</summary>
+        public string? Damage { get; set; }
     }
 
+    /// <summary>Reads only the head.</summary>
+    public sealed record FindSnapshot(string Path) : Reading(Path);
+
+    /// <summary>Fills the content, unless the file has been replaced. The map gets nothing yet.</summary>
+    public sealed record ReadSnapshot(SnapshotContent Content) : Reading(Content.Path);
+
+    /// <summary>Does nothing, so that others get the map's lock.</summary>
+    public sealed record Breathe : FolderWork;
+
     /// <summary>Renames the snapshots that could not be read.</summary>
-    public sealed record SetAside(string Reason) : FolderWork
+    public sealed record SetAside(string[] Paths, string Reason, bool IsDamaged) : FolderWork
     {
         public bool HasMoved { get; set; }
     }

@@ -8,15 +8,15 @@ namespace Gossip.Messaging.Snapshots;
 /// </summary>
 /// <param name="replica">The map.</param>
 /// <param name="folder">Its files.</param>
-/// <param name="sharing">Finds out whether all instances use this folder.</param>
+/// <param name="reader">Reads the snapshot.</param>
 /// <param name="log">Gets the failures.</param>
 /// <param name="written">Is set when the thread that writes a snapshot has ended.</param>
-internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, FolderSharing sharing, SnapshotLog log, Signal written)
+internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, SnapshotReader reader, SnapshotLog log, Signal written)
 {
     /// <summary>In bytes. A longer journal is replaced by a new snapshot.</summary>
     private const long LongestJournal = 256 << 20;
 
-    private readonly SnapshotReader _reader = new(replica, folder, log);
+    private readonly FolderSharing _sharing = new(replica.Self, folder);
     private readonly SnapshotFiles _files = new(folder);
     private Journal? _journal;
     private long _partsWritten;
@@ -39,11 +39,13 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
             case FolderWork.ReadGroup read:
                 read.Group = folder.GroupOf(folder.Snapshot);
                 break;
-            case FolderWork.ReadSnapshot read:
-                _reader.Read(read);
+            case FolderWork.Reading read:
+                reader.Read(read);
+                break;
+            case FolderWork.Breathe:
                 break;
             case FolderWork.SetAside aside:
-                _reader.SetAside(aside);
+                Array.ForEach(aside.Paths, path => SetAside(path, aside));
                 break;
             case FolderWork.ListFiles list:
                 ListFiles(list);
@@ -58,13 +60,13 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
                 folder.WriteNote(write.Note);
                 break;
             case FolderWork.NameFolder name:
-                name.Id = sharing.Name();
+                name.Id = _sharing.Name();
                 break;
             case FolderWork.CompareFolder compare:
-                sharing.Compare(compare.Id);
+                _sharing.Compare(compare.Id);
                 break;
             case FolderWork.ReadSharing read:
-                read.Warning = sharing.Warning;
+                read.Warning = _sharing.Warning;
                 break;
             case FolderWork.FindJournal find:
                 FindJournal(find);
@@ -86,6 +88,28 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Fo
                 break;
             default:
                 throw new ArgumentException($"{work.GetType().Name} is unknown.", nameof(work));
+        }
+    }
+
+    private void SetAside(string path, FolderWork.SetAside work)
+    {
+        const string Fix = "To use it, stop all instances, give the file its former name, and start them with more memory.";
+        if (!folder.Disk.Exists(path))
+        {
+            return;
+        }
+
+        try
+        {
+            string moved = work.Reason == SnapshotReader.LacksMemory
+                ? MapFile.SetAside(folder.Disk, path, $"{work.Reason} {Fix}", isEncrypted: false, ending: "unread")
+                : MapFile.SetAside(folder.Disk, path, work.Reason, work.IsDamaged && replica.Options.FileKeyring is not null);
+            log.Maps.FileNotRead(replica.Name, moved);
+            work.HasMoved = true;
+        }
+        catch (FileNotFoundException)
+        {
+            return; // an instance that shares the folder has just done that, and has logged it
         }
     }
 

@@ -4,7 +4,7 @@ namespace Gossip.Messaging.Snapshots;
 
 /// <summary>
 /// Decides whether a snapshot is loaded, and what an instance waits for before it takes the folder over. It has no clock, lock or I/O:
-/// <see cref="LoadPlan"/> looks, and reports the result. Times are in ticks.
+/// <see cref="TakeoverPlan"/> looks, and reports the result. Times are in ticks.
 /// </summary>
 internal sealed class LoadRule
 {
@@ -52,6 +52,42 @@ internal sealed class LoadRule
         return facts.OldestEpoch is not null && !hasOtherSource;
     }
 
+    /// <summary>
+    /// Returns whether an instance loads a snapshot itself. Of those that have found it, the one that is furthest does, and then the one
+    /// with the lowest id. An instance that serves or stops cannot wait.
+    /// </summary>
+    public static bool HasTurn(LoadFacts facts, LoadState state, ulong snapshot)
+    {
+        LoadState own = state is LoadState.Idle or LoadState.Pending ? LoadState.Queued : state;
+        return !facts.CanWait || !Array.Exists(facts.Loaders, GoesFirst);
+
+        bool GoesFirst(OtherLoader other) => other.Load switch
+        {
+            { State: LoadState.Pending } => other.HasLowerId && own == LoadState.Queued,
+            _ when other.Load.Snapshot != snapshot => false,
+            _ => other.Load.State > own || (other.Load.State == own && other.HasLowerId),
+        };
+    }
+
+    /// <summary>Returns whether other instances may yet bring entries, so that their snapshots must not be outdated.</summary>
+    /// <param name="facts">The facts.</param>
+    /// <param name="own">The snapshot that this instance has loaded; 0 if none.</param>
+    public static bool WaitsForLoaders(LoadFacts facts, ulong own)
+    {
+        return facts is { CanWait: true, HasWitness: false } && Array.Exists(facts.Loaders, other => IsAwaited(other.Load));
+
+        bool IsAwaited(LoadStatus load) => load.State switch
+        {
+            LoadState.Pending => facts is { IsNew: true, OtherHasLooked: false },
+            _ when load.Snapshot == 0 || load.Snapshot == own => false,
+            _ => own == 0 || !Array.Exists(facts.Loaders, other => other.Load.Snapshot == load.Snapshot && HasDelivered(other)),
+        };
+    }
+
+    /// <summary>Returns whether the loader of another folder has yet to delete its snapshot.</summary>
+    public static bool WaitsForDeletion(LoadFacts facts, ulong? own) =>
+        facts is { CanWait: true, HasWitness: false } && Array.Exists(facts.Loaders, other => HasDelivered(other) && other.Load.Snapshot != own);
+
     public bool MayRead(long now) => !(now - _lackedMemory < MemoryPause);
 
     public void NoteLackOfMemory(long now) => _lackedMemory = now;
@@ -61,7 +97,7 @@ internal sealed class LoadRule
     /// <summary>Returns whether the folder or the registry may still bring a snapshot. An instance that is stopping cannot wait.</summary>
     /// <param name="facts">The facts before the folder was read.</param>
     /// <param name="now">The time.</param>
-    /// <param name="isAnnounced">Whether the note, or a doubtful copy, tells of a snapshot that does not show.</param>
+    /// <param name="isAnnounced">Whether the note tells of a snapshot that does not show.</param>
     public bool WaitsForSnapshot(LoadFacts facts, long now, bool isAnnounced)
     {
         _missingSince = isAnnounced ? _missingSince ?? now : null;
@@ -101,9 +137,7 @@ internal sealed class LoadRule
         }
 
         bool isRecorded = !before.IsEpochUnread && facts.RecordedEpoch >= AwaitedEpoch;
-        bool otherNeedsSnapshot = !before.HasWitness && facts.IsAnotherLoading;
-        bool hasReasonToWait = !isRecorded || otherNeedsSnapshot;
-        if (!hasJudged || (isPatient && hasReasonToWait))
+        if (!hasJudged || (isPatient && !isRecorded))
         {
             return EpochStep.Wait;
         }
@@ -117,6 +151,8 @@ internal sealed class LoadRule
         _askingSince = null;
         AwaitedEpoch = null;
     }
+
+    private static bool HasDelivered(OtherLoader other) => other.Load.State == LoadState.Delivered;
 
     private bool WaitsForRegistry(long now) => now - (_askingSince ??= now) < Contact.Patience;
 }
@@ -140,9 +176,23 @@ internal enum EpochStep
     Assume,
 }
 
+/// <summary>What a linked instance says of its load, while that advances.</summary>
+internal readonly record struct OtherLoader(LoadStatus Load, bool HasLowerId);
+
 /// <summary>What a <see cref="LoadRule"/> decides by, at one moment.</summary>
 internal readonly record struct LoadFacts
 {
+    /// <summary>The <see cref="Maps.MapClock.Age"/>.</summary>
+    public long Now { get; init; }
+
+    /// <summary>Since when it has had its quorum; <see langword="null"/> if it has none.</summary>
+    public long? CurrentSince { get; init; }
+
+    /// <summary>Whether its supporters have all that it has merged.</summary>
+    public bool IsConfirmed { get; init; }
+
+    public OtherLoader[] Loaders { get => field ?? []; init; }
+
     public SnapshotStage Stage { get; init; }
 
     /// <inheritdoc cref="SnapshotRule.Journal"/>
@@ -157,11 +207,8 @@ internal readonly record struct LoadFacts
     /// <inheritdoc cref="SnapshotPartners.HaveWitness"/>
     public bool HasWitness { get; init; }
 
-    /// <summary>Whether it has entries, all from a snapshot that neither it nor an instance that it has met has taken over.</summary>
-    public bool ReliesOnSnapshot { get; init; }
-
-    /// <summary>Whether it has no link.</summary>
-    public bool IsAlone { get; init; }
+    /// <summary>Whether it was told to stop before its first takeover, so that it needs no entries.</summary>
+    public bool StandsAside { get; init; }
 
     /// <summary>Whether another instance serves, and has no look into its folder ahead of it.</summary>
     public bool OtherHasLooked { get; init; }
@@ -181,8 +228,8 @@ internal readonly record struct LoadFacts
     /// <inheritdoc cref="Epochs.IsUnread"/>
     public bool IsEpochUnread { get; init; }
 
-    /// <inheritdoc cref="Epochs.IsAnotherLoading"/>
-    public bool IsAnotherLoading { get; init; }
+    /// <summary>Whether it neither serves nor stops.</summary>
+    public bool CanWait => MustLook && Stage == SnapshotStage.Running;
 
     /// <summary>Whether only a snapshot can give this instance the entries.</summary>
     public bool IsFirst => IsNew && !HasWitness;

@@ -15,10 +15,7 @@ internal sealed class MapSnapshots(MessengerContext context)
     /// <inheritdoc cref="SnapshotState.Assumption"/>
     public string? Assumption => _all.Select(kept => kept.State.Assumption).FirstOrDefault(text => text is not null);
 
-    /// <summary>
-    /// Loads the snapshot of a map that is not open yet, and starts its loops. Without links, its entries are not sent to instances that
-    /// load it too.
-    /// </summary>
+    /// <summary>Starts the loops of a map that is not open yet.</summary>
     public void Add(ConfirmedMap map)
     {
         MapReplica replica = map.Replica;
@@ -30,21 +27,19 @@ internal sealed class MapSnapshots(MessengerContext context)
         map.Keeper = state;
 
         var loop = new SnapshotLoop(replica, state, folder, log, context.Time);
-        loop.Load();
+        if (!replica.Options.IsCache)
+        {
+            loop.Preview();
+        }
+
         EpochRecorder? recorder = usesEpochs ? new EpochRecorder(replica, state, registry!, context.Time, log) : null;
-        _all = [.. _all, new Kept(replica, state, folder, loop, recorder, new SnapshotStop(replica, state, loop, log, context.Time))];
+        _all = [.. _all, new Kept(replica, state, recorder, new SnapshotStop(replica, state, loop, log, context.Time))];
         context.StartLastingErrand("saving a map", loop.RunAsync);
 
         // These two must not wait for the loop, nor it for them: a trial of the folder takes long, and the folder or the registry can hang.
         context.StartLastingErrand("checking the folder of a map", new FolderWatch(replica, state, folder, context.Time, log).RunAsync);
         context.StartLastingErrand("recording the epoch of a map", stopping => recorder?.RunAsync(stopping) ?? Task.CompletedTask);
     }
-
-    /// <summary>
-    /// Asks the registry about each snapshot that waits for it, and loads that before there are links. Only before the loops run.
-    /// </summary>
-    public Task LoadEarlyAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_all.Select(kept => LoadEarlyAsync(kept, cancellationToken)));
 
     /// <summary>This instance has begun to stop. If all have, the maps are saved.</summary>
     public void Drain() => Array.ForEach(_all, kept => kept.Replica.Change(() => kept.State.MoveTo(SnapshotStage.Stopping)));
@@ -70,19 +65,5 @@ internal sealed class MapSnapshots(MessengerContext context)
     private static bool IsIn(IEpochStore registry, SnapshotFolder folder) =>
         registry.FilePath is { } path && Path.GetDirectoryName(Path.GetFullPath(path)) == folder.Directory;
 
-    private static async Task LoadEarlyAsync(Kept kept, CancellationToken cancellationToken)
-    {
-        if (kept.Recorder is null || kept.Folder.GroupOf(kept.Folder.Snapshot) is [])
-        {
-            return;
-        }
-
-        if (await kept.Recorder.TryUpdateAsync(cancellationToken))
-        {
-            kept.Loop.Load();
-        }
-    }
-
-    private sealed record Kept(
-        MapReplica Replica, SnapshotState State, SnapshotFolder Folder, SnapshotLoop Loop, EpochRecorder? Recorder, SnapshotStop Stop);
+    private sealed record Kept(MapReplica Replica, SnapshotState State, EpochRecorder? Recorder, SnapshotStop Stop);
 }

@@ -2,47 +2,88 @@ using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Snapshots;
 
-/// <summary>
-/// What a snapshot adds to a map. All of it is read and verified before the map gets any. No key is held twice meanwhile: a version is
-/// dropped as it is read if the map or a journal has the same or a later one.
-/// </summary>
-internal sealed class SnapshotContent(MapReplica replica, SnapshotFolder folder)
+/// <summary>What a snapshot adds to a map. All of it is read and verified before the map gets any.</summary>
+internal sealed class SnapshotContent(string path, SnapshotHead head)
 {
-    public MapChanges Changes { get; } = [];
+    /// <summary>The entries that are merged in one step. The leases need the same lock.</summary>
+    private const int PartLength = 1024;
 
-    /// <summary>The snapshot; <see langword="null"/> if it was not read.</summary>
-    public MapImage? Image { get; private set; }
+    private Queue<MapEntry> _changed = [];
+    private Queue<MapEntry> _saved = [];
+    private MapChanges _changes = [];
 
-    /// <summary>Whether the snapshot had entries, even if the map needs none of them.</summary>
-    public bool HadEntries { get; private set; }
+    /// <summary>The latest time of each writer among the entries that are merged.</summary>
+    private readonly Dictionary<ulong, long> _writers = [];
 
-    /// <exception cref="FileNotFoundException">The snapshot was withdrawn.</exception>
-    /// <exception cref="InvalidDataException">A journal is damaged.</exception>
-    public void ReadJournals(ulong[] group)
+    public string Path => path;
+
+    public SnapshotHead Head { get; set; } = head;
+
+    /// <summary>The <see cref="MapImage.Forgotten"/>; <see langword="null"/> until the entries have been read.</summary>
+    public long? Forgotten { get; private set; }
+
+    /// <summary>Whether the snapshot has entries, even if the map needs none, and their load is yet to be logged.</summary>
+    public bool IsNews { get; set; }
+
+    /// <summary>Whether the map has got a part.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>Whether the map has all that has been read.</summary>
+    public bool IsMerged { get; set; }
+
+    /// <summary>Takes the journals, and the first time also the snapshot's own entries.</summary>
+    public void Fill(MapImage? image, MapChanges changes)
     {
-        foreach (ulong id in group)
+        if (image is not null)
         {
-            Journal.Read(folder.Disk, folder.JournalOf(id), replica.Clock, replica.Options.FileKeyring, Take);
+            Forgotten = image.Forgotten;
+            _saved = new Queue<MapEntry>(image.Entries);
         }
+
+        _changes = changes;
+        _changed = new Queue<MapEntry>(changes.Versions);
+        IsMerged = false;
     }
 
-    /// <inheritdoc cref="MapFormat.Read" path="/exception"/>
-    public void ReadSnapshot(Stream file, MapFormat format) => Image = format.Read(file, IsWanted);
+    /// <inheritdoc cref="MapReplica.Preview"/>
+    public void PreviewIn(MapReplica replica) => replica.Preview(_saved.Concat(_changed), _changes);
 
-    /// <summary>Gives the memory back, which a load that has run out of it needs in order to go on.</summary>
-    public void Release()
+    /// <summary>The journals go first, so that no copy ever has a version which they replace.</summary>
+    /// <returns>Whether this was the last part.</returns>
+    public bool MergePartInto(MapReplica replica)
     {
-        Image = null;
-        Changes.Clear();
-    }
+        HasBegun = true;
+        List<MapEntry> part = [];
+        while (part.Count < PartLength && (_changed.TryDequeue(out MapEntry? entry) || _saved.TryDequeue(out entry)))
+        {
+            part.Add(entry);
+            _writers[entry.Stamp.Writer] = Math.Max(_writers.GetValueOrDefault(entry.Stamp.Writer), entry.Stamp.Time);
+        }
 
-    private void Take(MapEntry entry, MapOffer kind) =>
-        Changes.Merge(kind == MapOffer.Shared ? replica.FindSameOrLater(entry) ?? entry : entry, kind);
+        replica.LoadPart(part, _changes);
+        if (_changed.Count + _saved.Count > 0)
+        {
+            return false;
+        }
 
-    private bool IsWanted(MapEntry entry)
-    {
-        HadEntries = true;
-        return replica.FindSameOrLater(entry) is null
-            && (!Changes.TryGetValue((entry.Key, MapOffer.Shared), out MapEntry? changed) || entry.Replaces(changed));
+        replica.EndLoad(Forgotten ?? 0, _writers.Select(writer => new Stamp(writer.Value, writer.Key)), _changes);
+        _saved = [];
+        _changes = [];
+        return true;
     }
+}
+
+/// <summary>What the first bytes of a whole snapshot and of its journals say.</summary>
+/// <param name="Group">The journals that it names.</param>
+/// <param name="Epoch">Their highest epoch; 0 if they have none, or if epochs are not used.</param>
+/// <param name="Written">The time of the file.</param>
+/// <param name="Length">Its length.</param>
+internal sealed record SnapshotHead(ulong[] Group, long Epoch, DateTime Written, long Length)
+{
+    public bool HasJournals => Group is not [];
+
+    /// <summary>Is the same for the instances that share the folder.</summary>
+    public ulong Id => HasJournals ? Group[0] : ~(ulong)Length;
+
+    public bool IsSameFile(SnapshotHead other) => (Id, Written, Length) == (other.Id, other.Written, other.Length);
 }

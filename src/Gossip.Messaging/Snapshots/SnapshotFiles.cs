@@ -64,7 +64,7 @@ internal sealed class SnapshotFiles(SnapshotFolder folder)
 
     private bool IsDeleted(string path)
     {
-        if (!folder.Disk.Exists(path))
+        if (!folder.Has(path))
         {
             return _seen.Contains(path);
         }

@@ -81,7 +81,27 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
 
     public string JournalOf(ulong id) => $"{Snapshot}.{id:x16}.journal";
 
-    public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(disk.Exists);
+    public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(Has);
+
+    /// <summary>A network share may still list a file that is deleted, so only one that opens counts.</summary>
+    public bool Has(string path)
+    {
+        using Stream? file = TryOpen(path, MapFileUse.ReadUnlocked);
+        return file is not null;
+    }
+
+    /// <summary>Returns <see langword="null"/> if the file is missing.</summary>
+    public Stream? TryOpen(string path, MapFileUse use)
+    {
+        try
+        {
+            return disk.Exists(path) ? disk.Open(path, use) : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Returns when the files that the folder shows, and only those, would be there after a power failure.</summary>
     public void Flush()
@@ -169,12 +189,12 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
     /// <summary>Returns the note, which is a sentence for people; <see langword="null"/> if there is none.</summary>
     public string? ReadNote()
     {
-        if (!disk.Exists(Note))
+        using Stream? file = TryOpen(Note, MapFileUse.ReadUnlocked);
+        if (file is null)
         {
             return null;
         }
 
-        using Stream file = disk.Open(Note, MapFileUse.ReadUnlocked);
         byte[] bytes = new byte[NoteLength];
         return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, NoteLength, throwOnEndOfStream: false)).ReplaceLineEndings(" ").Trim();
     }

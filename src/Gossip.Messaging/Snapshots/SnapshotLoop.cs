@@ -19,7 +19,7 @@ internal sealed class SnapshotLoop
     private readonly FolderWorker _worker;
     private readonly PartnerPlan _partners;
     private readonly LoadPlan _loading;
-    private readonly EarlyCopyPlan _earlyCopy;
+    private readonly TakeoverPlan _takeover;
     private readonly WritePlan _writing;
 
     private volatile bool _isEnding;
@@ -33,10 +33,11 @@ internal sealed class SnapshotLoop
         _folder = folder;
         _log = log;
         _time = time;
-        _worker = new FolderWorker(replica, folder, new FolderSharing(replica.Self, folder), log, state.Due);
+        var reader = new SnapshotReader(replica, folder, state.Epochs.AreUsed, state.NotePulse);
+        _worker = new FolderWorker(replica, folder, reader, log, state.Due);
         _partners = new PartnerPlan(state);
         _loading = new LoadPlan(replica, state, folder, log);
-        _earlyCopy = new EarlyCopyPlan(replica, state, _loading);
+        _takeover = new TakeoverPlan(replica, state, _loading, folder, log);
         _writing = new WritePlan(replica, state, _loading, folder, log);
     }
 
@@ -84,17 +85,14 @@ internal sealed class SnapshotLoop
         }
     }
 
-    /// <summary>Loads the snapshot that is there. Only before the loop runs.</summary>
-    public void Load() => Do(_loading.Load());
+    /// <summary>See <see cref="LoadPlan.Preview"/>. Only before the loop runs.</summary>
+    public void Preview() => Do(_loading.Preview());
 
-    /// <summary>Looks again for a whole snapshot, if none was found. It may have been completed after this instance had started.</summary>
+    /// <inheritdoc cref="LoadPlan.Search"/>
     public void BeginSearch()
     {
-        if (!HasFoundSnapshot)
-        {
-            _isSearching = true;
-            _state.Due.Set();
-        }
+        _isSearching = true;
+        _state.Due.Set();
     }
 
     /// <summary>This instance writes no more, and only the snapshot holds up its stop.</summary>
@@ -105,7 +103,7 @@ internal sealed class SnapshotLoop
     }
 
     /// <inheritdoc cref="WritePlan.GiveUp"/>
-    public SnapshotPhase GiveUp() => _replica.Read(_writing.GiveUp);
+    public void GiveUp() => _replica.Change(_writing.GiveUp);
 
     /// <summary>No further round begins.</summary>
     public void End() => _hasEnded = true;
@@ -120,9 +118,8 @@ internal sealed class SnapshotLoop
         }
 
         Do(Search()
-            .Concat(_earlyCopy.Check())
             .Concat(_partners.CompareFolders())
-            .Concat(_loading.Look())
+            .Concat(_takeover.Look())
             .Concat(_partners.FindJournals())
             .Concat(_writing.Round(isEnding)));
         return _replica.Read(() => _writing.HasEnded);
@@ -150,7 +147,7 @@ internal sealed class SnapshotLoop
     {
         if (_isSearching)
         {
-            foreach (FolderWork work in _loading.Load())
+            foreach (FolderWork work in _loading.Search())
             {
                 yield return work;
             }

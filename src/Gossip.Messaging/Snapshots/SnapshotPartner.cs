@@ -6,7 +6,6 @@ namespace Gossip.Messaging.Snapshots;
 internal sealed class SnapshotPartner(Peer peer)
 {
     private bool _isJournalSeen;
-    private bool _hasLooked;
 
     public Peer Peer => peer;
 
@@ -58,13 +57,8 @@ internal sealed class SnapshotPartner(Peer peer)
     /// <summary>Whether it has completed a snapshot that is not known to be deleted.</summary>
     public bool HasSaved => Said.IsSaved && Place != JournalPlace.None;
 
-    /// <summary>
-    /// Whether it may have taken a snapshot over, or may have entries from elsewhere. It has not if it has only been looking for one.
-    /// </summary>
-    public bool MayBeSource => _hasLooked || Said.Stage == SnapshotStage.Unknown || HasLostVote;
-
-    /// <summary>It may have deleted the snapshot, and ended before it could say so.</summary>
-    private bool HasLostVote => !Serves && LastServed != long.MinValue;
+    /// <summary>The <see cref="Maps.MapClock.Age"/> at which its <see cref="SnapshotStatus.Load"/> last changed.</summary>
+    public long LoadAdvanced { get; set; }
 
     /// <summary>Takes in its status.</summary>
     /// <param name="status">The status.</param>
@@ -80,7 +74,6 @@ internal sealed class SnapshotPartner(Peer peer)
         }
 
         Said = status;
-        _hasLooked |= status.Stage != SnapshotStage.Looking || status.Epoch.Current != 0;
         IsClosed |= status.Stage == SnapshotStage.Closed;
     }
 

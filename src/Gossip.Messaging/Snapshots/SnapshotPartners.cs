@@ -8,12 +8,10 @@ namespace Gossip.Messaging.Snapshots;
 /// </summary>
 internal sealed class SnapshotPartners
 {
-    private bool _hadSource;
+    /// <summary>In ticks. A loader that shows no progress for this long loses its turn.</summary>
+    private const long LoadPatience = 5 * TimeSpan.TicksPerSecond;
 
     public List<SnapshotPartner> All { get; } = [];
-
-    /// <summary>Whether one of them, present or former, <see cref="SnapshotPartner.MayBeSource"/>.</summary>
-    public bool HaveSource => _hadSource || All.Exists(other => other.MayBeSource);
 
     /// <summary>
     /// Whether one serves, and is not stopping. One that does not save says nothing, and counts until it accepts no more writes.
@@ -38,14 +36,16 @@ internal sealed class SnapshotPartners
         return All[^1];
     }
 
-    public void Forget(Predicate<SnapshotPartner> isNeedless)
-    {
-        foreach (SnapshotPartner other in All.FindAll(isNeedless))
-        {
-            _hadSource |= other.MayBeSource;
-            All.Remove(other);
-        }
-    }
+    /// <summary>Returns the linked instances that are worth waiting for, if they load.</summary>
+    /// <param name="self">This instance.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="currentSince">Before that, the others may have had no quorum either.</param>
+    public OtherLoader[] FindLoaders(ulong self, long now, long currentSince) =>
+    [
+        .. from other in All
+           where other.Peer.Connection is not null && now - Math.Max(other.LoadAdvanced, currentSince) < LoadPatience
+           select new OtherLoader(other.Said.Load, HasLowerId: other.Peer.Instance < self),
+    ];
 
     /// <summary>Takes from a verdict which of them serve.</summary>
     public void Follow(Verdict verdict, long age)

@@ -4,138 +4,82 @@ using Gossip.Wire;
 
 namespace Gossip.Messaging.Snapshots;
 
-/// <summary>Reads a snapshot with its journals, and sets aside one that is damaged. Calls block.</summary>
-internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, SnapshotLog log)
+/// <summary>Reads a snapshot with its journals. That changes neither the map nor the folder. Calls block.</summary>
+/// <param name="replica">The map.</param>
+/// <param name="folder">Its files.</param>
+/// <param name="usesEpochs">See <see cref="Epochs.AreUsed"/>.</param>
+/// <param name="advanced">Called whenever the folder has answered.</param>
+internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, bool usesEpochs, Action advanced)
 {
     public const string LacksMemory = "This process has too little memory to load the snapshot.";
 
-    /// <exception cref="InsufficientMemoryException">The snapshot is too large for this process, or was a moment ago.</exception>
-    public void Read(FolderWork.ReadSnapshot work)
+    /// <exception cref="InsufficientMemoryException">The snapshot is too large for this process.</exception>
+    public void Read(FolderWork.Reading work)
     {
-        if (!work.MayRead && folder.Disk.Exists(work.Path))
-        {
-            throw new InsufficientMemoryException(LacksMemory);
-        }
-
         try
         {
-            if (folder.Disk.Exists(work.Path))
+            using Stream? file = folder.TryOpen(work.Path, MapFileUse.Read);
+            SnapshotHead? head = file is null ? null : ReadHead(file);
+            if (work is FolderWork.ReadSnapshot { Content: var content } && head?.IsSameFile(content.Head) == true)
             {
-                using Stream file = folder.Disk.Open(work.Path, MapFileUse.Read);
-                work.Result = Read(work, file);
+                ReadEntries(file!, content);
             }
+
+            work.Head = head;
         }
         catch (FileNotFoundException)
         {
-            work.Result = new SnapshotReading(folder.Disk.Exists(work.Path) ? ReadOutcome.Withdrawn : ReadOutcome.TakenOver);
+            work.LacksJournal = folder.Has(work.Path); // otherwise another instance has just taken it over
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
-            SetAsideDamaged(work.Path, exception.Message);
-            work.Result = new SnapshotReading(ReadOutcome.Damaged);
+            work.Damage = exception.Message;
         }
         catch (OutOfMemoryException exception)
         {
-            work.Result = new SnapshotReading(ReadOutcome.TooLarge);
             throw new InsufficientMemoryException(LacksMemory, exception);
         }
     }
 
-    public void SetAside(FolderWork.SetAside work)
-    {
-        foreach (string path in folder.Sources.Where(folder.Disk.Exists))
-        {
-            SetAside(path, work.Reason, mayNeedKey: false);
-            work.HasMoved = true;
-        }
-    }
-
-    private SnapshotReading Read(FolderWork.ReadSnapshot work, Stream file)
+    private SnapshotHead ReadHead(Stream file)
     {
         ulong[] group = SnapshotFolder.ReadGroup(file);
-        var version = new SnapshotVersion(folder.Disk.GetWriteTime(file), file.Length, replica.Discards);
-        bool hasJournals = group is not [];
-        long epoch = hasJournals && work.Facts.UsesEpochs ? group.Max(id => Journal.EpochOf(folder.Disk, folder.JournalOf(id))) : 0;
-        SnapshotAge age = LoadRule.Judge(work.Facts, hasJournals, epoch);
-        if (age != SnapshotAge.Current)
-        {
-            return new SnapshotReading(age == SnapshotAge.Outdated ? ReadOutcome.Outdated : ReadOutcome.Unjudged);
-        }
+        long epoch = group.Select(id => Journal.EpochOf(folder.Disk, folder.JournalOf(id))).Append(0).Max();
+        advanced();
+        return new SnapshotHead(group, usesEpochs ? epoch : 0, folder.Disk.GetWriteTime(file), file.Length);
+    }
+
+    /// <summary>No key is held twice: a version is dropped as it is read if the map or a journal has the same or a later one.</summary>
+    private void ReadEntries(Stream file, SnapshotContent content)
+    {
+        MapChanges changes = [];
+        MapImage? image = null;
 
         // Journals grow for as long as their instances run, so they are read each time, and again after a long snapshot.
-        var content = new SnapshotContent(replica, folder);
-        content.ReadJournals(group);
-        if (work.Loaded != version)
+        ReadJournals();
+        if (content.Forgotten is null)
         {
-            content.ReadSnapshot(file, folder.FormatOf(work.Path, group));
-            content.ReadJournals(group);
+            image = folder.FormatOf(content.Path, content.Head.Group).Read(file, IsWanted);
+            ReadJournals();
         }
 
-        return new SnapshotReading(ReadOutcome.Read) { Content = content, Version = version, Group = group, Epoch = epoch };
-    }
+        content.Fill(image, changes);
 
-    private void SetAsideDamaged(string path, string reason)
-    {
-        try
+        void ReadJournals() => Array.ForEach(
+            content.Head.Group, id => Journal.Read(folder.Disk, folder.JournalOf(id), replica.Clock, replica.Options.FileKeyring, Take));
+
+        void Take(MapEntry entry, MapOffer kind)
         {
-            SetAside(path, reason, mayNeedKey: replica.Options.FileKeyring is not null);
+            advanced();
+            changes.Merge(kind == MapOffer.Shared ? replica.FindSameOrLater(entry) ?? entry : entry, kind);
         }
-        catch (FileNotFoundException)
+
+        bool IsWanted(MapEntry entry)
         {
-            return; // an instance that shares the folder has just done that, and has logged it
+            advanced();
+            content.IsNews = true;
+            return replica.FindSameOrLater(entry) is null
+                && (!changes.TryGetValue((entry.Key, MapOffer.Shared), out MapEntry? changed) || entry.Replaces(changed));
         }
     }
-
-    private void SetAside(string path, string reason, bool mayNeedKey)
-    {
-        const string Fix = "To use it, stop all instances, give the file its former name, and start them with more memory.";
-        string moved = reason == LacksMemory
-            ? MapFile.SetAside(folder.Disk, path, $"{reason} {Fix}", isEncrypted: false, ending: "unread")
-            : MapFile.SetAside(folder.Disk, path, reason, mayNeedKey);
-        log.Maps.FileNotRead(replica.Name, moved);
-    }
-}
-
-/// <summary>What the attempt to read a snapshot has found. The properties are set only if it was <see cref="ReadOutcome.Read"/>.</summary>
-internal sealed record SnapshotReading(ReadOutcome Outcome)
-{
-    public SnapshotContent? Content { get; init; }
-
-    public SnapshotVersion Version { get; init; }
-
-    /// <summary>The journals that it names.</summary>
-    public ulong[] Group { get; init; } = [];
-
-    public bool HasJournals => Group is not [];
-
-    /// <summary>The highest epoch of its journals; 0 if they have none, or if epochs are not used.</summary>
-    public long Epoch { get; init; }
-}
-
-/// <summary>Tells whether a copy of the map has loaded this very snapshot before.</summary>
-/// <param name="Written">The time of the file.</param>
-/// <param name="Length">Its length.</param>
-/// <param name="Copy">The <see cref="MapReplica.Discards"/>.</param>
-internal readonly record struct SnapshotVersion(DateTime Written, long Length, int Copy);
-
-internal enum ReadOutcome
-{
-    Missing,
-
-    /// <summary>Another instance has just deleted it.</summary>
-    TakenOver,
-
-    /// <summary>It lacks a journal.</summary>
-    Withdrawn,
-
-    /// <summary>It was set aside, and that is logged.</summary>
-    Damaged,
-
-    TooLarge,
-
-    /// <summary>It is not known yet whether instances have served since.</summary>
-    Unjudged,
-
-    Outdated,
-    Read,
 }

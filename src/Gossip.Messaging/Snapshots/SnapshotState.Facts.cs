@@ -28,7 +28,9 @@ internal sealed partial class SnapshotState
             bool waitsForFolder = MustLook && IsCurrent;
             bool hasWaitedLong = _map.Clock.Age - Volatile.Read(ref _behindUntil) > Contact.Lease;
             string registry = Epochs.AreUsed ? ", and note its start in the registry" : "";
-            return waitsForFolder && hasWaitedLong ? $"This instance waits until it can read {_map.Options.File}{registry}." : null;
+            return waitsForFolder && hasWaitedLong
+                ? $"This instance waits until it can read {_map.Options.File}{registry}, and until each snapshot is loaded."
+                : null;
         }
     }
 
@@ -36,7 +38,7 @@ internal sealed partial class SnapshotState
     public string? Warning => FolderWarning ?? Assumption;
 
     /// <summary>What this instance has had to assume in order to serve, if anything. Can be read from any thread.</summary>
-    public string? Assumption => _isEpochAssumed ? LoadPlan.RegistryFailed : null;
+    public string? Assumption => _isEpochAssumed ? TakeoverPlan.RegistryFailed : null;
 
     /// <summary>Whether the <see cref="EpochRecorder"/> has work.</summary>
     public bool NeedsRegistry
@@ -48,14 +50,10 @@ internal sealed partial class SnapshotState
                 return false;
             }
 
-            bool mustJudge = IsCurrent || ReliesOnSnapshot;
-            bool mustRead = Epochs.MayBePassed || (mustJudge && Epochs.Oldest is null);
+            bool mustRead = Epochs.MayBePassed || (IsCurrent && Epochs.Oldest is null);
             return mustRead || EpochToRecord is not null;
         }
     }
-
-    /// <summary>Whether every instance that serves has all that this one has loaded.</summary>
-    public bool IsConfirmed => _partners.Confirms(_map.Contents.Offers);
 
     /// <summary>Whether this instance can end without touching the folder.</summary>
     public bool HasNothingToDo
@@ -76,20 +74,22 @@ internal sealed partial class SnapshotState
             _map.AssertLocked();
             return new LoadFacts
             {
+                Now = _map.Clock.Age,
+                CurrentSince = IsCurrent ? _behindUntil : null,
+                IsConfirmed = _partners.Confirms(_map.Contents.Offers),
+                Loaders = _others.FindLoaders(_map.Self, _map.Clock.Age, _behindUntil),
                 Stage = Stage,
                 Journal = Journal,
                 IsNew = IsNew,
                 MustLook = MustLook,
                 HasWitness = _others.HaveWitness,
-                ReliesOnSnapshot = ReliesOnSnapshot,
-                IsAlone = IsAlone,
+                StandsAside = Custody == CustodyState.New && !IsRunning,
                 OtherHasLooked = Others.Exists(other => other is { Serves: true, Said.Stage: not SnapshotStage.Looking }),
                 ForgottenByOthers = _links.All.Select(link => link.Summary.Forgotten).Append(0).Max(),
                 UsesEpochs = Epochs.AreUsed,
                 OldestEpoch = Epochs.Oldest,
                 RecordedEpoch = Epochs.Own.Recorded,
                 IsEpochUnread = Epochs.IsUnread,
-                IsAnotherLoading = Epochs.IsAnotherLoading,
             };
         }
     }
@@ -104,7 +104,7 @@ internal sealed partial class SnapshotState
                 Phase = Phase,
                 Group = Group,
                 MayServe = MayServe,
-                HasChangedNothing = Custody == CustodyState.New && !IsCurrent,
+                HasChangedNothing = Custody == CustodyState.New && (!IsCurrent || Load.State == LoadState.Reading),
                 MayHaveOnlyCopy = MayHaveOnlyCopy,
                 IsAlone = Others.TrueForAll(other => other.Peer.Connection is null),
                 IsWriter = Group is [] || Group[0] == Journal,
@@ -116,17 +116,6 @@ internal sealed partial class SnapshotState
 
     /// <summary>Whether it has entries, and knows of neither a successor nor a complete snapshot of another instance.</summary>
     public bool MayHaveOnlyCopy => _hasEntries && !IsKeptByOthers;
-
-    /// <summary>Whether it has the entries of a snapshot that it has not taken over, and neither a link nor a quorum.</summary>
-    public bool WaitsAloneWithSnapshot => ReliesOnSnapshot && IsAlone && !IsCurrent;
-
-    /// <inheritdoc cref="LoadFacts.ReliesOnSnapshot"/>
-    private bool ReliesOnSnapshot => Custody == CustodyState.New && _hasEntries && !HasOtherSource;
-
-    /// <inheritdoc cref="LoadFacts.IsAlone"/>
-    private bool IsAlone => _links.All is [];
-
-    private bool HasOtherSource => _others.HaveSource || _replica.HasWritten;
 
     private bool IsKeptByOthers => HasSuccessor || Others.Exists(HasCurrentSnapshot);
 

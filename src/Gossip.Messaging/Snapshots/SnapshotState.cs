@@ -26,7 +26,6 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     private readonly MapLinks _links;
     private readonly MapPartners _partners;
     private readonly MapConfirmations _confirmations;
-    private readonly MapWithdrawal _withdrawal;
     private readonly SnapshotPartners _others = new();
     private readonly SnapshotRule _rule = new();
     private readonly Custody _custody = new();
@@ -36,7 +35,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     private long _lastCurrent;
     private long _behindSince;
     private long _behindUntil;
-    private long? _lastLoad;
+    private volatile int _pulse;
     private bool _hasEntries;
 
     /// <summary>Whether the folder had a snapshot of others at the last look, which this instance has left there.</summary>
@@ -59,7 +58,6 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         _links = map.Links;
         _partners = map.Partners;
         _confirmations = map.Confirmations;
-        _withdrawal = map.Withdrawal;
         Epochs = new Epochs(_others.All, _map.Self) { AreUsed = usesEpochs };
         _writes = new KeptWrites(_map, _rule, _others, Epochs);
     }
@@ -105,6 +103,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
 
     /// <summary>Whether this instance is deleting the snapshot in its folder.</summary>
     public bool IsDeleting { get; set; }
+
+    /// <summary>How far this instance is with the snapshot in its folder.</summary>
+    public LoadStatus Load { get; set; } = new(LoadState.Pending);
 
     public void MoveTo(SnapshotStage stage)
     {
@@ -153,6 +154,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             Epochs.Hear(status.Epoch); // the others rely on this instance's snapshot to have the epoch that it tells
         }
 
+        HearOfLoad(other, status.Load);
         other.Hear(status, earlierWrites: () => _confirmations.Await()?.Task);
         _rule.Began(status.Group);
         if (status.IsSaved)
@@ -166,6 +168,22 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         {
             Due.Set();
         }
+    }
+
+    private void HearOfLoad(SnapshotPartner other, LoadStatus load)
+    {
+        if (load != other.Said.Load)
+        {
+            other.LoadAdvanced = _map.Clock.Age;
+        }
+
+        // Only a comparison brings the loader's coverage, which stands in for the removals that its snapshot had forgotten.
+        if (IsUnderWay(other.Said.Load) && !IsUnderWay(load) && other.Peer.Connection is { } connection)
+        {
+            _links.Send(connection, MapMessage.Buckets);
+        }
+
+        static bool IsUnderWay(LoadStatus load) => load.State is LoadState.Merging or LoadState.Sending;
     }
 
     /// <inheritdoc cref="SnapshotRule.Opened"/>
@@ -240,26 +258,16 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <summary>Ends the writes that a change has settled, for a plan that has to know the result before it goes on.</summary>
     public void Settle() => _replica.Settle();
 
-    /// <summary>A whole snapshot was loaded. It has the writes that this instance may have missed.</summary>
-    public void CloseGap() => _partners.CloseGap();
+    /// <summary>The load advances. Can be called from any thread.</summary>
+    public void NotePulse() => _pulse = (int)(_map.Clock.Age / TimeSpan.TicksPerSecond);
 
-    /// <inheritdoc cref="MapWithdrawal.Discard"/>
-    public void DiscardCopy()
+    /// <summary>This copy has all entries of a snapshot.</summary>
+    public void Merged(long epoch)
     {
-        _withdrawal.Discard();
-        _lastLoad = null;
-    }
-
-    /// <summary>A load has found a snapshot whole and current.</summary>
-    public void Loaded() => _lastLoad = _map.Clock.Age;
-
-    /// <inheritdoc />
-    public void PrepareToShare()
-    {
-        // After a pause or a failure, the link can come before the next check. The look loads the snapshot again if it is still there.
-        if (WaitsAloneWithSnapshot && _map.Clock.Age - _lastLoad > EarlyCopyRule.LongestUnchecked)
+        _partners.CoverLoaded();
+        if (Stage != SnapshotStage.Closed)
         {
-            DiscardCopy();
+            Epochs.NoteLoaded(epoch);
         }
     }
 
@@ -296,11 +304,11 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <summary>This instance has deleted the snapshot that names these journals.</summary>
     public void TookOver(ulong[] group) => _takenOver = group;
 
-    /// <summary>A look into the folder has ended. It counts only if this instance has been current since it began.</summary>
-    /// <param name="began">The <see cref="MapClock.Age"/> at its beginning.</param>
+    /// <summary>A look into the folder has ended, and this instance has been current since it began.</summary>
+    /// <param name="hasLoaded">Whether it has got a snapshot, which has the writes of the instances that it has outlived.</param>
     /// <param name="failure">Why a snapshot could not be deleted, if one may be there.</param>
     /// <param name="seesAllSnapshots">Whether all instances save to this folder.</param>
-    public void Looked(long began, string? failure, bool seesAllSnapshots)
+    public void Looked(bool hasLoaded, string? failure, bool seesAllSnapshots)
     {
         // While this instance has held the folder, no other can have saved without it.
         _uncleared = HasToLook ? failure : null;
@@ -311,12 +319,12 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             _unreached = MissesSnapshot;
         }
 
-        if (IsCurrentSince(began))
+        if (hasLoaded && MustLook)
         {
-            _custody.Hold();
+            _partners.CloseGap();
         }
 
-        _replica.CaughtUp.Announce();
+        Hold();
     }
 
     /// <inheritdoc />
@@ -347,12 +355,14 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         if (!MustLook)
         {
             _behindSince = _lastCurrent;
+            Load = new LoadStatus(LoadState.Pending);
 
             // Others can now save without this instance, and so without the writes that are under way.
             _confirmations.HandOver(_writes.Add);
         }
 
         _custody.FallBehind();
+        Epochs.FallBehind();
         Volatile.Write(ref _behindUntil, age);
     }
 
@@ -367,8 +377,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
         bool isBack = Custody == CustodyState.Returning && IsCurrent;
         if (isBack && !MayHaveMissedSnapshot())
         {
-            _custody.Hold();
-            _replica.CaughtUp.Announce();
+            Hold();
         }
 
         bool hasEntries = _map.Contents.Shared.Count > 0;
@@ -401,6 +410,19 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     /// <inheritdoc />
     public void End() => _writes.End();
 
+    /// <summary>Readers need no lock, so all that they must not miss comes first.</summary>
+    private void Hold()
+    {
+        if (Custody != CustodyState.Aside)
+        {
+            _map.Contents.EndPreview();
+            _partners.ReportGap();
+        }
+
+        _custody.Hold();
+        _replica.CaughtUp.Announce();
+    }
+
     private bool MayHaveMissedSnapshot()
     {
         bool mayLackWrites = _hasSpared || _partners.HasGap;
@@ -416,16 +438,9 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             Epochs.NoteListed();
         }
 
-        // Others may have served while this instance has waited for its quorum.
-        bool endsWait = _verdict.CurrentUntil == 0 && verdict.CurrentUntil != 0;
-        if (endsWait && ReliesOnSnapshot)
-        {
-            Epochs.ReadAgain();
-        }
-
         _verdict = verdict;
         _others.Follow(verdict, age);
-        _others.Forget(other => IsGone(other, age) && !IsStillNeeded(other));
+        Others.RemoveAll(other => IsGone(other, age) && !IsStillNeeded(other));
         if (MustLook && ShouldLook)
         {
             Due.Set();
@@ -456,6 +471,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             stage = SnapshotStage.Looking;
         }
 
+        LoadStatus load = IsRunning && MustLook ? Load with { Pulse = Load.Snapshot == 0 ? 0 : _pulse } : default;
         foreach (MapLink link in _links.All)
         {
             SnapshotPartner other = _others.Find(link.Connection.Peer);
@@ -466,6 +482,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             {
                 Epoch = Epochs.Own,
                 Folder = Folder,
+                Load = load,
             };
             if (other.Told != (link.Connection, status) && link.Connection.Abilities.HasFlag(Abilities.Saving))
             {

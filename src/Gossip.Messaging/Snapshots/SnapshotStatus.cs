@@ -24,12 +24,15 @@ internal readonly record struct SnapshotStatus(
     /// <summary>The id of the sender's folder; 0 if it has none. See <see cref="FolderSharing"/>.</summary>
     public ulong Folder { get; init; }
 
+    public LoadStatus Load { get; init; }
+
     public static SnapshotStatus Read(ref MapReader reader) => new(
         (SnapshotStage)reader.ReadByte(), reader.ReadUInt64(), ReadGroup(ref reader), reader.ReadByte() != 0,
         reader.ReadUInt64(), reader.ReadInt64(), reader.ReadInt64())
     {
         Epoch = reader.IsAtEnd ? default : new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64()),
         Folder = reader.IsAtEnd ? 0 : reader.ReadUInt64(),
+        Load = reader.IsAtEnd ? default : new((LoadState)reader.ReadByte(), reader.ReadUInt64(), reader.ReadInt32()),
     };
 
     public static ulong[] ReadGroup(ref MapReader reader)
@@ -63,6 +66,9 @@ internal readonly record struct SnapshotStatus(
         writer.Write(Epoch.Oldest);
         writer.Write(Epoch.Recorded);
         writer.Write(Folder);
+        writer.Write((byte)Load.State);
+        writer.Write(Load.Snapshot);
+        writer.Write(Load.Pulse);
         return writer.Written;
     }
 }

@@ -40,7 +40,7 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
         return isSafe;
     }
 
-    /// <summary>Reading a large snapshot takes time. It gets as much as an instance that is behind has for its quorum.</summary>
+    /// <summary>The folder may hang. It gets as much time as an instance that is behind has for its quorum.</summary>
     private async Task<bool> FindsSnapshotAsync(SnapshotProgress progress)
     {
         var rule = new StopRule(TimeLeft);
@@ -90,7 +90,8 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
     /// <summary>A call that hangs cannot be taken back, so a snapshot that has begun may still succeed. No other one begins.</summary>
     private bool GiveUp(string reason)
     {
-        switch (loop.GiveUp())
+        loop.GiveUp();
+        switch (Progress.Phase)
         {
             case SnapshotPhase.Saved:
                 return true;

@@ -44,12 +44,8 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
     /// <param name="isEnding">See <see cref="SnapshotFacts.IsEnding"/>.</param>
     public IEnumerable<FolderWork> Round(bool isEnding) => EndSnapshot().Concat(CheckFiles()).Concat(Append()).Concat(TakeStep(isEnding));
 
-    /// <summary>No further snapshot begins. Returns how far the present one is.</summary>
-    public SnapshotPhase GiveUp()
-    {
-        _isGivenUp = true;
-        return state.Phase;
-    }
+    /// <summary>No further snapshot begins.</summary>
+    public void GiveUp() => _isGivenUp = true;
 
     private IEnumerable<FolderWork> EndSnapshot()
     {
@@ -196,6 +192,12 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             yield return work;
         }
 
+        if (loading.Has(FoundSnapshot.Current))
+        {
+            Forget(hasFailed: false); // it has lost its quorum before the merge, so its snapshot must not replace that one
+            yield break;
+        }
+
         bool hasOwnNote = false;
         if (Failure is null && replica.Count > 0)
         {
@@ -255,7 +257,7 @@ internal sealed class WritePlan(MapReplica replica, SnapshotState state, LoadPla
             yield break;
         }
 
-        if (replica.Hash != 0 || _writing is not null)
+        if (replica.Hash != 0 || _writing is not null || loading.Has(FoundSnapshot.Current))
         {
             yield break;
         }

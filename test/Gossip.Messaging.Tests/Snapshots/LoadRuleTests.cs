@@ -41,18 +41,31 @@ internal sealed class LoadRuleTests
     [Test]
     public void The_registry_gets_time_to_tell_the_epoch() => Assert.That(SecondsOfWait(First with { OldestEpoch = null }), Is.EqualTo(15));
 
-    [TestCase(5, false, 14, EpochStep.Wait)]
-    [TestCase(5, false, 15, EpochStep.Assume)]
-    [TestCase(9, false, 1, EpochStep.GoOn)]
-    [TestCase(9, true, 1, EpochStep.Wait)]
-    [TestCase(9, true, 15, EpochStep.GoOn)]
-    public void A_new_epoch_waits_for_the_registry_and_for_other_loads(int recorded, bool isLoading, int seconds, EpochStep expected)
+    [TestCase(5, 14, EpochStep.Wait)]
+    [TestCase(5, 15, EpochStep.Assume)]
+    [TestCase(9, 1, EpochStep.GoOn)]
+    public void A_new_epoch_waits_for_the_registry(int recorded, int seconds, EpochStep expected)
     {
         Assert.That(_rule.NextForEpoch(First, First, now: 0), Is.EqualTo(EpochStep.Begin));
         _rule.AwaitedEpoch = 9;
 
-        LoadFacts later = First with { RecordedEpoch = recorded, IsAnotherLoading = isLoading };
+        LoadFacts later = First with { RecordedEpoch = recorded };
         Assert.That(_rule.NextForEpoch(First, later, seconds * Second), Is.EqualTo(expected));
+    }
+
+    [TestCase(0, LoadState.Idle, 0, false)]
+    [TestCase(0, LoadState.Failed, 0, false)]
+    [TestCase(0, LoadState.Pending, 0, true)]
+    [TestCase(0, LoadState.Delivered, 8, true)]
+    [TestCase(7, LoadState.Queued, 7, false)]
+    [TestCase(7, LoadState.Sending, 8, true)]
+    [TestCase(7, LoadState.Delivered, 8, false)]
+    public void A_takeover_waits_for_the_loads_of_other_folders(int own, LoadState state, int snapshot, bool waits)
+    {
+        LoadFacts facts = First with { Loaders = [new(new LoadStatus(state, (ulong)snapshot), HasLowerId: false)] };
+
+        Assert.That(LoadRule.WaitsForLoaders(facts, (ulong)own), Is.EqualTo(waits));
+        Assert.That(LoadRule.WaitsForLoaders(facts with { HasWitness = true }, (ulong)own), Is.False);
     }
 
     [Test]

@@ -1,0 +1,272 @@
+using Gossip.Messaging.Maps;
+
+namespace Gossip.Messaging.Snapshots;
+
+/// <summary>
+/// Plans how an instance takes its folder over. After the <see cref="LoadPlan"/>, it deletes the snapshot before the map is served, so that
+/// a crash brings no old entries back. It says so if entries were lost. Guarded by <see cref="MapReplica"/>.
+/// </summary>
+internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, LoadPlan loading, SnapshotFolder folder, SnapshotLog log)
+{
+    public const string RegistryFailed = $"The registry has failed. {LoadPlan.Risk}";
+
+    private const string Outdated =
+        "Other instances may have served since this snapshot was written, so it could undo their removals, such as logouts.";
+
+    private readonly LoadRule _rule = loading.Rule;
+
+    /// <summary>Whether the entries of the last run were loaded, or their loss is logged.</summary>
+    private bool _isExplained;
+    private bool _wasWithdrawn;
+    private bool _isOutdated;
+
+    /// <summary>When the latest look began that has found a snapshot, which this instance or another then loads.</summary>
+    private long _foundAt = long.MinValue;
+
+    /// <summary>When the look began that has done its work in the folder, and waits only for the loaders of other folders.</summary>
+    private long _clearedAt = long.MinValue;
+
+    /// <summary>Why that look could not delete the snapshot.</summary>
+    private string? _uncleared;
+
+    private enum LookStep
+    {
+        /// <summary>Something is worth waiting for, so a later round looks again.</summary>
+        Wait,
+
+        /// <summary>The folder stays as it is.</summary>
+        Leave,
+
+        TakeOver,
+    }
+
+    private long Now => replica.Clock.Age;
+
+    /// <summary>Looks into the folder, if that is due, and takes over what is there.</summary>
+    public IEnumerable<FolderWork> Look()
+    {
+        if (state.ShouldLook && !state.IsCurrentSince(_clearedAt))
+        {
+            foreach (FolderWork work in Clear(state.LoadFacts))
+            {
+                yield return work;
+            }
+        }
+
+        if (state.IsCurrentSince(_clearedAt) && !LoadRule.WaitsForDeletion(state.LoadFacts, loading.Latest?.Id))
+        {
+            bool hasLoaded = state.IsCurrentSince(_foundAt) && loading.Failure is null;
+            state.Looked(hasLoaded, _uncleared, seesAllSnapshots: !state.Epochs.AreUsed && loading.SharingWarning is null);
+            _clearedAt = long.MinValue;
+        }
+    }
+
+    private IEnumerable<FolderWork> Clear(LoadFacts before)
+    {
+        _uncleared = null;
+        if (!before.MustLook)
+        {
+            _rule.EndWaitForRegistry();
+        }
+
+        if (before.Journal != 0)
+        {
+            var placed = new FolderWork.ReadGroup();
+            yield return placed;
+            if (placed.Failure is not null)
+            {
+                yield break;
+            }
+
+            if (placed.Group.Contains(before.Journal))
+            {
+                _clearedAt = before.Now; // the snapshot is its own
+                yield break;
+            }
+        }
+
+        foreach (FolderWork work in loading.Load())
+        {
+            yield return work;
+        }
+
+        NoteFindings(before.Now);
+        var note = new FolderWork.ReadNote();
+        if (HeedsNote(before))
+        {
+            yield return note;
+        }
+
+        LookStep step = Decide(before, note.Note);
+        if (step == LookStep.TakeOver)
+        {
+            foreach (FolderWork work in BeginTakeover(before).Concat(DeleteSnapshot(before)))
+            {
+                yield return work;
+            }
+        }
+
+        if (step != LookStep.Wait)
+        {
+            _clearedAt = before.Now;
+            state.Load = default;
+        }
+    }
+
+    private void NoteFindings(long began)
+    {
+        _isExplained |= loading.Has(FoundSnapshot.Merged) || loading.Has(FoundSnapshot.Damaged);
+        _wasWithdrawn |= loading.Has(FoundSnapshot.Withdrawn);
+        _isOutdated = loading.Has(FoundSnapshot.Outdated);
+        if (loading.HasFoundSnapshot)
+        {
+            _foundAt = began;
+        }
+    }
+
+    /// <summary>The note is older than the snapshot, so a network share shows it earlier.</summary>
+    private bool HeedsNote(LoadFacts before)
+    {
+        bool showsSnapshot = loading.HasFoundSnapshot || _isOutdated;
+        bool showsNothing = loading.Failure is null && !showsSnapshot;
+        return showsNothing && before.MustLook && LoadRule.HeedsNote(state.LoadFacts, _isExplained);
+    }
+
+    /// <summary>Decides what follows the load. The <see cref="Custody"/> says whether this instance may take over.</summary>
+    private LookStep Decide(LoadFacts before, string? note)
+    {
+        // A second writer may have replaced the note of a whole snapshot, whose journal does not show yet.
+        bool isAnnounced = note == SnapshotNotes.Saved;
+        bool mayBeWhole = loading.Has(FoundSnapshot.Withdrawn) && note == SnapshotNotes.Killed;
+        if (_rule.WaitsForSnapshot(before, before.Now, isAnnounced || mayBeWhole) || !state.IsCurrentSince(before.Now))
+        {
+            return LookStep.Wait;
+        }
+
+        // Another instance that finds the snapshot deleted must have its entries by then.
+        LoadFacts facts = state.LoadFacts;
+        bool isLoading = loading.Has(FoundSnapshot.Current) || (before.MustLook && loading.IsSending);
+        if ((isLoading && !facts.StandsAside) || LoadRule.WaitsForLoaders(facts, state.Load.Snapshot))
+        {
+            return LookStep.Wait;
+        }
+
+        if (!state.TryTakeOver(loading.HasFoundSnapshot || isAnnounced))
+        {
+            return LookStep.Leave;
+        }
+
+        return !before.MustLook || TryBeginEpoch(before) ? LookStep.TakeOver : LookStep.Wait;
+    }
+
+    /// <summary>Outdates the snapshots in other folders.</summary>
+    /// <returns><see langword="false"/> while the registry or another instance is worth waiting for.</returns>
+    private bool TryBeginEpoch(LoadFacts before)
+    {
+        switch (_rule.NextForEpoch(before, state.LoadFacts, Now))
+        {
+            case EpochStep.Begin:
+                _rule.AwaitedEpoch = state.Epochs.Begin(loading.Latest?.Epoch ?? 0, before.HasWitness);
+                return TryBeginEpoch(before);
+            case EpochStep.Wait:
+                return false;
+            case EpochStep.Assume:
+                state.Epochs.Assumed = state.Epochs.Own.Current;
+                log.MayBeOld(replica.Name, RegistryFailed);
+                return true;
+            default:
+                return true;
+        }
+    }
+
+    private IEnumerable<FolderWork> BeginTakeover(LoadFacts before)
+    {
+        foreach (FolderWork work in before.IsFirst ? ReportLoss() : [])
+        {
+            yield return work;
+        }
+
+        if (_isOutdated)
+        {
+            _isOutdated = false;
+            log.Discarded(replica.Name, folder.Directory, Outdated);
+        }
+
+        if (before.Journal == 0)
+        {
+            yield return new FolderWork.WriteNote(replica.Count > 0 ? SnapshotNotes.Crashed : null);
+        }
+    }
+
+    private IEnumerable<FolderWork> DeleteSnapshot(LoadFacts before)
+    {
+        var files = new FolderWork.ListFiles(EvenWithoutSnapshot: before is { Journal: 0, MustLook: true });
+        yield return files;
+
+        // After a pause, the folder may have a newer snapshot. An instance that writes no more leaves the snapshot, or replaces it.
+        if (state.IsCurrentSince(before.Now) && state.Stage != SnapshotStage.Closed)
+        {
+            var clear = new FolderWork.Clear(files, MustFlush: before.MustLook);
+            state.IsDeleting = files.Snapshots is not [];
+            yield return clear;
+            state.IsDeleting = false;
+            _uncleared = before.HasWitness ? null : clear.Failure ?? files.Failure;
+            if (clear.HasDeleted)
+            {
+                state.TookOver(loading.Latest?.Group ?? []);
+            }
+        }
+    }
+
+    private IEnumerable<FolderWork> ReportLoss()
+    {
+        if (loading.Failure is { } failure)
+        {
+            var aside = new FolderWork.SetAside(folder.Sources, failure, IsDamaged: false);
+            yield return aside;
+            _isExplained |= aside.HasMoved;
+            if (aside.Failure is not null)
+            {
+                yield break;
+            }
+        }
+
+        // A map whose entries have another source is usually empty. Only a note says that it was not.
+        if (!replica.Options.AffectsReadiness)
+        {
+            var any = new FolderWork.ReadNote();
+            yield return any;
+            if (any.Note is null)
+            {
+                yield break;
+            }
+        }
+
+        if (_isExplained || replica.Hash != 0)
+        {
+            yield break;
+        }
+
+        if (_isOutdated)
+        {
+            LogLoss(Outdated);
+            yield break;
+        }
+
+        var read = new FolderWork.ReadNote();
+        yield return read;
+        bool hadEntries = read.Note is not null || _wasWithdrawn;
+        if (read.Failure is null && hadEntries)
+        {
+            LogLoss(read.Note is "" ? SnapshotNotes.Crashed : read.Note);
+        }
+    }
+
+    private void LogLoss(string? reason)
+    {
+        _isExplained = true;
+        _isOutdated = false;
+        string withdrawn = _wasWithdrawn ? " The file that is there lacks a journal, so it may lack writes." : "";
+        log.Lost(replica.Name, folder.Directory, $"{reason}{withdrawn}".Trim());
+    }
+}
