@@ -80,11 +80,11 @@ internal sealed class FoundByExplorationTests
         PassesAsync("registry 712321 store start:a ready wait:6 term:a:0 after:a:end wait:0.05 start:d wait:0.013 term:d:0.3 gone");
 
     /// <summary>The checker has once missed the exception in each of these.</summary>
-    [TestCase("own 2 slow latency:25 start:a start:b ready wait:1.2 pause:b wait:3.118 hang:a wait:1.182 term:a:2 after:ab:save",
+    [TestCase("own 2 slow latency:25 start:a start:b ready wait:1.2 pause:b wait:3.118 hang:a wait:1.182 term:a:2 wait:4 allow gone",
         "LastCopyEnded")]
     [TestCase("folder 18021 latency:10 start:a wait:1.2 start:b wait:0.505 pause:b hang:a start:c wait:1.616 kill:c term:ab:8 gone",
         "LastCopyEnded")]
-    [TestCase("seeds-own 11242 slow latency:25 start:a start:c ready wait:1.2 term:c:0.3 wait:0.046 term:a:0 gone start:a",
+    [TestCase("seeds-own 2 slow latency:25 start:a start:c ready wait:1.2 term:c:0.3 wait:0.046 term:a:0 gone start:a",
         "SaveElsewhere")]
     [TestCase("own 12467 start:a start:b ready wait:1.2 term:ab:0 after:ab:file after:ab:file after:ab:file after:ab:file wait:0.074 "
         + "start:c cut:a wait:1.054 term:c:0 gone heal start:b", "SaveElsewhere")]
@@ -245,8 +245,12 @@ internal sealed class FoundByExplorationTests
     [Test]
     public async Task A_takeover_stands_if_the_former_majority_returns_only_to_stop() => Assert.That(
         await ResultAsync("registry 2409436 start:c start:b blackout:abcde start:a ready start:d check mute:a wait:21 start:e pause:a "
-            + $"{AfterFiles(2)} term:adeb:0 gone"),
+            + "wait:16 term:adeb:0 gone"),
         Is.EqualTo("passed Takeover"));
+
+    [Test]
+    public Task A_new_instance_looks_for_others_again_after_a_long_pause() => PassesAsync(
+        "registry 1 mesh:abcde start:a ready start:b ready wait:1.2 kill:b wait:3 term:a gone start:a wait:4 pause:a start:ce ready");
 
     [Test]
     public Task The_sides_of_a_forged_reset_meet_although_a_newcomer_links_with_both() => PassesAsync(
@@ -306,7 +310,7 @@ internal sealed class FoundByExplorationTests
 
     [Test]
     public Task A_crash_that_the_membership_finds_late_ends_the_wait() => PassesAsync(
-        $"own 3303473 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
+        $"own 1 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
 
     [Test]
     public async Task A_snapshot_counts_although_its_writer_is_killed_before_it_logs_that() => Assert.That(

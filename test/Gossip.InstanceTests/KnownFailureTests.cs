@@ -1,4 +1,5 @@
 using Gossip.InstanceTests.Checks;
+using Gossip.InstanceTests.Scripts;
 using static Gossip.InstanceTests.ExplorerProcess;
 
 namespace Gossip.InstanceTests;
@@ -10,9 +11,24 @@ namespace Gossip.InstanceTests;
 [Category("Medium")]
 internal sealed class KnownFailureTests
 {
+    private const int Timings = 40;
+
+    /// <summary>The seed of a script stands for its timing, which other changes shift. So the next ones are tried too.</summary>
     [TestCase("seeds 1 late start:b wait:0.1 kill:b start:a ready wait:2 kill:a start:b ready wait:3", Rule.LossIsLogged)]
     [TestCase("seeds 1803827 late latency:25 start:d ready start:a wait:0.128 term:a:0 term:deb:2 gone start:a ready",
         Rule.StopKeepsSessions)]
-    public async Task A_known_failure_still_fails(string script, Rule rule) =>
-        Assert.That(await ResultAsync(script), Does.StartWith($"{rule}:"));
+    [TestCase("folder 1 savetime:40 start:a ready start:b ready wait:2 cut:b wait:1.4 start:c ready pause:a wait:0.9 resume wait:20 "
+        + "kill:ac wait:3 heal term:b:2 gone start:e", Rule.StopKeepsSessions)]
+    public async Task A_known_failure_still_fails(string text, Rule rule)
+    {
+        var script = Script.Parse(text);
+        string result = "passed";
+        for (int i = 0; i < Timings && result.StartsWith("passed", StringComparison.Ordinal); i++)
+        {
+            Script timed = script with { Seed = script.Seed + i };
+            result = await ResultAsync(timed.ToString());
+        }
+
+        Assert.That(result, Does.StartWith($"{rule}:"));
+    }
 }

@@ -10,7 +10,7 @@ internal sealed class PlantedBugTests
     private const string One = "start:a ready wait:2";
     private const string Two = "start:a ready start:b ready wait:2";
 
-    /// <summary>Steps that need an exception, and the layouts in which they do. Each leaves an instance on machine a, and no other.</summary>
+    /// <summary>Steps that need an exception, and the layouts in which they do. Each leaves only an instance on a.</summary>
     private static readonly Dictionary<Excuse, (string Layouts, string Steps)> Faults = new()
     {
         [Excuse.LongPartition] = ("seeds", $"{Two} cut:b wait:20 heal wait:8 term:b gone"),
@@ -28,7 +28,7 @@ internal sealed class PlantedBugTests
         [Excuse.NoTrace] = ("seeds-own", $"start:b ready wait:2 kill:b {One}"),
     };
 
-    /// <summary>Steps in which a bug shows, and the layouts in which it can. An alarm is false only before any fault, so it is not here.</summary>
+    /// <summary>Steps in which a bug shows, and the layouts in which it can. Alarms are judged only before any fault.</summary>
     private static readonly Dictionary<string, (string Layouts, string Steps)> Bugs = new()
     {
         ["wipe"] = ("folder own seeds seeds-own", "term:a gone start:a"),

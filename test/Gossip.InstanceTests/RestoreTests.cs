@@ -17,6 +17,7 @@ internal sealed class RestoreTests
     [TestCase("own 3601441 latency:25 start:c ready start:a ready start:b ready wait:1.2 term:cab:0 after:abcde:file start:d")]
     [TestCase("folder 1 start:a ready wait:2 term:a gone start:c after:c:load pause:c start:a wait:2 kill:a start:a after:a:serve "
         + "hang:c:folder resume wait:2 allow wait:5")]
+    [TestCase($"own 1 {Saved} loadtime:16 start:a after:a:read wait:15 hang:a:registry wait:2 kill:a allow start:c ready wait:3")]
     public async Task No_old_value_returns(string script) =>
         Assert.That(await TraceAsync(script), Does.Contain("\npassed").And.Not.Match(OldAnswer));
 
@@ -95,6 +96,19 @@ internal sealed class RestoreTests
     public async Task A_stop_during_the_load_leaves_the_snapshot_and_logs_no_error([Values("read", "load")] string moment) => Assert.That(
         await TraceAsync($"seeds 1 latency:25 {Saved} loadtime:2 start:acd after:acd:{moment} wait:0.01 term:acd gone start:b ready"),
         Does.EndWith("passed").And.Not.Contain("Error "));
+
+    [Test]
+    public async Task A_long_load_is_no_failure_of_the_registry() =>
+        Assert.That(await TraceAsync($"folder 1 {Saved} loadtime:16 start:a ready"), Does.EndWith("passed").And.Not.Contain("Warning 240"));
+
+    [Test]
+    public async Task An_instance_without_a_snapshot_waits_for_another_whose_folder_hangs() => Assert.That(
+        await ResultAsync("own 1 start:a ready wait:2 term:a gone hang:a:folder start:ab wait:8 allow ready"), Is.EqualTo("passed"));
+
+    [Test]
+    public async Task An_instance_reports_that_the_only_loader_has_stopped() => Assert.That(
+        await TraceAsync("seeds-own 1 start:a ready wait:2 term:a gone loadtime:3 start:a after:a:read start:b wait:1 term:a wait:15"),
+        Does.EndWith("passed SaveElsewhere").And.Match("Error 232: .* before it had sent"));
 
     private static async Task<string> FindLoaderAsync(string script) =>
         Regex.Matches(await TraceAsync(script), @"(\w)\d+ +reads the snapshot")[^1].Groups[1].Value;

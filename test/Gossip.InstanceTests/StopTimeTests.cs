@@ -27,11 +27,11 @@ internal sealed class StopTimeTests
 
     [TestCase(6, false)]
     [TestCase(12, true)]
-    public async Task A_newcomer_that_stops_unready_reads_a_slow_snapshot_while_it_has_time(int seconds, bool reportsLoss)
+    public async Task A_newcomer_that_stops_unready_looks_for_a_snapshot_while_it_has_time(int seconds, bool reportsLoss)
     {
         string trace = await TraceAsync(
-            "registry 75 start:a ready wait:2 term:a:0 start:b after:b:link start:c after:c:link term:c:0 wait:0.378 "
-            + $"hang:b term:b:0 wait:{seconds} allow gone start:d ready");
+            "registry 1 latency:25 start:a ready wait:2 start:b after:b:link wait:0.17 sever:b term:a:0 wait:2 "
+            + $"hang:b term:b:0 wait:{seconds} allow heal gone start:d ready");
 
         Assert.That(trace.Contains("Error 260", StringComparison.Ordinal), Is.EqualTo(reportsLoss), trace);
     }

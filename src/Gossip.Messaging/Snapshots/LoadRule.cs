@@ -63,6 +63,7 @@ internal sealed class LoadRule
 
         bool GoesFirst(OtherLoader other) => other.Load switch
         {
+            _ when other.IsStalled => false,
             { State: LoadState.Pending } => other.HasLowerId && own == LoadState.Queued,
             _ when other.Load.Snapshot != snapshot => false,
             _ => other.Load.State > own || (other.Load.State == own && other.HasLowerId),
@@ -74,7 +75,11 @@ internal sealed class LoadRule
     /// <param name="own">The snapshot that this instance has loaded; 0 if none.</param>
     public static bool WaitsForLoaders(LoadFacts facts, ulong own)
     {
-        return facts is { CanWait: true, HasWitness: false } && Array.Exists(facts.Loaders, other => IsAwaited(other.Load));
+        return facts is { CanWait: true, HasWitness: false } && facts.Loaders.Where(IsWorthWaitingFor).Any(other => IsAwaited(other.Load));
+
+        bool IsWorthWaitingFor(OtherLoader other) => !other.IsStalled || (own == 0 && MayHaveOtherFolder(other));
+
+        bool MayHaveOtherFolder(OtherLoader other) => facts.UsesEpochs || other.Load.Snapshot != 0;
 
         bool IsAwaited(LoadStatus load) => load.State switch
         {
@@ -86,7 +91,8 @@ internal sealed class LoadRule
 
     /// <summary>Returns whether the loader of another folder has yet to delete its snapshot.</summary>
     public static bool WaitsForDeletion(LoadFacts facts, ulong? own) =>
-        facts is { CanWait: true, HasWitness: false } && Array.Exists(facts.Loaders, other => HasDelivered(other) && other.Load.Snapshot != own);
+        facts is { CanWait: true, HasWitness: false }
+        && Array.Exists(facts.Loaders, other => HasDelivered(other) && !other.IsStalled && other.Load.Snapshot != own);
 
     public bool MayRead(long now) => !(now - _lackedMemory < MemoryPause);
 
@@ -101,6 +107,14 @@ internal sealed class LoadRule
     public bool WaitsForSnapshot(LoadFacts facts, long now, bool isAnnounced)
     {
         _missingSince = isAnnounced ? _missingSince ?? now : null;
+
+        // The registry is asked nothing during a load, nor without a quorum, so those times do not count against it.
+        bool hasAnswered = facts.OldestEpoch is not null && AwaitedEpoch is null;
+        if (hasAnswered || _askingSince < facts.CurrentSince)
+        {
+            _askingSince = null;
+        }
+
         if (facts.Stage != SnapshotStage.Running)
         {
             return false;
@@ -176,8 +190,12 @@ internal enum EpochStep
     Assume,
 }
 
-/// <summary>What a linked instance says of its load, while that advances.</summary>
-internal readonly record struct OtherLoader(LoadStatus Load, bool HasLowerId);
+/// <summary>What a linked instance says of its load, and for how many ticks that has not advanced.</summary>
+internal readonly record struct OtherLoader(LoadStatus Load, bool HasLowerId, long Silence = 0)
+{
+    /// <summary>Whether it has lost its turn. Only an instance that has no snapshot of its own still waits for it.</summary>
+    public bool IsStalled => Silence >= 5 * TimeSpan.TicksPerSecond;
+}
 
 /// <summary>What a <see cref="LoadRule"/> decides by, at one moment.</summary>
 internal readonly record struct LoadFacts

@@ -56,7 +56,8 @@ internal sealed class Loader(string path, Func<SnapshotContent, bool> mergePart)
         SnapshotHead head = reading.Head!;
         bool isSame = Content?.Head.IsSameFile(head) == true;
         SnapshotAge age = LoadRule.Judge(facts, head.HasJournals, head.Epoch);
-        bool lacksRemovals = isSame && Content is { HasBegun: false, Forgotten: { } time } && LoadRule.LacksRemovals(facts, head.Epoch, time);
+        bool lacksRemovals = isSame && Content is { HasBegun: false, Forgotten: { } forgotten }
+            && LoadRule.LacksRemovals(facts, head.Epoch, forgotten);
         if (age == SnapshotAge.Outdated || lacksRemovals)
         {
             return End(FoundSnapshot.Outdated);

@@ -8,9 +8,6 @@ namespace Gossip.Messaging.Snapshots;
 /// </summary>
 internal sealed class SnapshotPartners
 {
-    /// <summary>In ticks. A loader that shows no progress for this long loses its turn.</summary>
-    private const long LoadPatience = 5 * TimeSpan.TicksPerSecond;
-
     public List<SnapshotPartner> All { get; } = [];
 
     /// <summary>
@@ -43,8 +40,9 @@ internal sealed class SnapshotPartners
     public OtherLoader[] FindLoaders(ulong self, long now, long currentSince) =>
     [
         .. from other in All
-           where other.Peer.Connection is not null && now - Math.Max(other.LoadAdvanced, currentSince) < LoadPatience
-           select new OtherLoader(other.Said.Load, HasLowerId: other.Peer.Instance < self),
+           let silence = now - Math.Max(other.LoadAdvanced, currentSince)
+           where other.Peer.Connection is not null && silence < Contact.Patience
+           select new OtherLoader(other.Said.Load, HasLowerId: other.Peer.Instance < self, silence),
     ];
 
     /// <summary>Takes from a verdict which of them serve.</summary>

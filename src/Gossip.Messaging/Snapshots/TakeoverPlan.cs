@@ -13,12 +13,17 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
     private const string Outdated =
         "Other instances may have served since this snapshot was written, so it could undo their removals, such as logouts.";
 
+    private const string NotDelivered = "Another instance has found a snapshot, but has ended or stalled before it had sent the entries.";
+
     private readonly LoadRule _rule = loading.Rule;
 
     /// <summary>Whether the entries of the last run were loaded, or their loss is logged.</summary>
     private bool _isExplained;
     private bool _wasWithdrawn;
     private bool _isOutdated;
+
+    /// <summary>Whether another instance has told of a snapshot, and none has merged it.</summary>
+    private bool _awaitsDelivery;
 
     /// <summary>When the latest look began that has found a snapshot, which this instance or another then loads.</summary>
     private long _foundAt = long.MinValue;
@@ -118,6 +123,12 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
         _isExplained |= loading.Has(FoundSnapshot.Merged) || loading.Has(FoundSnapshot.Damaged);
         _wasWithdrawn |= loading.Has(FoundSnapshot.Withdrawn);
         _isOutdated = loading.Has(FoundSnapshot.Outdated);
+        LoadState furthest = state.LoadFacts.Loaders.Select(other => other.Load.State).DefaultIfEmpty().Max();
+        if (furthest >= LoadState.Queued)
+        {
+            _awaitsDelivery = furthest < LoadState.Sending;
+        }
+
         if (loading.HasFoundSnapshot)
         {
             _foundAt = began;
@@ -242,14 +253,20 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
             }
         }
 
+        bool hasOnlyPart = _awaitsDelivery && loading.Latest is null && replica.Hash != 0;
+        if (hasOnlyPart)
+        {
+            log.Quorum.MayLackWrites($"the map '{replica.Name}'", NotDelivered);
+        }
+
         if (_isExplained || replica.Hash != 0)
         {
             yield break;
         }
 
-        if (_isOutdated)
+        if (_isOutdated || _awaitsDelivery)
         {
-            LogLoss(Outdated);
+            LogLoss(_isOutdated ? Outdated : NotDelivered);
             yield break;
         }
 

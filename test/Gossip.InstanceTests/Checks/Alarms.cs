@@ -33,7 +33,12 @@ internal sealed class Alarms(Site site, Observer observer)
     }
 
     /// <summary>Separate folders and a proxy weaken the guarantees.</summary>
-    private bool IsOfSetup(LogLine line) => line.Id is 234 or 240 or 251 || (line.Id == 239 && site.Layout.Saves == SavePlace.OwnFolder);
+    private bool IsOfSetup(LogLine line) => line.Id switch
+    {
+        234 or 240 => !site.Layout.HasRegistry,
+        239 => site.Layout.Saves == SavePlace.OwnFolder,
+        _ => line.Id == 251,
+    };
 
     private bool IsOrdinaryUntil(double time) =>
         !site.Interruptions.Concat(site.Blackouts).Any(began => began <= time)

@@ -208,7 +208,8 @@ internal sealed class Checker
 
             // With separate folders or sides, the entries can arrive between an empty start and its report.
             bool mayComeLate = _site.Layout.Saves == SavePlace.OwnFolder || _observer.Divisions.All.Count > 0;
-            if (_site.Running.Where(order.IsAt).FirstOrDefault(other => isCertain || (other == line.Instance && !mayComeLate)) is { } holder)
+            IEnumerable<Instance> holders = _site.Running.Where(order.IsAt);
+            if (holders.FirstOrDefault(other => isCertain || (other == line.Instance && !mayComeLate)) is { } holder)
             {
                 Fail(Rule.LossIsLogged, $"{line.Instance} states a loss, although {holder} has the entries: {line.Text}");
             }

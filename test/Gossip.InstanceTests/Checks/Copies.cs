@@ -53,8 +53,14 @@ internal sealed class Copies(Site site)
     {
         if (!shown.IsAt(reader))
         {
-            Learn(reader, write => write == shown || (write.Holders.TryGetValue(shown.Writer, out double since) && since <= shown.Began));
+            Learn(reader, write => write == shown || (IsEarlier(write) && !MayBeOvertaken(write)));
         }
+
+        bool IsEarlier(Write write) => write.Holders.TryGetValue(shown.Writer, out double since) && since <= shown.Began;
+
+        // After a fault, the connection of one writer can deliver its backlog, while that of another never does.
+        bool MayBeOvertaken(Write write) =>
+            write.Writer != shown.Writer && write.KeptFrom.ContainsKey(reader) && shown.KeptFrom.ContainsKey(reader);
     }
 
     public void Learn(Instance instance, Predicate<Write> isLearned) =>

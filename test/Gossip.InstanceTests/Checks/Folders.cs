@@ -23,6 +23,9 @@ internal sealed class Folders
     /// <summary>Raised when an instance deletes or outdates a snapshot of others that it has read.</summary>
     public event Action<Instance, Snapshot>? TakenOver;
 
+    /// <summary>Raised with the writer of each snapshot.</summary>
+    public event Action<Instance>? Placed;
+
     public List<Snapshot> All { get; } = [];
 
     /// <summary>Returns whether no instance has removed or outdated a snapshot.</summary>
@@ -85,6 +88,7 @@ internal sealed class Folders
         };
         snapshot.Removed = snapshot.IsWhole ? null : snapshot.Placed;
         All.Add(snapshot);
+        Placed?.Invoke(writer);
     }
 
     private void RaiseEpoch(Instance instance, long epoch)

@@ -121,8 +121,8 @@ internal sealed class Judge(Site site, Observer observer)
         site.Layout.HasRegistry && !site.Instances.Exists(instance => instance.HadRegistryFailure(division.Began, division.Ended)
             || (observer.Of(instance).FirstServed - division.Began is > -TimeToTakeForEnded and < TimeToRefute && IsUnmet(instance)));
 
-    private bool IsUnmet(Instance newcomer) => site.Instances.Exists(other =>
-        observer.Copies.Between(other, newcomer) is var bond && bond.Cuts.Overlaps(newcomer.Started, observer.Of(newcomer).FirstServed!.Value + 1));
+    private bool IsUnmet(Instance newcomer) => observer.Of(newcomer).FirstServed is { } served
+        && site.Instances.Exists(other => observer.Copies.Between(other, newcomer).Cuts.Overlaps(newcomer.Started, served + 1));
 
     private IEnumerable<Ground> FindLosses(WrongAnswer answer)
     {
@@ -160,7 +160,8 @@ internal sealed class Judge(Site site, Observer observer)
     }
 
     private bool HasStartedWithoutRegistry(Instance instance) =>
-        instance.Machine.Registry.Failures.SecondsWithin(instance.Started, observer.Of(instance).FirstServed ?? Now) >= StopJudge.TimeToRead;
+        instance.Machine.Registry.Failures.SecondsWithin(instance.Started, observer.Of(instance).FirstServed ?? Now)
+        >= StopJudge.TimeToRead;
 }
 
 /// <summary>An answer that lacked a write.</summary>

@@ -27,6 +27,7 @@ internal sealed class Observer
         Divisions = new Divisions(site, Copies);
         Folders = new Folders(site);
         Folders.TakenOver += NoteTakeover;
+        Folders.Placed += NoteGoingOn;
         site.Happened += Notice;
     }
 
@@ -171,14 +172,20 @@ internal sealed class Observer
         }
     }
 
-    private void NoteService(Instance instance)
+    /// <summary>An instance answers or saves.</summary>
+    private void NoteGoingOn(Instance instance)
     {
         History history = Of(instance);
         if (!(history.LastServed > history.LastIdle))
         {
             Divisions.NoteService(instance, isFirst: history.FirstServed is null, history.LastServed ?? instance.Started);
         }
+    }
 
+    private void NoteService(Instance instance)
+    {
+        NoteGoingOn(instance);
+        History history = Of(instance);
         history.FirstServed ??= Now;
         history.LastServed = Now;
         history.LastInCharge = instance.Signalled is null ? Now : history.LastInCharge;

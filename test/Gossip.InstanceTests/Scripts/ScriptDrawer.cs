@@ -38,7 +38,7 @@ internal sealed class ScriptDrawer
         AddSometimes($"latency:{Pick(3, 10, 25)}", 0.4);
         AddSometimes("savetime:40", 0.2);
         AddSometimes("share", layout.Saves == SavePlace.Registry ? 0.1 : 0);
-        AddSometimes($"loadtime:{Pick(1, 1, 3, 7)}", 0.1);
+        AddSometimes($"loadtime:{Pick(1, 3, 7, 16)}", 0.1);
         ChooseMachines();
         ChooseMoves(hasStore);
 
