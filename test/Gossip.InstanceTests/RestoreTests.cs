@@ -44,7 +44,7 @@ internal sealed class RestoreTests
     [TestCase("registry 1 start:a ready wait:2 pause:a start:b ready wait:5 kill:b start:b ready resume wait:5")]
     [TestCase($"registry 1 {Saved} start:c after:c:load pause:c start:a ready wait:5 kill:a start:a ready resume wait:5")]
     [TestCase("registry 1 start:a ready start:c ready wait:2 pause:ac start:b ready wait:5 kill:b start:b ready resume wait:5")]
-    [TestCase("seeds 1 start:a ready start:b ready wait:2 cut:b wait:2 kill:a start:ac wait:11 heal wait:5")]
+    [TestCase("seeds 1 container:a start:a ready start:b ready wait:2 cut:b wait:2 kill:a pause:b start:ac ready heal resume wait:5")]
     public async Task A_copy_that_was_replaced_answers_only_after_an_error(string script)
     {
         string log = await TraceAsync(script);

@@ -60,7 +60,7 @@ internal sealed class ScenarioTests
 
     [Test]
     public Task A_survivor_that_has_missed_writes_logs_an_error() =>
-        PassesAsync($"registry 2 latency:25 {Two} cut:b wait:2 heal kill:a ready wait:2", "LastCopyEnded");
+        PassesAsync($"registry 2 container:a {Two} cut:b wait:2 kill:a wait:0.4 heal ready wait:2", "LastCopyEnded");
 
     [Test]
     public Task A_draining_instance_that_is_cut_off_saves_nothing([Range(11, 14)] int seed) => PassesAsync(

@@ -13,6 +13,9 @@ internal sealed class Divisions(Site site, Copies copies)
     /// <summary>In seconds. Sides that have just met still compare their copies.</summary>
     private const double TimeToCompare = 1;
 
+    /// <summary>In seconds. An instance acts on one listing of the registry for this long.</summary>
+    private const double Round = 5;
+
     public List<Division> All { get; } = [];
 
     public bool IsOn => All.Exists(division => division.Ended > Now);
@@ -79,7 +82,7 @@ internal sealed class Divisions(Site site, Copies copies)
         Periods failures = instance.Machine.Registry.Failures;
         return instance.Pauses.SecondsWithin(Now - 30, end) + failures.SecondsWithin(Now - 30, end) >= Patience
             || failures.Overlaps(instance.Started, instance.Started + 1)
-            || instance.IsHiddenFrom(reader);
+            || copies.Between(reader, instance).LastHidden > Now - Round;
     }
 }
 

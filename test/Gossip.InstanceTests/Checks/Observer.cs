@@ -120,6 +120,11 @@ internal sealed class Observer
             bond.PartedSince ??= Now;
         }
 
+        if (other.IsHiddenFrom(one))
+        {
+            bond.LastHidden = Now;
+        }
+
         if (!isCut && !isPaused)
         {
             bond.LastReached = Now;

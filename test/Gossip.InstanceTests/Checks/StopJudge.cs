@@ -32,8 +32,9 @@ internal sealed class StopJudge(Site site, Observer observer)
             return Excuse.NoFolder;
         }
 
-        List<Snapshot> saved = observer.Folders.All.FindAll(snapshot => snapshot.Has(answer.Write) && HasOutlastedOwners(snapshot, stop));
-        if (saved.Exists(snapshot => IsElsewhere(snapshot, answer.Reader)))
+        List<Snapshot> left = observer.Folders.All.FindAll(snapshot => HasOutlastedOwners(snapshot, stop));
+        List<Snapshot> saved = left.FindAll(snapshot => snapshot.Has(answer.Write));
+        if (left.Exists(snapshot => Array.Exists(snapshot.Owners, answer.Write.IsAt) && IsElsewhere(snapshot, answer.Reader)))
         {
             return Excuse.SaveElsewhere;
         }
