@@ -205,8 +205,6 @@ public sealed partial class Messenger : IAsyncDisposable
     /// <inheritdoc cref="Snapshots.SnapshotStop.Hurry"/>
     internal void Hurry() => _parts.Snapshots.Hurry();
 
-    internal Task LoadSnapshotsAsync(CancellationToken cancellationToken) => _parts.Snapshots.LoadEarlyAsync(cancellationToken);
-
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());
 
     internal static void CheckScope(MessageScope scope)

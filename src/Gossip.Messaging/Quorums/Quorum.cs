@@ -32,9 +32,10 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private string? _withdrawal;
     private string? _gap;
     private string? _unwitnessedGap;
+    private string? _replacement;
 
-    /// <summary>The length of a pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
-    private long? _absence;
+    /// <summary>A pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
+    private LongPause? _absence;
     private int _lapses;
 
     public ulong Key { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(what));
@@ -148,9 +149,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
         // The entry may have been renewed again before the pause is noticed.
         bool wasUnlisted = leases.Lapses is var lapses && (lapses.IsExpired || lapses.Count != _lapses);
-        if (now - since > _rule.LongestService && _rule.Vote != VoteState.New && wasUnlisted)
+        if (now - since > _rule.LongestService && wasUnlisted)
         {
-            _absence = now - since;
+            _absence ??= new LongPause(now - since, [.. _rule.Voters]);
         }
     }
 
@@ -185,12 +186,17 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
         {
             // That one knows of all newcomers. But it may not have loaded their snapshot yet, so this one looks for it too.
-            _gap = DescribeAbsence(_absence.Value);
+            _gap = _absence.Description;
+            _replacement = _absence.IsWitnessed(now) ? _replacement : _gap;
             _absence = null;
+        }
+        else if (_absence is { HasNoPeer: true })
+        {
+            _replacement = _absence.Description;
         }
 
         _lapses = leases.Lapses.Count;
-        string? replaced = _absence is null ? null : leases.FindStandIn();
+        string? replaced = _absence is null || unregistered is not null ? null : leases.FindStandIn();
         string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced
             ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
         _rule.Decide(now, clock.RunsUntil, leases.IsListed, mayServe: doubt is null);
@@ -210,6 +216,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             BehindReason = isCurrent ? null : doubt ?? Explain(now),
             AwaitsRegistry = doubt is not null && ReferenceEquals(doubt, unregistered),
             Gap = _gap,
+            Replacement = _replacement,
             UnwitnessedGap = _unwitnessedGap,
             IsNewCopy = sharesData && _rule.Vote == VoteState.New,
             IsListed = leases.IsListed,
@@ -232,7 +239,12 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     private void NoteGap(long now)
     {
-        if (_rule.Outlived.Count > 0)
+        if (_absence is not null)
+        {
+            _gap = _absence.Description;
+            _replacement = _gap;
+        }
+        else if (_rule.Outlived.Count > 0)
         {
             string names = string.Join(", ", _rule.Outlived.Select(voter => _peers[voter].Member.Name));
             _gap = $"{names} may have served without it, and ended before the two had compared their entries.";
@@ -242,18 +254,10 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 _unwitnessedGap = _gap;
             }
         }
-        else if (_absence is { } absence)
-        {
-            _gap = DescribeAbsence(absence);
-            _unwitnessedGap = _gap;
-        }
 
         _rule.Outlived.Clear();
         _absence = null;
     }
-
-    private static string DescribeAbsence(long ticks) =>
-        $"It was paused for {ticks / TimeSpan.TicksPerSecond} s, in which another instance may have started and served without it.";
 
     /// <summary>A voter stops counting an ended instance only if that has not gone on without it, or if it has served since.</summary>
     private bool HasWritesOfOutlived(Voter voter) =>

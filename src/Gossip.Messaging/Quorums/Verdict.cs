@@ -19,6 +19,9 @@ internal sealed record Verdict
     /// </summary>
     public string? UnwitnessedGap { get; init; }
 
+    /// <summary>Describes the latest <see cref="LongPause"/> for which no peer can vouch. Each has its own object.</summary>
+    public string? Replacement { get; init; }
+
     /// <summary>Whether this instance has a copy of data, and has never served it.</summary>
     public bool IsNewCopy { get; init; }
 
