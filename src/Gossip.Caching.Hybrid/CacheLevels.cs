@@ -16,6 +16,6 @@ internal sealed record CacheLevels(HybridCache Cache, IMemoryCache Local, Watche
         var services = new SecondLevelServices(provider);
         HybridCache cache = services.CreateCache(registration, registration.ServiceKey);
         TimeProvider time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
-        return new CacheLevels(cache, provider.GetRequiredService<IMemoryCache>(), services.Level, time);
+        return new CacheLevels(cache, services.GetRequiredService<IMemoryCache>(), services.Level, time);
     }
 }

@@ -40,15 +40,16 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         _includeSet = includeSet;
         _topics = new CacheTopics(serviceKey);
         _fills = new FillWatch(levels.Time, logger);
-        _loads = new LoadGuard(_cache, _local, _invalidations, _fills);
-        _splitLoads = new SplitLoads(_cache, _local, _invalidations);
+        _loads = new LoadGuard(_cache, _local, _invalidations, _fills, _level?.Loads);
+        _splitLoads = new SplitLoads(_cache, _local, _invalidations, _level?.Loads);
         _announcer = new Announcer(messenger, new Notice(_topics.Tags, NameFormat.Write(AllTags)), logger);
         string[] followed = [_topics.Keys, _topics.Tags, _topics.Fills];
         if (_level is not null)
         {
-            _repairs = new LevelRepairs(_level.Shared, messenger, levels.Time, logger);
+            _repairs = new LevelRepairs(_level, messenger, levels.Time, logger);
             _level.IsStale = _repairs.IsStale;
             _level.Found = _fills.Found;
+            _level.Copies = _level.IsAdded ? new TaggedCopies(DropHere) : null;
             followed = [_topics.LocalKeys, _topics.LocalTags, .. followed];
         }
 
@@ -100,16 +101,19 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             return _cache.SetAsync(key!, value, options, tags, cancellationToken);
         }
 
-        // Invalid tags are refused before anything changes.
-        var change = new WatchedLevel.Change();
+        bool isFill = _fills.Set(key, value);
+        var change = new WatchedLevel.Change { RemovesFirst = !isFill && _messenger.State == MessengerState.Starting };
+        _invalidations.AddSet(key);
+
+        // Invalid tags are refused before anything is announced.
         ValueTask setting = Start(change, () => _cache.SetAsync(key, value, options, tags, cancellationToken));
-        return AnnounceAfterAsync(() => setting, change, key, _fills.Set(key, value) ? ChangeKind.Fill : ChangeKind.Key);
+        return AnnounceAfterAsync(() => setting, change, key, isFill ? ChangeKind.Fill : ChangeKind.Key);
     }
 
     /// <inheritdoc />
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) => key is null
         ? _cache.RemoveAsync(key!, cancellationToken)
-        : RemoveAsync(() => _cache.RemoveAsync(key, cancellationToken), key, ChangeKind.Key);
+        : RemoveAsync(() => RemoveKeyAsync(key, cancellationToken), key, ChangeKind.Key);
 
     /// <inheritdoc />
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
@@ -119,9 +123,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             return _cache.RemoveByTagAsync(tag, cancellationToken);
         }
 
-        // The framework dates a split load by its second half, and would take its value for newer than this.
-        _invalidations.AddTag(tag);
-        return RemoveAsync(() => _cache.RemoveByTagAsync(tag, cancellationToken), tag, ChangeKind.Tag);
+        return RemoveAsync(() => RemoveTagAsync(tag, cancellationToken), tag, ChangeKind.Tag);
     }
 
     /// <inheritdoc />
@@ -165,9 +167,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             return default;
         }
 
-        // Not HybridCache.RemoveAsync, which would also delete a new value from a shared second level.
-        _invalidations.AddKey(name);
-        _local.Remove(name);
+        DropHere(name);
         return default;
     }
 
@@ -189,6 +189,37 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     {
         var change = new WatchedLevel.Change();
         return AnnounceAfterAsync(() => Start(change, call), change, name, kind);
+    }
+
+    private async ValueTask RemoveKeyAsync(string key, CancellationToken cancellationToken)
+    {
+        _invalidations.AddKey(key);
+        try
+        {
+            await _cache.RemoveAsync(key, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (_level is not null)
+            {
+                // A read may have copied the old value from the second level meanwhile.
+                DropHere(key);
+            }
+        }
+    }
+
+    private async ValueTask RemoveTagAsync(string tag, CancellationToken cancellationToken)
+    {
+        // The framework dates a split load by its second half, and would take its value for newer than this.
+        _invalidations.AddTag(tag);
+        try
+        {
+            await _cache.RemoveByTagAsync(tag, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _level?.Copies?.Drop(tag);
+        }
     }
 
     /// <summary>
@@ -236,10 +267,18 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         }
     }
 
-    private ValueTask InvalidateHereAsync(string tag)
+    /// <summary>Not by the framework's removal, which would also delete a new value from a shared second level.</summary>
+    private void DropHere(string key)
+    {
+        _invalidations.AddKey(key);
+        _local.Remove(key);
+    }
+
+    private async ValueTask InvalidateHereAsync(string tag)
     {
         _invalidations.AddTag(tag);
-        return InvalidateLocallyAsync(_cache, tag);
+        await InvalidateLocallyAsync(_cache, tag).ConfigureAwait(false);
+        _level?.Copies?.Drop(tag);
     }
 
     /// <summary>

@@ -36,6 +36,7 @@ internal sealed class LevelRepairs : IAsyncDisposable
     private readonly Channel<string> _due = Channel.CreateUnbounded<string>();
     private readonly CancellationTokenSource _stopping = new();
     private readonly IDistributedCache _level;
+    private readonly LoadWrites _loads;
     private readonly Messenger _messenger;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -47,9 +48,10 @@ internal sealed class LevelRepairs : IAsyncDisposable
     /// <param name="messenger">The messenger.</param>
     /// <param name="time">The clock of the framework's cache.</param>
     /// <param name="logger">The log.</param>
-    public LevelRepairs(IDistributedCache level, Messenger messenger, TimeProvider time, ILogger logger)
+    public LevelRepairs(WatchedLevel level, Messenger messenger, TimeProvider time, ILogger logger)
     {
-        _level = level;
+        _level = level.Shared;
+        _loads = level.Loads;
         _messenger = messenger;
         _time = time;
         _logger = logger;
@@ -178,6 +180,7 @@ internal sealed class LevelRepairs : IAsyncDisposable
 
     private async Task RepairAsync(string key, Repair repair, CancellationToken stopping)
     {
+        await _loads.WaitAsync(key, stopping).ConfigureAwait(false);
         byte[]? entry = await _level.GetAsync(key, stopping).ConfigureAwait(false);
         if (repair.TagRemovedAt is { } removedAt)
         {

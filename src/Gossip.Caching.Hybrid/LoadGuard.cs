@@ -6,14 +6,15 @@ using Microsoft.Extensions.Caching.Memory;
 namespace Gossip.Caching.Hybrid;
 
 /// <summary>
-/// Keeps a value out of the cache if another instance invalidated it while it was loaded. <see cref="HybridCache"/> itself would store it in both
+/// Keeps a value out of the cache if any instance invalidated it while it was loaded. <see cref="HybridCache"/> itself would store it in both
 /// levels. Calls that began before the change may still get that value, and later ones load again.
 /// </summary>
 /// <param name="cache">The framework's cache.</param>
 /// <param name="local">Where it keeps its local entries, under their keys.</param>
-/// <param name="invalidations">The changes of other instances.</param>
+/// <param name="invalidations">The changes of all instances.</param>
 /// <param name="fills">Learns the results of the loads.</param>
-internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidations invalidations, FillWatch fills)
+/// <param name="writes">The writes to the second level, if there is one.</param>
+internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidations invalidations, FillWatch fills, LoadWrites? writes)
 {
     private static readonly HybridCacheEntryOptions NotStored = new()
     {
@@ -29,7 +30,15 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
 
     // A closure, because a state that holds TState would make the overrides of GetOrCreateAsync an endless chain of types for the AOT compiler.
     private ValueTask<T> StartAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) =>
-        cache.GetOrCreateAsync(read.Key, token => LoadAsync(read, began, token), read.Options, read.Tags, cancellationToken);
+        cache.GetOrCreateAsync(read.Key, token => BeginLoad(read, began, token), read.Options, read.Tags, cancellationToken);
+
+    /// <summary>Not async, so that the expectation reaches the framework's method. That calls the factory, and later writes.</summary>
+    private ValueTask<T> BeginLoad<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
+    {
+        ValueTask<T> loading = LoadAsync(read, began, cancellationToken);
+        writes?.Expect(read.Key, () => invalidations.AnyChangeSince(began, read.Key, read.Tags));
+        return loading;
+    }
 
     /// <summary>An exception is the only way for a factory to have nothing stored. It reaches all calls that share the load.</summary>
     private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
@@ -37,7 +46,7 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
         T value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
         bool isKept = read.Options?.Flags?.HasFlag(HybridCacheEntryFlags.DisableLocalCacheWrite) != true;
         fills.Loaded(read.Key, value, isKept);
-        return invalidations.AnySince(began, read.Key, read.Tags) ? throw new OutdatedException<T>(value, began) : value;
+        return invalidations.AnyChangeSince(began, read.Key, read.Tags) ? throw new OutdatedException<T>(value, began) : value;
     }
 
     private async ValueTask<T> FinishAsync<TState, T>(Read<TState, T> read, long began, ValueTask<T> reading, CancellationToken cancellationToken)
@@ -77,7 +86,7 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
         string Key, TState State, Func<TState, CancellationToken, ValueTask<T>> Factory, HybridCacheEntryOptions? Options, IEnumerable<string>? Tags);
 
     [SuppressMessage("Design", "CA1064", Justification = "It never leaves this class.")]
-    private sealed class OutdatedException<T>(T value, long began) : Exception("Another instance invalidated the value while it was loaded.")
+    private sealed class OutdatedException<T>(T value, long began) : Exception("The value was invalidated while it was loaded.")
     {
         public T Value => value;
 

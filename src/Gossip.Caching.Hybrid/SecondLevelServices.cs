@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -19,6 +20,7 @@ internal interface ISecondLevelFilter
 internal sealed class SecondLevelServices(IServiceProvider application) : IKeyedServiceProvider, IHybridCacheSerializerFactory
 {
     private readonly ISecondLevelFilter? _filter = application.GetService<ISecondLevelFilter>();
+    private readonly ILocalMemoryCache? _memory = application.GetService<ILocalMemoryCache>();
     private bool _isFiltered;
 
     /// <summary>
@@ -26,7 +28,7 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
     /// </summary>
     public WatchedLevel? Level { get; private set; }
 
-    /// <summary>Gives the filter to the framework's caches that are not connected. The connected ones have it already.</summary>
+    /// <summary>Gives these services to the framework's caches that are not connected. The connected ones have them already.</summary>
     public static void AddToUnconnected(IServiceCollection services)
     {
         for (int index = 0; index < services.Count; index++)
@@ -61,6 +63,11 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
         if (serviceType == typeof(IDistributedCache))
         {
             return Watch(application.GetService(serviceType), _filter);
+        }
+
+        if (_memory is not null && serviceType == typeof(IMemoryCache))
+        {
+            return _memory;
         }
 
         if (_filter is not null && serviceType == typeof(IEnumerable<IHybridCacheSerializerFactory>))
@@ -110,12 +117,17 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
     private object? WatchKeyed(Type serviceType, object? service) =>
         serviceType == typeof(IDistributedCache) ? Watch(service, filter: null) : service;
 
-    /// <summary>The in-memory cache stays as it is, because the framework recognises it by its type.</summary>
     private object? Watch(object? service, ISecondLevelFilter? filter)
     {
-        if (service is not IDistributedCache cache || service.GetType() == typeof(MemoryDistributedCache))
+        if (service is not IDistributedCache cache)
         {
             return service;
+        }
+
+        // The framework ignores the in-memory one, but only if both levels have exactly its own types.
+        if (service.GetType() == typeof(MemoryDistributedCache))
+        {
+            return _memory is null ? service : null;
         }
 
         _isFiltered = filter is not null;

@@ -7,12 +7,13 @@ namespace Gossip.Caching.Hybrid;
 /// <summary>
 /// Guards the loads whose factory takes a <c>HybridCacheEntryContext</c>. They came with version 11, so a class that also runs with version 10 cannot
 /// override them. The base class splits each into a read that stores nothing and a call of <see cref="HybridCache.SetAsync"/>. That call belongs to
-/// the load: it is not a change, and must not store a value that another instance has invalidated meanwhile.
+/// the load: it is not a change, and must not store a value that any instance has invalidated meanwhile.
 /// </summary>
 /// <param name="cache">The framework's cache.</param>
 /// <param name="local">Where it keeps its local entries, under their keys.</param>
-/// <param name="invalidations">The changes of other instances.</param>
-internal sealed class SplitLoads(HybridCache cache, IMemoryCache local, Invalidations invalidations)
+/// <param name="invalidations">The changes of all instances.</param>
+/// <param name="writes">The writes to the second level, if there is one.</param>
+internal sealed class SplitLoads(HybridCache cache, IMemoryCache local, Invalidations invalidations, LoadWrites? writes)
 {
     private const HybridCacheEntryFlags NoWrites = HybridCacheEntryFlags.DisableLocalCacheWrite | HybridCacheEntryFlags.DisableDistributedCacheWrite;
 
@@ -37,14 +38,15 @@ internal sealed class SplitLoads(HybridCache cache, IMemoryCache local, Invalida
             return;
         }
 
+        writes?.Expect(load.Key, () => IsOutdated(load));
         await cache.SetAsync(load.Key, value, options, load.Tags, cancellationToken).ConfigureAwait(false);
-        if (IsOutdated(load))
+        if (load.Key is not null && invalidations.AnySince(load.Began, load.Key, load.Tags))
         {
             local.Remove(load.Key);
         }
     }
 
-    private bool IsOutdated(Load load) => load.Key is not null && invalidations.AnySince(load.Began, load.Key, load.Tags);
+    private bool IsOutdated(Load load) => load.Key is not null && invalidations.AnyChangeSince(load.Began, load.Key, load.Tags);
 
     /// <summary>A load between its halves.</summary>
     /// <param name="Key">The key of the entry.</param>

@@ -25,6 +25,14 @@ internal class WatchedLevel : IDistributedCache
     /// <summary>The distributed cache itself, with the entries of all builds.</summary>
     public IDistributedCache Shared { get; }
 
+    /// <summary>Whether Gossip has added this level. Otherwise the application has chosen it.</summary>
+    public bool IsAdded => !ReferenceEquals(Shared, _filtered);
+
+    public LoadWrites Loads { get; } = new();
+
+    /// <summary>Learns the entries that reads find in an added level.</summary>
+    public TaggedCopies? Copies { get; set; }
+
     /// <summary>Returns whether the entry of a key must not be read.</summary>
     public Func<string, bool> IsStale { get; set; } = _ => false;
 
@@ -56,24 +64,17 @@ internal class WatchedLevel : IDistributedCache
         if (entry is not null)
         {
             Found(key);
+            Copies?.Add(key, entry);
         }
 
         return entry;
     }
 
-    public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
-    {
-        NoteAttempt();
-        await _filtered.SetAsync(key, value, options, token).ConfigureAwait(false);
-        NoteSuccess();
-    }
+    public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
+        WriteAsync(key, () => _filtered.SetAsync(key, value, options, token), token);
 
-    public async Task RemoveAsync(string key, CancellationToken token = default)
-    {
-        NoteAttempt();
-        await _filtered.RemoveAsync(key, token).ConfigureAwait(false);
-        NoteSuccess();
-    }
+    public Task RemoveAsync(string key, CancellationToken token = default) =>
+        WriteAsync(key, () => _filtered.RemoveAsync(key, token), token);
 
     public Task RefreshAsync(string key, CancellationToken token = default) => _filtered.RefreshAsync(key, token);
 
@@ -85,18 +86,33 @@ internal class WatchedLevel : IDistributedCache
 
     public void Refresh(string key) => _filtered.Refresh(key);
 
+    private Task WriteAsync(string key, Func<Task> write, CancellationToken token) =>
+        _current.Value is { } change ? ChangeAsync(change, key, write, token) : Loads.WriteAsync(key, write);
+
     /// <summary>
     /// The application's own second level may fail as it does without Gossip. One that Gossip has added, and so filters, must not bring
     /// back a value that the application has replaced.
     /// </summary>
-    private void NoteAttempt() => _current.Value?.HasReachedLevel |= ReferenceEquals(Shared, _filtered);
+    private async Task ChangeAsync(Change change, string key, Func<Task> write, CancellationToken token)
+    {
+        change.HasReachedLevel |= !IsAdded;
+        await Loads.WaitAsync(key, token).ConfigureAwait(false);
+        if (change.RemovesFirst && IsAdded)
+        {
+            await _filtered.RemoveAsync(key, token).ConfigureAwait(false);
+        }
 
-    private void NoteSuccess() => _current.Value?.HasReachedLevel = true;
+        await write().ConfigureAwait(false);
+        change.HasReachedLevel = true;
+    }
 
     /// <summary>A set or a removal.</summary>
     internal sealed class Change
     {
         public bool HasReachedLevel { get; set; }
+
+        /// <summary>Before the start, the added level lets a set give way if a read has missed its key. A removal prevents that.</summary>
+        public bool RemovesFirst { get; init; }
     }
 
     /// <summary>The framework avoids copies with a cache that takes buffers.</summary>
@@ -114,13 +130,9 @@ internal class WatchedLevel : IDistributedCache
             return isFound;
         }
 
-        public async ValueTask SetAsync(
-            string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
-        {
-            NoteAttempt();
-            await buffers.SetAsync(key, value, options, token).ConfigureAwait(false);
-            NoteSuccess();
-        }
+        public ValueTask SetAsync(
+            string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
+            new(WriteAsync(key, () => buffers.SetAsync(key, value, options, token).AsTask(), token));
 
         public bool TryGet(string key, IBufferWriter<byte> destination) => !IsStale(key) && buffers.TryGet(key, destination);
 

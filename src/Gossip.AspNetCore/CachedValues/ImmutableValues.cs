@@ -21,8 +21,18 @@ internal sealed partial class ImmutableValues(ILogger logger)
     /// <summary>The types of which a value has differed from its copy.</summary>
     private readonly ConcurrentDictionary<Type, Refusal> _refusals = new();
 
-    public IHybridCacheSerializer<T> Wrap<T>(IHybridCacheSerializer<T> serializer) =>
-        NeedsCheck<T>() ? new Checking<T>(serializer, _refusals) : serializer;
+    /// <summary>Marks a string that is null, whose copy would be empty. The application cannot fix that, so it gets no warning.</summary>
+    private readonly byte[] _nullMark = Guid.NewGuid().ToByteArray();
+
+    public IHybridCacheSerializer<T> Wrap<T>(IHybridCacheSerializer<T> serializer)
+    {
+        if (typeof(T) == typeof(string))
+        {
+            return new MarkingNull<T>(serializer, _nullMark);
+        }
+
+        return NeedsCheck<T>() ? new Checking<T>(serializer, _refusals) : serializer;
+    }
 
     /// <summary>Returns whether an entry for the second level has a mark. Warns once for each type.</summary>
     public bool StaysLocal(byte[] entry)
@@ -41,7 +51,7 @@ internal sealed partial class ImmutableValues(ILogger logger)
             }
         }
 
-        return false;
+        return tail.IndexOf(_nullMark) >= 0;
     }
 
     /// <summary>The framework's rule: a struct without references, or a struct or sealed class that says so.</summary>
@@ -72,6 +82,20 @@ internal sealed partial class ImmutableValues(ILogger logger)
         public string Reason => reason;
 
         public bool TakeFirstUse() => !Interlocked.Exchange(ref _wasUsed, true);
+    }
+
+    private sealed class MarkingNull<T>(IHybridCacheSerializer<T> serializer, byte[] mark) : IHybridCacheSerializer<T>
+    {
+        public T Deserialize(ReadOnlySequence<byte> source) => serializer.Deserialize(source);
+
+        public void Serialize(T value, IBufferWriter<byte> target)
+        {
+            serializer.Serialize(value, target);
+            if (value is null)
+            {
+                target.Write(mark);
+            }
+        }
     }
 
     private sealed class Checking<T>(IHybridCacheSerializer<T> serializer, ConcurrentDictionary<Type, Refusal> refusals)

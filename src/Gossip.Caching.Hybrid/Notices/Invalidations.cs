@@ -13,6 +13,9 @@ internal sealed class Invalidations(string everything)
     /// <summary>128 KiB. With 1,000 invalidations a second, a load of 100 ms collides once in 160 times for its key and for each tag.</summary>
     private const int Slots = 1 << 14;
 
+    /// <summary>Gives the sets of a key another slot than its invalidations.</summary>
+    private const long SeedOfSets = 1;
+
     private readonly Lock _gate = new();
     private readonly long[] _lastOfName = new long[Slots];
     private long _lastOfAll;
@@ -26,6 +29,13 @@ internal sealed class Invalidations(string everything)
 
     /// <summary>Records the invalidation of a tag. Call it before the entries are removed.</summary>
     public void AddTag(string tag) => Add(ref tag == everything ? ref _lastOfAll : ref SlotOf(tag));
+
+    /// <summary>Records a set on this instance. It outdates a running load, but gives no reason to remove the entry.</summary>
+    public void AddSet(string key) => Add(ref SlotOf(key, SeedOfSets));
+
+    /// <summary>Like <see cref="AnySince"/>, and also counts a set of the key.</summary>
+    public bool AnyChangeSince(long count, string? key, IEnumerable<string>? tags) =>
+        AnySince(count, key, tags) || (key is not null && Volatile.Read(ref SlotOf(key, SeedOfSets)) > count);
 
     /// <summary>Returns whether an entry has been invalidated since <see cref="Count"/> had a value.</summary>
     public bool AnySince(long count, string? key, IEnumerable<string>? tags)
@@ -60,5 +70,6 @@ internal sealed class Invalidations(string everything)
         }
     }
 
-    private ref long SlotOf(string name) => ref _lastOfName[XxHash3.HashToUInt64(MemoryMarshal.AsBytes(name.AsSpan())) % Slots];
+    private ref long SlotOf(string name, long seed = 0) =>
+        ref _lastOfName[XxHash3.HashToUInt64(MemoryMarshal.AsBytes(name.AsSpan()), seed) % Slots];
 }

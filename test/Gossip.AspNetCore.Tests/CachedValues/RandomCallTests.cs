@@ -11,10 +11,14 @@ namespace Gossip.AspNetCore.Tests.CachedValues;
 [Category("Medium")]
 public sealed class RandomCallTests
 {
-    private const int Calls = 300;
+    private const int Calls = 400;
 
     private static readonly string[] Tags = ["even", "odd"];
-    private static readonly string[] Kinds = ["load", "load", "load", "load", "find", "set", "set here", "remove", "remove tag", "evict"];
+    private static readonly string[] Kinds =
+    [
+        "load", "load", "load", "load", "load", "load", "find", "find without tags", "find without tags", "set", "set here", "remove",
+        "remove tag", "evict", "remove during load", "remove tag during load", "remove after load",
+    ];
 
     [Test]
     public async Task No_answer_is_stale_and_an_unchanged_key_is_a_hit(
@@ -25,10 +29,11 @@ public sealed class RandomCallTests
         Side second = await StartAsync(apps, first.App, secondHasLevel, builds);
         Entry[] entries =
         [
-            new Entry<int>("number", "even", version => version, value => value),
-            new Entry<string>("text", "odd", version => new string('x', version), value => value.Length),
-            new Entry<int[]>("mutable", "even", version => [version], value => value[0]),
-            new Entry<Tariff>("immutable", "odd", Tariff.Of, value => value.Rate),
+            new Entry<int>("number", "even", version => version, value => $"{value}"),
+            new Entry<string>("text", "odd", version => new string('x', version), value => value),
+            new Entry<string?>("null or empty", "odd", version => version % 3 == 0 ? "" : null, value => value),
+            new Entry<int[]>("mutable", "even", version => [version], value => $"{value[0]}"),
+            new Entry<Tariff>("immutable", "odd", Tariff.Of, value => $"{value.Rate}"),
         ];
         var run = new Run([first, second], entries, new Random(seed));
 
@@ -81,8 +86,8 @@ public sealed class RandomCallTests
             _history.Add($"{index}: {call} {entry.Key}");
             switch (call)
             {
-                case "load" or "find":
-                    await ReadAsync(side, entry, loads: call == "load");
+                case "load" or "find" or "find without tags":
+                    await ReadAsync(side, entry, loads: call == "load", hasTags: call != "find without tags");
                     return;
                 case "evict":
                     side.App.Get<IMemoryCache>().Remove(entry.Key);
@@ -93,17 +98,27 @@ public sealed class RandomCallTests
                     await entry.SetAsync(side.App.Cache(), call == "set" ? default : HybridCacheEntryFlags.DisableDistributedCacheWrite);
                     side.Known.Add(entry.Key);
                     break;
-                case "remove":
-                    Change([entry]);
-                    await side.App.Cache().RemoveAsync(entry.Key);
+                case "remove during load" or "remove tag during load":
+                    await RemoveAsync(side, entry, byTag: false);
+                    await entry.LoadAsync(side.App.Cache(), () => RemoveAsync(side, entry, byTag: call == "remove tag during load"));
+                    break;
+                case "remove after load":
+                    await RemoveAsync(side, entry, byTag: false);
+                    await entry.LoadAsync(side.App.Cache(), async () => await Task.Yield());
+                    await RemoveAsync(side, entry, byTag: false);
                     break;
                 default:
-                    Change(entries.Where(other => other.Tag == entry.Tag));
-                    await side.App.Cache().RemoveByTagAsync(entry.Tag);
+                    await RemoveAsync(side, entry, byTag: call == "remove tag");
                     break;
             }
 
             await sides[1 - index].App.CatchUpWithAsync(side.App);
+        }
+
+        private ValueTask RemoveAsync(Side side, Entry entry, bool byTag)
+        {
+            Change(byTag ? entries.Where(other => other.Tag == entry.Tag) : [entry]);
+            return byTag ? side.App.Cache().RemoveByTagAsync(entry.Tag) : side.App.Cache().RemoveAsync(entry.Key);
         }
 
         private void Change(IEnumerable<Entry> changed)
@@ -115,22 +130,25 @@ public sealed class RandomCallTests
             }
         }
 
-        private async Task ReadAsync(Side side, Entry entry, bool loads)
+        private async Task ReadAsync(Side side, Entry entry, bool loads, bool hasTags)
         {
+            // Only a factory tells a cached null from a miss.
+            loads |= entry.Expected is null;
             int? writes = side.Writes?.GetValueOrDefault(entry.Key);
-            (int? version, bool isHit) = await entry.ReadAsync(side.App.Cache(), loads);
+            (string? text, bool isHit) = await entry.ReadAsync(side.App.Cache(), loads, hasTags || loads);
             Assert.That(isHit || !side.Known.Contains(entry.Key), $"A key that has not changed is a miss:\n{History}");
             Hits += isHit ? 1 : 0;
-            if (version is null)
+            if (!isHit && !loads)
             {
                 return;
             }
 
-            Assert.That(version, Is.EqualTo(entry.Version), History);
+            Assert.That(text, Is.EqualTo(entry.Expected), History);
             side.Known.Add(entry.Key);
 
-            // A load returns before its write has ended. A change during that write is an exception of the guarantee.
-            if (!isHit && writes is not null && entry is not Entry<Tariff>)
+            // A load returns before its write has ended. Another instance's change during that is an exception of the guarantee.
+            bool travels = entry is not Entry<Tariff> && text is not null;
+            if (!isHit && writes is not null && travels)
             {
                 await Eventually.Async(() => side.Writes!.GetValueOrDefault(entry.Key) > writes);
             }
@@ -146,21 +164,39 @@ public sealed class RandomCallTests
 
         public int Version { get; set; } = 1;
 
+        /// <summary>The text of the value in the data source.</summary>
+        public abstract string? Expected { get; }
+
+        /// <summary>Reads the data source in a factory, which then does something else before it returns.</summary>
+        public abstract Task LoadAsync(HybridCache cache, Func<ValueTask> meanwhile);
+
         public abstract ValueTask SetAsync(HybridCache cache, HybridCacheEntryFlags flags);
 
-        public abstract Task<(int? Version, bool IsHit)> ReadAsync(HybridCache cache, bool loads);
+        public abstract Task<(string? Text, bool IsHit)> ReadAsync(HybridCache cache, bool loads, bool hasTags);
     }
 
-    private sealed class Entry<T>(string key, string tag, Func<int, T> create, Func<T, int> versionOf) : Entry(key, tag)
+    private sealed class Entry<T>(string key, string tag, Func<int, T> create, Func<T, string?> textOf) : Entry(key, tag)
     {
+        public override string? Expected => textOf(create(Version));
+
+        public override async Task LoadAsync(HybridCache cache, Func<ValueTask> meanwhile) => await cache.GetOrCreateAsync(
+            Key,
+            async _ =>
+            {
+                T value = create(Version);
+                await meanwhile();
+                return value;
+            },
+            tags: [Tag]);
+
         public override ValueTask SetAsync(HybridCache cache, HybridCacheEntryFlags flags) =>
             cache.SetAsync(Key, create(Version), new HybridCacheEntryOptions { Flags = flags }, [Tag]);
 
-        public override async Task<(int? Version, bool IsHit)> ReadAsync(HybridCache cache, bool loads)
+        public override async Task<(string? Text, bool IsHit)> ReadAsync(HybridCache cache, bool loads, bool hasTags)
         {
             bool hasLoaded = false;
-            T value = await cache.GetOrCreateAsync(Key, Load, loads ? null : CacheInstances.OnlyRead, [Tag]);
-            return !loads && value is null or 0 ? (null, false) : (versionOf(value), !hasLoaded);
+            T value = await cache.GetOrCreateAsync(Key, Load, loads ? null : CacheInstances.OnlyRead, hasTags ? [Tag] : null);
+            return !loads && value is null or 0 ? (null, false) : (textOf(value), !hasLoaded);
 
             ValueTask<T> Load(CancellationToken token)
             {
@@ -174,6 +210,8 @@ public sealed class RandomCallTests
     {
         public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
         {
+            // So that a later removal can overtake this write.
+            await Task.Yield();
             await cache.SetAsync(key, value, options, token);
             writes.AddOrUpdate(key, 1, (_, count) => count + 1);
         }
