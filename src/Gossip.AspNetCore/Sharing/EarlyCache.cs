@@ -23,11 +23,12 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
     {
         ServiceDescriptor cache = services.Find(typeof(IBufferDistributedCache))!;
         var hostStarts = new CancellationTokenSource();
-        services.AddSingleton(provider => new EarlyChanges(
-            Shared(provider),
-            Time(provider),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"),
-            hostStarts.Token));
+        services.AddSingleton(provider =>
+        {
+            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+            var guesses = new GuessCheck(provider, Time(provider), logger);
+            return new EarlyChanges(Shared(provider), Time(provider), logger, hostStarts.Token) { Guesses = guesses };
+        });
         services.AddSingleton(provider => new EarlyCache(
             Shared(provider), provider.GetRequiredService<EarlyChanges>(), provider.GetRequiredService<StartCheck>(), Time(provider)));
         services[services.IndexOf(cache)] = ServiceDescriptor.Singleton<IBufferDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
@@ -132,10 +133,15 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
             return true;
         }
 
+        if (!key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal))
+        {
+            return early.TryGuessMiss(key);
+        }
+
         // HybridCache would remember a miss as "never invalidated". It takes an exception as "invalidated now".
-        return !early.IsStarting && (key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal)
-            ? throw new MapBehindException("What other instances have invalidated is unknown before the host starts.")
-            : true);
+        return early.IsStarting
+            ? false
+            : throw new MapBehindException("What other instances have invalidated is unknown before the host starts.");
     }
 
     private EarlyChange ChangeOf(ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)

@@ -28,9 +28,13 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
 
     /// <summary>Completes with the present or next attempt to apply them; <see langword="null"/> while changes are still kept.</summary>
     private TaskCompletionSource? _attempt;
+    private GuessedMisses _misses = new();
     private ExitWatch? _exit;
     private CancellationTokenRegistration _strayWatch;
     private volatile bool _isStarting;
+
+    /// <summary>Decides about the sets that have followed a guessed miss.</summary>
+    public GuessCheck? Guesses { get; init; }
 
     public bool AreOver => _waiting is null;
 
@@ -47,6 +51,23 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
         }
     }
 
+    /// <summary>Notes a read of a key that has no change.</summary>
+    /// <returns>Whether its answer is a guessed miss. Once the host is starting, the shared cache answers instead.</returns>
+    public bool TryGuessMiss(string key)
+    {
+        lock (_gate)
+        {
+            if (_isStarting)
+            {
+                _misses.Take(key);
+                return false;
+            }
+
+            _misses.Add(key, time.GetTimestamp());
+            return true;
+        }
+    }
+
     /// <returns>Whether the change is kept. If not, it must wait for the earlier ones.</returns>
     public bool TryKeep(string key, EarlyChange change)
     {
@@ -57,7 +78,9 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
                 return false;
             }
 
-            _waiting[key] = change;
+            // Further sets may build on the first one. After a removal, the miss is no guess any more.
+            long? missedAt = _waiting.TryGetValue(key, out EarlyChange? former) ? former.MissedAt : _misses.Take(key);
+            _waiting[key] = change.Value is null ? change : change with { MissedAt = missedAt };
             if (_exit is null)
             {
                 _exit = new ExitWatch(NeverStarted, NeverStartedText);
@@ -116,6 +139,7 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
             }
 
             _waiting = null;
+            _misses = new();
             _attempt?.TrySetResult();
             _exit?.Dispose();
             _strayWatch.Unregister();
@@ -165,15 +189,9 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
     {
         try
         {
-            TimeSpan? left = change.Expiry - time.GetUtcNow();
-            if (change.Value is null || left <= TimeSpan.Zero)
+            if (Guesses is null || !await Guesses.GivesWayAsync(key, change, stopping))
             {
-                await shared.RemoveAsync(key, stopping);
-            }
-            else
-            {
-                DistributedCacheEntryOptions options = new() { AbsoluteExpirationRelativeToNow = left, SlidingExpiration = change.Sliding };
-                await shared.SetAsync(key, change.Value, options, stopping);
+                await WriteAsync(key, change, stopping);
             }
         }
         catch (MapBehindException)
@@ -192,6 +210,18 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
         }
     }
 
+    private Task WriteAsync(string key, EarlyChange change, CancellationToken stopping)
+    {
+        TimeSpan? left = change.Expiry - time.GetUtcNow();
+        if (change.Value is null || left <= TimeSpan.Zero)
+        {
+            return shared.RemoveAsync(key, stopping);
+        }
+
+        DistributedCacheEntryOptions options = new() { AbsoluteExpirationRelativeToNow = left, SlidingExpiration = change.Sliding };
+        return shared.SetAsync(key, change.Value, options, stopping);
+    }
+
     [LoggerMessage(5, LogLevel.Warning, NeverStartedText)]
     private partial void NeverStarted();
 
@@ -203,4 +233,7 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
 internal sealed record EarlyChange(byte[]? Value, DateTimeOffset? Expiry, TimeSpan? Sliding)
 {
     public static readonly EarlyChange Removal = new(null, null, null);
+
+    /// <summary>The timestamp of the guessed miss that this write has followed, if any.</summary>
+    public long? MissedAt { get; init; }
 }
