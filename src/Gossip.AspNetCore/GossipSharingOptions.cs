@@ -1,6 +1,9 @@
 namespace Gossip.AspNetCore;
 
-/// <summary>The parts that <c>builder.AddGossip()</c> shares. Each is on by default. Switching one off does not undo a call that adds it explicitly.</summary>
+/// <summary>
+/// The parts that <c>builder.AddGossip()</c> shares. All but <see cref="MemoryCache"/> are on by default.
+/// Switching one off does not undo a call that adds it explicitly.
+/// </summary>
 public sealed class GossipSharingOptions
 {
     /// <summary>Whether the keys of data protection are shared, unless the application stores them itself.</summary>
@@ -20,6 +23,12 @@ public sealed class GossipSharingOptions
 
     /// <summary>Whether what is set or removed in the framework's <c>HybridCache</c> leaves the memory of the other instances.</summary>
     public bool HybridCache { get; set; } = true;
+
+    /// <summary>
+    /// Whether <c>IMemoryCache.Remove</c> holds on all instances. Values and sets stay local. It is off by default, because the crash of
+    /// another instance then empties the cache, except for entries with the priority <c>NeverRemove</c>.
+    /// </summary>
+    public bool MemoryCache { get; set; }
 
     /// <summary>Whether evictions from the in-memory output cache reach all instances.</summary>
     public bool OutputCache { get; set; } = true;

@@ -3,7 +3,7 @@ namespace Gossip.AspNetCore;
 /// <summary>The options of <c>builder.AddGossip()</c>. In configuration they are in the section "Gossip", beside those of the node.</summary>
 public sealed class GossipWebOptions
 {
-    /// <summary>What the instances share, if the application uses it. By default everything.</summary>
+    /// <summary>What the instances share, if the application uses it. By default everything but <c>IMemoryCache</c>.</summary>
     public GossipSharingOptions Share { get; } = new();
 
     /// <summary>
@@ -23,6 +23,13 @@ public sealed class GossipWebOptions
     /// application, which is the framework's default.
     /// </summary>
     public string? DataProtectionName { get; set; }
+
+    /// <summary>
+    /// The name under which the application protected data before Gossip shared its keys. Such data stays readable, and no new data gets
+    /// this name. The default is the name that the application would have without Gossip, which is usually its content root. So set
+    /// this to the former path if that has changed.
+    /// </summary>
+    public string? FormerDataProtectionName { get; set; }
 
     /// <summary>Whether this is deliberately the only instance. It then needs no key, looks for no others, and listens on loopback only.</summary>
     public bool Alone { get; set; }

@@ -32,6 +32,11 @@ internal sealed class LocalFolder(Application application, string? name = null) 
     /// <summary>Where instances find each other in Development.</summary>
     public string Registry => Path.Combine(FullName, "instances");
 
+    /// <summary>Returns the framework's default folder for keys. App Service keeps only its home folder.</summary>
+    public static string? FrameworkFolderOf(Application application) => application.Place == Place.Test ? null
+        : AppService.Home(application.Configuration) is { } home ? Path.Combine(home, "ASP.NET", "DataProtection-Keys")
+        : FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName;
+
     /// <summary>Returns the folders that are named after a content root, if this one is named after the name for data protection. They hold its earlier keys.</summary>
     public DirectoryInfo[] FindFormer() => name is null || IsTemporary || !string.IsNullOrWhiteSpace(application.Options.KeyFolder)
         ? []
@@ -116,10 +121,7 @@ internal sealed class LocalFolder(Application application, string? name = null) 
                 application.Environment.ContentRootPath);
         }
 
-        // App Service keeps only its home folder.
-        string? framework = application.Place == Place.Test ? null
-            : AppService.Home(application.Configuration) is { } home ? Path.Combine(home, "ASP.NET", "DataProtection-Keys")
-            : FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName;
+        string? framework = FrameworkFolderOf(application);
         return framework is null ? null : Path.Combine(framework, name is null ? NameOf(application) : $"gossip.named-{Digits(name)}");
     }
 

@@ -13,6 +13,7 @@ internal static class WebConfiguration
         .Flag(nameof(GossipSharingOptions.Sessions), (share, value) => share.Sessions = value)
         .Flag(nameof(GossipSharingOptions.SignalR), (share, value) => share.SignalR = value)
         .Flag(nameof(GossipSharingOptions.HybridCache), (share, value) => share.HybridCache = value)
+        .Flag(nameof(GossipSharingOptions.MemoryCache), (share, value) => share.MemoryCache = value)
         .Flag(nameof(GossipSharingOptions.OutputCache), (share, value) => share.OutputCache = value)
         .Flag(nameof(GossipSharingOptions.RateLimits), (share, value) => share.RateLimits = value)
         .Flag(nameof(GossipSharingOptions.Connections), (share, value) => share.Connections = value);
@@ -25,6 +26,8 @@ internal static class WebConfiguration
         {
             KeyFolder = section[nameof(GossipWebOptions.KeyFolder)] is { } folder ? SettingText.Clean(folder) : null,
             DataProtectionName = section[nameof(GossipWebOptions.DataProtectionName)] is { } name ? SettingText.Clean(name) : null,
+            FormerDataProtectionName =
+                section[nameof(GossipWebOptions.FormerDataProtectionName)] is { } former ? SettingText.Clean(former) : null,
             CopyLoginKeys = Flag(section.GetSection(nameof(GossipWebOptions.CopyLoginKeys)), faults) ?? false,
             Alone = Flag(section.GetSection(nameof(GossipWebOptions.Alone)), faults) ?? false,
             Checked = Flag(section.GetSection(nameof(GossipWebOptions.Checked)), faults) ?? false,

@@ -1,53 +1,23 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.DataProtection.Internal;
-using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.AspNetCore.Sharing;
 
-/// <summary>
-/// Protects with the shared keys, and still reads what the application protected with the framework's default store. Those keys are not shared: other
-/// applications of the user have them too, and on Windows they open on one machine only. A revocation cannot reach them, so the first one ends their use.
-/// </summary>
+/// <summary>Protects with the shared keys, and still reads what the application protected before Gossip was added.</summary>
 /// <param name="current">The provider of the shared keys.</param>
-/// <param name="name">The application's name in the default store.</param>
-/// <param name="services">The services of the application.</param>
-internal sealed class FormerLoginKeys(IDataProtectionProvider current, string? name, IServiceProvider services) : IDataProtectionProvider, IDisposable
+/// <param name="former">The providers for the application's former name, in the order in which they are tried.</param>
+internal sealed class FormerLoginKeys(IDataProtectionProvider current, IDataProtectionProvider[] former) : IDataProtectionProvider
 {
-    private readonly Lazy<ServiceProvider> _former = new(() => new ServiceCollection()
-        .AddSingleton(services.GetRequiredService<IActivator>()) // it decrypts keys with the application's certificates
-        .AddDataProtection(options => options.ApplicationDiscriminator = name).DisableAutomaticKeyGeneration().Services.BuildServiceProvider());
+    public IDataProtector CreateProtector(string purpose) => Protector.Create(current, former, purpose);
 
-    private volatile Revocations? _revocations;
-
-    public IDataProtector CreateProtector(string purpose) =>
-        new Protector(this, current.CreateProtector(purpose), () => _former.Value.GetDataProtectionProvider().CreateProtector(purpose));
-
-    public void Dispose()
+    /// <param name="current">The protector for the present name.</param>
+    /// <param name="former">Creates the other protectors when it is enumerated.</param>
+    private sealed class Protector(IDataProtector current, IEnumerable<IDataProtector> former) : IPersistedDataProtector
     {
-        if (_former.IsValueCreated)
-        {
-            _former.Value.Dispose();
-        }
-    }
+        public static Protector Create(IDataProtectionProvider current, IEnumerable<IDataProtectionProvider> former, string purpose) =>
+            new(current.CreateProtector(purpose), former.Select(provider => provider.CreateProtector(purpose)));
 
-    private bool IsRevoked()
-    {
-        if (_revocations is not { Expiration.IsCancellationRequested: false } known)
-        {
-            IKeyManager keys = services.GetRequiredService<IKeyManager>();
-            _revocations = known = new Revocations(keys.GetCacheExpirationToken() is var expiration && keys.GetAllKeys().Any(key => key.IsRevoked), expiration);
-        }
-
-        return known.Exist;
-    }
-
-    private sealed record Revocations(bool Exist, CancellationToken Expiration);
-
-    private sealed class Protector(FormerLoginKeys keys, IDataProtector current, Func<IDataProtector> former) : IPersistedDataProtector
-    {
-        public IDataProtector CreateProtector(string purpose) => new Protector(keys, current.CreateProtector(purpose), () => former().CreateProtector(purpose));
+        public IDataProtector CreateProtector(string purpose) => Create(current, former, purpose);
 
         public byte[] Protect(byte[] plaintext) => current.Protect(plaintext);
 
@@ -59,7 +29,7 @@ internal sealed class FormerLoginKeys(IDataProtectionProvider current, string? n
             }
             catch (CryptographicException)
             {
-                if (!keys.IsRevoked() && TryFormer(protectedData) is { } plaintext)
+                if (TryFormer(protectedData, ignoreRevocationErrors: false, out _) is { } plaintext)
                 {
                     return plaintext;
                 }
@@ -76,8 +46,8 @@ internal sealed class FormerLoginKeys(IDataProtectionProvider current, string? n
             }
             catch (CryptographicException)
             {
-                (requiresMigration, wasRevoked) = (true, keys.IsRevoked());
-                if ((ignoreRevocationErrors || !wasRevoked) && TryFormer(protectedData) is { } plaintext)
+                requiresMigration = true;
+                if (TryFormer(protectedData, ignoreRevocationErrors, out wasRevoked) is { } plaintext)
                 {
                     return plaintext;
                 }
@@ -86,16 +56,22 @@ internal sealed class FormerLoginKeys(IDataProtectionProvider current, string? n
             }
         }
 
-        private byte[]? TryFormer(byte[] protectedData)
+        private byte[]? TryFormer(byte[] protectedData, bool ignoreRevocationErrors, out bool wasRevoked)
         {
-            try
+            foreach (IPersistedDataProtector protector in former.Cast<IPersistedDataProtector>())
             {
-                return former().Unprotect(protectedData);
+                try
+                {
+                    return protector.DangerousUnprotect(protectedData, ignoreRevocationErrors, out _, out wasRevoked);
+                }
+                catch (CryptographicException)
+                {
+                    // The caller reports the failure for the present name.
+                }
             }
-            catch (CryptographicException)
-            {
-                return null; // the caller reports the failure of the shared keys
-            }
+
+            wasRevoked = false;
+            return null;
         }
     }
 }

@@ -1,6 +1,7 @@
 using Gossip.AspNetCore.Settings;
 using Gossip.DataProtection;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
@@ -24,8 +25,12 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
     /// <summary>The folder of the keys on this machine.</summary>
     public LocalFolder Folder => ChosenName is { } name ? _named ??= new LocalFolder(application, name) : services.GetRequiredService<LocalFolder>();
 
-    /// <summary>The name that the application has chosen for data protection. Its options cannot tell this while those of the keys are being created.</summary>
-    public string? ChosenName
+    /// <summary>The name that the application has chosen for data protection.</summary>
+    public string? ChosenName =>
+        string.IsNullOrWhiteSpace(application.Options.DataProtectionName) ? NameInCode : application.Options.DataProtectionName;
+
+    /// <summary>The name in <c>SetApplicationName</c>. The options cannot tell this while those of the keys are being created.</summary>
+    private string? NameInCode
     {
         get
         {
@@ -35,9 +40,7 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
                 setup.Configure(options);
             }
 
-            return !string.IsNullOrWhiteSpace(application.Options.DataProtectionName) ? application.Options.DataProtectionName
-                : options.ApplicationDiscriminator == services.GetApplicationUniqueIdentifier() ? null
-                : options.ApplicationDiscriminator;
+            return options.ApplicationDiscriminator == services.GetApplicationUniqueIdentifier() ? null : options.ApplicationDiscriminator;
         }
     }
 
@@ -73,6 +76,21 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
     public static bool AreBoundToFolder(IServiceProvider provider) =>
         provider.GetService<IOptions<DataProtectionOptions>>()?.Value.ApplicationDiscriminator is { } name && name == provider.GetApplicationUniqueIdentifier();
 
+    /// <summary>A chosen name often means that another application reads the same cookies, with the keys of the default folder.</summary>
+    /// <returns>The line for the start message, if the application has chosen a name, and has no store.</returns>
+    public string? DescribeTakeover()
+    {
+        if (!IsInUse || _copied is not null)
+        {
+            return null;
+        }
+
+        return NameInCode is not { } name ? null
+            : $"Gossip has taken over the Data Protection keys of an application that calls SetApplicationName(\"{name}\"). Another "
+            + "application that must read its cookies or tokens needs a common key store with it "
+            + "(see \"Data Protection keys\", section \"Sharing cookies between applications\", in the manual).";
+    }
+
     public void Dispose() => _named?.Dispose();
 
     private static void Share(IServiceCollection services, ServiceDescriptor protection, Application application)
@@ -86,7 +104,14 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
         services.AddOptions<KeyManagementOptions>().PostConfigure<LoginKeys>((options, keys) => keys.Store(options));
         services.AddOptions<DataProtectionOptions>().PostConfigure<LoginKeys>((options, keys) => keys.Name(options));
         services[services.IndexOf(protection)] = ServiceDescriptor.Singleton(
-            provider => provider.GetRequiredService<LoginKeys>().KeepFormerData((IDataProtectionProvider)protection.ImplementationFactory!(provider)));
+            provider => provider.GetRequiredService<LoginKeys>().KeepFormerData(protection.ImplementationFactory!));
+        services.AddSingleton(provider => new FormerData(provider, application, provider.GetRequiredService<FormerKeyCheck>()));
+        services.AddSingleton(provider => new FormerKeyCheck(
+            application,
+            provider.GetRequiredService<LoginKeys>().Folder,
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore")));
+        HostedPart.Add(services, Options.DefaultName, (provider, part) =>
+            part.On(HostStep.OpenParts, provider.GetRequiredService<LoginKeys>().CheckFormerKeys));
     }
 
     /// <summary>An application that makes no keys gets them from somewhere.</summary>
@@ -142,5 +167,17 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
         }
     }
 
-    private IDataProtectionProvider KeepFormerData(IDataProtectionProvider current) => AreRead ? new FormerLoginKeys(current, _formerName, services) : current;
+    private void CheckFormerKeys()
+    {
+        if (OptionsOf(services).XmlRepository is KeyRepository keys && _copied is null)
+        {
+            services.GetRequiredService<FormerKeyCheck>().Run(keys, services.GetRequiredService<IKeyManager>());
+        }
+    }
+
+    private IDataProtectionProvider KeepFormerData(Func<IServiceProvider, object> create)
+    {
+        var current = (IDataProtectionProvider)create(services);
+        return AreRead ? services.GetRequiredService<FormerData>().Keep(current, create, _formerName) : current;
+    }
 }
