@@ -48,6 +48,7 @@ internal sealed class BuildHook : IObserver<DiagnosticListener>, IObserver<KeyVa
                 if (!HasRun)
                 {
                     HasRun = true;
+                    ContainerCheck.Run(host);
                     _action(context, services, count is null ? HasSecondServer(services) : services.Count != count);
                 }
             });
