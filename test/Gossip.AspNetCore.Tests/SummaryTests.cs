@@ -54,7 +54,8 @@ public sealed class SummaryTests
 
         Assert.That(app.Summary().Local, Is.EqualTo(new[]
         {
-            "IMemoryCache. For entries that a change must remove everywhere, use AddHybridCache().",
+            "IMemoryCache. To make Remove hold on all instances, set Gossip:Share:MemoryCache to true. The crash of another instance then "
+                + "empties this cache, except for entries with the priority NeverRemove.",
             "Mailer: runs on every instance. To run on one, use AddHostedServiceOnOneInstance<Mailer>().",
         }));
     }
@@ -65,7 +66,9 @@ public sealed class SummaryTests
         await using var apps = new Applications();
 
         WebApplication app = await apps.StartAsync(
-            builder => builder.AddGossip().Services.AddRateLimiter(_ => { }).AddHostedServiceOnOneInstance<Mailer>().AddSignalR().Services.AddHybridCache(), Alone);
+            builder => builder.AddGossip().Services.AddRateLimiter(_ => { }).AddHostedServiceOnOneInstance<Mailer>().AddSignalR().Services.AddHybridCache(),
+            Alone,
+            "Gossip:Share:MemoryCache=true");
 
         Assert.That(app.Summary().Local, Is.Empty);
     }
@@ -119,6 +122,8 @@ public sealed class SummaryTests
 
         Assert.That(await second.Get<HybridCache>().GetOrCreateAsync("price", _ => ValueTask.FromResult(2)), Is.EqualTo(travel ? 1 : 2));
         Assert.That(first.Summary().Notes, Has.Exactly(travel ? 1 : 0).StartsWith("HybridCache sends its values to all instances"));
+        Assert.That(first.Summary().Notes, Has.Exactly(travel ? 0 : 1).StartsWith("HybridCache shares only removals"));
+        Assert.That(first.Summary().Notes, Has.Exactly(hasViews ? 0 : 1).EndsWith("call AddDistributedMemoryCache()."));
 
         void Configure(WebApplicationBuilder builder)
         {

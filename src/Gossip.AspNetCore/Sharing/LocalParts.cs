@@ -1,6 +1,7 @@
+using System.Reflection;
+using Gossip.AspNetCore.MemoryCaching;
+using Gossip.AspNetCore.Settings;
 using Microsoft.AspNetCore.RateLimiting;
-using Microsoft.Extensions.Caching.Hybrid;
-using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -11,40 +12,89 @@ namespace Gossip.AspNetCore.Sharing;
 internal static class LocalParts
 {
     private const int MostNames = 5;
+    private const string RunsEverywhere = "its schedules run on every instance. To run a job on one, use AddScheduledJob.";
+
+    private static readonly Library[] Libraries =
+    [
+        new("Quartz", "Quartz: its jobs run on every instance, unless it has a persistent store with UseClustering().", IsCertain: false),
+        new("Hangfire", "Hangfire: its recurring jobs run on every instance, unless all have the same storage.", IsCertain: false),
+        new("TickerQ.Utilities.Interfaces", "TickerQ: its jobs run on every instance, unless all have the same store.", IsCertain: false),
+        new("Coravel.Scheduling.Schedule.Interfaces", $"Coravel: {RunsEverywhere}"),
+        new("NCronJob", $"NCronJob: {RunsEverywhere}"),
+        new(
+            "HotChocolate.Subscriptions.InMemory",
+            "HotChocolate: its in-memory subscriptions get only the events of their own instance. Use another provider, such as Postgres."),
+    ];
 
     /// <returns>A sentence or two for each, with what changes it.</returns>
-    public static IEnumerable<string> Find(IServiceCollection services, string application)
+    public static IEnumerable<string> Find(IServiceCollection services, Application application)
     {
-        if (UsesMemoryCache(services, application))
+        if (MemoryCacheUse.Describe(services, application.Options.Share.MemoryCache, AppDomain.CurrentDomain.GetAssemblies()) is { } memory)
         {
-            yield return "IMemoryCache. For entries that a change must remove everywhere, use AddHybridCache().";
+            yield return memory;
         }
 
-        if (BackgroundServices(services, application) is [var first, ..] names)
+        if (FusionCaches.FindLocal(services) is [_, ..] caches)
         {
-            yield return $"{string.Join(", ", names.Take(MostNames))}{(names.Length > MostNames ? $" and {names.Length - MostNames} more" : "")}: "
-                + $"{(names.Length == 1 ? "runs" : "run")} on every instance. To run on one, use AddHostedServiceOnOneInstance<{first}>().";
+            yield return $"FusionCache without a backplane ({List(caches)}). Add WithGossipBackplane() of the package Gossip.Caching "
+                + "(see \"Cache invalidation\", section \"FusionCache\", in the manual).";
+        }
+
+        HashSet<string?> namespaces = [.. services.Select(service => service.ServiceType.Namespace)];
+        foreach (Library library in Libraries.Where(library => namespaces.Contains(library.Namespace)))
+        {
+            if (library.IsCertain || !application.Options.Checked)
+            {
+                yield return library.Finding;
+            }
+        }
+
+        if (HostedServices(services, application.Environment.ApplicationName) is [var first, ..] types)
+        {
+            yield return $"{List([.. types.Select(NameOf)])}: {(types.Length == 1 ? "runs" : "run")} on every instance. "
+                + $"To run on one, use AddHostedServiceOnOneInstance<{(IsHostedService(first) ? first.Name : "T")}>().";
         }
     }
 
     public static bool HasRateLimits(IServiceCollection services) => services.Find(typeof(IConfigureOptions<RateLimiterOptions>)) is not null;
 
-    /// <summary><c>AddHybridCache</c> adds a memory cache too. Then only a constructor shows that the application uses it.</summary>
-    private static bool UsesMemoryCache(IServiceCollection services, string application) =>
-        services.Find(typeof(IMemoryCache)) is not null
-        && (services.All(service => service.ServiceType != typeof(HybridCache)) || services.Any(service =>
-            !service.IsKeyedService && service.ImplementationType is { } type && IsOf(application, type)
-            && service.ImplementationType.GetConstructors().SelectMany(constructor => constructor.GetParameters()).Any(parameter => parameter.ParameterType == typeof(IMemoryCache))));
+    private static string List(string[] names) =>
+        string.Join(", ", names.Take(MostNames)) + (names.Length > MostNames ? $" and {names.Length - MostNames} more" : "");
 
-    private static string[] BackgroundServices(IServiceCollection services, string application) =>
+    private static Type[] HostedServices(IServiceCollection services, string application) =>
     [
-        .. from service in services
-           where service.ServiceType == typeof(IHostedService)
-           let type = service.Origin()
-           where type.IsSubclassOf(typeof(BackgroundService)) && IsOf(application, type)
-           select type.Name,
+        .. services.Where(service => service.ServiceType == typeof(IHostedService) && !service.IsKeyedService)
+            .Select(TypeOf).Where(type => IsOf(application, type.Assembly)).Distinct(),
     ];
 
-    /// <summary>The assemblies of "Shop.Web" are taken to be "Shop" and "Shop.*".</summary>
-    private static bool IsOf(string application, Type type) => type.Assembly.FullName?.Split('.', ',')[0] == application.Split('.')[0];
+    /// <summary>The factory of <c>AddHostedService</c> declares its result. Of another one, only the place is known.</summary>
+    private static Type TypeOf(ServiceDescriptor service) =>
+        service.ImplementationFactory?.GetType().GenericTypeArguments is [_, Type result] && IsHostedService(result)
+            ? result
+            : service.Origin();
+
+    private static bool IsHostedService(Type type) => type.IsClass && type.IsAssignableTo(typeof(IHostedService));
+
+    private static string NameOf(Type type) =>
+        IsHostedService(type) ? type.Name : $"a hosted service that {(type.DeclaringType ?? type).Name} adds";
+
+    /// <summary>The assemblies of "Shop.Web" are taken to be "Shop", "Shop.*", and those with its version and signature.</summary>
+    private static bool IsOf(string application, Assembly assembly)
+    {
+        string? family = assembly.FullName?.Split('.', ',')[0];
+        if (family is nameof(Gossip) or nameof(Microsoft))
+        {
+            return assembly.HasPrefix($"{application},");
+        }
+
+        Assembly? main = Array.Find(AppDomain.CurrentDomain.GetAssemblies(), loaded => loaded.HasPrefix($"{application},"));
+        return family == application.Split('.')[0] || AfterName(assembly) == AfterName(main);
+
+        static string? AfterName(Assembly? assembly) => assembly?.FullName?.Split(',', 2)[^1];
+    }
+
+    /// <param name="Namespace">The namespace of one of its services.</param>
+    /// <param name="Finding">Its line in the start message.</param>
+    /// <param name="IsCertain">If not, Gossip cannot see the cure, so <see cref="GossipWebOptions.Checked"/> ends the finding.</param>
+    private sealed record Library(string Namespace, string Finding, bool IsCertain = true);
 }

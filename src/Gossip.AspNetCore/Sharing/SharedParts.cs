@@ -1,4 +1,5 @@
 using Gossip.AspNetCore.CachedValues;
+using Gossip.AspNetCore.MemoryCaching;
 using Gossip.AspNetCore.Settings;
 using Gossip.Caching.Distributed;
 using Gossip.SignalR;
@@ -8,6 +9,7 @@ using Microsoft.AspNetCore.Session;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -16,12 +18,8 @@ namespace Gossip.AspNetCore.Sharing;
 /// <summary>Shares each part that the application uses with the framework's default, which is local to an instance.</summary>
 internal static class SharedParts
 {
-    private const string ValuesTravel =
-        "HybridCache sends its values to all instances, because it uses the shared IDistributedCache. To keep them local, give its "
-        + "DefaultEntryOptions the flag DisableDistributedCache.";
-
     private static readonly Type[] Decoratable =
-        [typeof(IDataProtectionProvider), typeof(IDistributedCache), typeof(HybridCache), typeof(IOutputCacheStore)];
+        [typeof(IDataProtectionProvider), typeof(IDistributedCache), typeof(HybridCache), typeof(IOutputCacheStore), typeof(IMemoryCache)];
 
     public static void Add(IServiceCollection services, Application application)
     {
@@ -40,9 +38,14 @@ internal static class SharedParts
     {
         GossipSharingOptions share = application.Options.Share;
         string[] alone = application.IgnoresOthers ? ["Everything: Gossip:Alone is true, so the seeds and the registry are ignored. To share, set it to false."] : [];
-        string[] local = [.. alone, .. LocalParts.Find(services, application.Environment.ApplicationName)];
+        string[] local = [.. alone, .. LocalParts.Find(services, application)];
         string[] checklist = application.Options.Checked || application.Options.Alone ? [] : Checklist.For(services);
-        object?[] hybridKeys = [.. HybridCachesOf(services).Where(cache => IsShared(cache) || GossipHybridCacheExtensions.CanConnect(cache)).Select(cache => cache.ServiceKey)];
+        HybridCacheNote[] hybrids =
+        [
+            .. from cache in HybridCachesOf(services)
+               where IsShared(cache) || GossipHybridCacheExtensions.CanConnect(cache)
+               select new HybridCacheNote(cache.ServiceKey, IsConnected: IsShared(cache) || share.HybridCache),
+        ];
         Func<IServiceProvider, Part>? keys = LoginKeys.Add(services, application);
         Part?[] others =
         [
@@ -68,19 +71,18 @@ internal static class SharedParts
             checklist = [.. UnusedCacheSettings(application), .. checklist];
         }
 
-        bool sharesCache = others.Any(part => part is { Switch: nameof(GossipSharingOptions.Sessions), State: PartState.Shared });
+        Part? memory = share.MemoryCache ? MemoryCacheSetup.Add(services) : null;
+        PartState? distributed = others.FirstOrDefault(part => part?.Switch == nameof(GossipSharingOptions.Sessions))?.State;
         StartMessage.Add(
             services,
             application,
-            provider => [.. others.Prepend(keys?.Invoke(provider)).OfType<Part>().Distinct()],
+            provider => [.. others.Prepend(keys?.Invoke(provider)).Append(memory).OfType<Part>().Distinct()],
             local,
-            provider => sharesCache && hybridKeys.Any(key => WritesToDistributedCache(provider, key)) ? [ValuesTravel, .. checklist] : checklist);
-    }
+            provider => [.. Notes(provider).OfType<string>(), .. checklist]);
 
-    /// <summary>The options of a keyed cache have the name of its key.</summary>
-    private static bool WritesToDistributedCache(IServiceProvider provider, object? key) =>
-        provider.GetRequiredService<IOptionsMonitor<HybridCacheOptions>>().Get(key?.ToString()) is { DistributedCacheServiceKey: null } options
-        && options.DefaultEntryOptions?.Flags?.HasFlag(HybridCacheEntryFlags.DisableDistributedCacheWrite) != true;
+        IEnumerable<string?> Notes(IServiceProvider provider) =>
+            hybrids.Select(note => note.Describe(provider, distributed)).Prepend(provider.GetService<LoginKeys>()?.DescribeTakeover());
+    }
 
     private static Part? Sessions(IServiceCollection services, Application application)
     {
