@@ -6,4 +6,10 @@ if (args is ["application", string line])
     return 0;
 }
 
-return await Comparison.RunAsync(args);
+if (args is ["cache-reader", string kind])
+{
+    await CacheReader.RunAsync(kind);
+    return 0;
+}
+
+return args is ["hits", .. var options] ? await CacheHits.CompareAsync(options) : await Comparison.RunAsync(args);
