@@ -20,7 +20,8 @@ internal sealed class CacheHits(string program, string kind) : IAsyncDisposable
         root.SetAction(async parsed =>
         {
             await using Turns<CacheHits> turns = Turns.Of<CacheHits>(parsed);
-            foreach (string kind in new[] { "without", "with", "shared-memory" })
+            string[] kinds = ["without", "with", "shared-memory"];
+            foreach (string kind in kinds)
             {
                 await turns.AddAsync(kind, new CacheHits(Environment.ProcessPath!, kind), hits => hits._reader.ReadLineAsync());
             }

@@ -17,6 +17,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     private readonly bool _includeSet;
     private readonly CacheTopics _topics;
     private readonly Invalidations _invalidations = new(AllTags);
+    private readonly OwnSets _sets;
     private readonly LoadGuard _loads;
     private readonly SplitLoads _splitLoads;
     private readonly FillWatch _fills;
@@ -40,7 +41,8 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         _includeSet = includeSet;
         _topics = new CacheTopics(serviceKey);
         _fills = new FillWatch(levels.Time, logger);
-        _loads = new LoadGuard(_cache, _local, _invalidations, _fills, _level?.Loads);
+        _sets = new OwnSets(_local, _invalidations);
+        _loads = new LoadGuard(_cache, _local, _invalidations, _fills, _level?.Loads, _sets);
         _splitLoads = new SplitLoads(_cache, _local, _invalidations, _level?.Loads);
         _announcer = new Announcer(messenger, new Notice(_topics.Tags, NameFormat.Write(AllTags)), logger);
         string[] followed = [_topics.Keys, _topics.Tags, _topics.Fills];
@@ -49,6 +51,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             _repairs = new LevelRepairs(_level, messenger, levels.Time, logger);
             _level.IsStale = _repairs.IsStale;
             _level.Found = _fills.Found;
+            _level.Found += _sets.Copied;
             _level.Copies = _level.IsAdded ? new TaggedCopies(DropHere) : null;
             followed = [_topics.LocalKeys, _topics.LocalTags, .. followed];
         }
@@ -103,11 +106,12 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
 
         bool isFill = _fills.Set(key, value);
         var change = new WatchedLevel.Change { RemovesFirst = !isFill && _messenger.State == MessengerState.Starting };
-        _invalidations.AddSet(key);
+        long copies = _sets.Copies;
+        _sets.Record(key);
 
         // Invalid tags are refused before anything is announced.
         ValueTask setting = Start(change, () => _cache.SetAsync(key, value, options, tags, cancellationToken));
-        return AnnounceAfterAsync(() => setting, change, key, isFill ? ChangeKind.Fill : ChangeKind.Key);
+        return AnnounceAfterAsync(() => FinishSetAsync(setting, key, copies), change, key, isFill ? ChangeKind.Fill : ChangeKind.Key);
     }
 
     /// <inheritdoc />
@@ -189,6 +193,14 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     {
         var change = new WatchedLevel.Change();
         return AnnounceAfterAsync(() => Start(change, call), change, name, kind);
+    }
+
+    /// <summary>Until now, a read could still find the old value in the second level.</summary>
+    private async ValueTask FinishSetAsync(ValueTask setting, string key, long copies)
+    {
+        await setting.ConfigureAwait(false);
+        _sets.Record(key);
+        _sets.DropIfCopiedSince(copies, key);
     }
 
     private async ValueTask RemoveKeyAsync(string key, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Gossip.Caching.Notices;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
@@ -14,7 +15,9 @@ namespace Gossip.Caching.Hybrid;
 /// <param name="invalidations">The changes of all instances.</param>
 /// <param name="fills">Learns the results of the loads.</param>
 /// <param name="writes">The writes to the second level, if there is one.</param>
-internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidations invalidations, FillWatch fills, LoadWrites? writes)
+/// <param name="sets">The sets of this instance.</param>
+internal sealed class LoadGuard(
+    HybridCache cache, IMemoryCache local, Invalidations invalidations, FillWatch fills, LoadWrites? writes, OwnSets sets)
 {
     private static readonly HybridCacheEntryOptions NotStored = new()
     {
@@ -24,8 +27,11 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
     public ValueTask<T> GetOrCreateAsync<TState, T>(Read<TState, T> read, CancellationToken cancellationToken)
     {
         long began = invalidations.Count;
+        long copies = sets.Copies;
         ValueTask<T> reading = StartAsync(read, began, cancellationToken);
-        return reading.IsCompletedSuccessfully && invalidations.Count == began ? reading : FinishAsync(read, began, reading, cancellationToken);
+        return reading.IsCompletedSuccessfully && invalidations.Count == began
+            ? reading
+            : FinishAsync(read, began, copies, reading, cancellationToken);
     }
 
     // A closure, because a state that holds TState would make the overrides of GetOrCreateAsync an endless chain of types for the AOT compiler.
@@ -43,13 +49,24 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
     /// <summary>An exception is the only way for a factory to have nothing stored. It reaches all calls that share the load.</summary>
     private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
     {
-        T value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
+        StrongBox<string?> running = sets.EnterFactory(read.Key);
+        T value;
+        try
+        {
+            value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            running.Value = null;
+        }
+
         bool isKept = read.Options?.Flags?.HasFlag(HybridCacheEntryFlags.DisableLocalCacheWrite) != true;
         fills.Loaded(read.Key, value, isKept);
         return invalidations.AnyChangeSince(began, read.Key, read.Tags) ? throw new OutdatedException<T>(value, began) : value;
     }
 
-    private async ValueTask<T> FinishAsync<TState, T>(Read<TState, T> read, long began, ValueTask<T> reading, CancellationToken cancellationToken)
+    private async ValueTask<T> FinishAsync<TState, T>(
+        Read<TState, T> read, long began, long copies, ValueTask<T> reading, CancellationToken cancellationToken)
     {
         long called = began;
         while (true)
@@ -61,6 +78,10 @@ internal sealed class LoadGuard(HybridCache cache, IMemoryCache local, Invalidat
                 {
                     // The change came while the second level was read, or just after the factory.
                     local.Remove(read.Key);
+                }
+                else if (read.Key is not null && invalidations.AnyChangeSince(began, read.Key, tags: null))
+                {
+                    sets.DropIfCopiedSince(copies, read.Key);
                 }
 
                 return value;

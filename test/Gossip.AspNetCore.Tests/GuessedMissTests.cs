@@ -68,13 +68,14 @@ public sealed class GuessedMissTests
         await starting.LoadAsync("loaded", "mine");
         await starting.Cache().SetAsync("filled", await starting.FindAsync<string>("filled") ?? "mine");
         await starting.Cache().SetAsync("changed", await starting.LoadAsync("changed", "mine") + ", changed");
-        string[] keys = ["loaded", "filled", "changed"];
+        await starting.Cache().SetAsync("null", await starting.LoadAsync<string?>("null", null) ?? "mine");
+        string[] keys = ["null", "loaded", "filled", "changed"];
         await Task.WhenAll(keys.Select(key => running.Cache().SetAsync(key, "theirs").AsTask()));
 
         await starting.StartAsync().WaitAsync(Patience.Limit);
 
         await running.CatchUpWithAsync(starting);
-        Assert.That(await FindAllAsync(running), Is.EqualTo(new[] { "theirs", "theirs", "mine, changed" }));
+        Assert.That(await FindAllAsync(running), Is.EqualTo(new[] { "theirs", "theirs", "theirs", "mine, changed" }));
         Assert.That(await FindAllAsync(starting), Has.None.EqualTo("mine"));
 
         Task<string?[]> FindAllAsync(WebApplication app) => Task.WhenAll(keys.Select(key => app.FindAsync<string>(key).AsTask()));

@@ -37,6 +37,7 @@ public sealed class LocalPartsTests
     }
 
     [TestCase("type", "Reminders")]
+    [TestCase("generic", "Sender<String>")]
     [TestCase("instance", "Reminders")]
     [TestCase("factory", "Reminders")]
     [TestCase("untyped factory", "a hosted service that LocalPartsTests adds")]
@@ -45,6 +46,7 @@ public sealed class LocalPartsTests
         IReadOnlyList<string> local = await FindAsync(services => _ = way switch
         {
             "type" => services.AddHostedService<Reminders>(),
+            "generic" => services.AddHostedService(_ => new Sender<string>()),
             "instance" => services.AddSingleton<IHostedService>(new Reminders()),
             "factory" => services.AddHostedService(_ => new Reminders()),
             _ => services.AddSingleton<IHostedService>(_ => new Reminders()),
@@ -56,15 +58,14 @@ public sealed class LocalPartsTests
     [Test]
     public async Task A_service_of_a_project_with_the_applications_version_is_named([Values] bool hasSameVersion)
     {
-        AssemblyName name = typeof(Reminders).Assembly.GetName();
-        name.Name = "Infrastructure";
-        name.Version = hasSameVersion ? name.Version : new Version(77, 0);
-        Type service = AssemblyBuilder.DefineDynamicAssembly(name, AssemblyBuilderAccess.Run).DefineDynamicModule(name.Name)
+        Version? version = hasSameVersion ? typeof(Reminders).Assembly.GetName().Version : new Version(77, 0);
+        var name = new AssemblyName("Infrastructure") { Version = version };
+        Type service = AssemblyBuilder.DefineDynamicAssembly(name, AssemblyBuilderAccess.Run).DefineDynamicModule("Infrastructure")
             .DefineType("Outbox", TypeAttributes.Public, typeof(Reminders)).CreateType();
 
         IReadOnlyList<string> local = await FindAsync(services => services.AddSingleton(typeof(IHostedService), service));
 
-        Assert.That(local, Has.Exactly(hasSameVersion ? 1 : 0).StartsWith("Outbox: runs on every instance."));
+        Assert.That(local, Has.Exactly(hasSameVersion ? 1 : 0).StartsWith("Outbox: runs on every instance."), service.Assembly.FullName);
     }
 
     [TestCase(false, "FusionCache, plain, automatic, own")]
@@ -96,6 +97,8 @@ public sealed class LocalPartsTests
         await using var apps = new Applications();
         return apps.Build(builder => add(builder.AddGossip().Services), "Gossip:Alone=true", $"Gossip:Checked={isChecked}").Summary().Local;
     }
+
+    private sealed class Sender<T> : Reminders;
 }
 
 /// <summary>A hosted service that is no <see cref="BackgroundService"/>.</summary>

@@ -86,6 +86,40 @@ public sealed class HybridCacheOwnChangeTests
     }
 
     [Test]
+    public async Task A_set_holds_against_a_read_of_the_second_level()
+    {
+        var level = new SecondLevel();
+        var reading = new Gate();
+        await using var hosts = new GossipHosts();
+        HybridCache cache = await hosts.StartHybridCacheAsync(level);
+        await cache.SetAsync("price", 1, new HybridCacheEntryOptions { Flags = HybridCacheEntryFlags.DisableLocalCacheWrite });
+        level.AfterRead = key => key == "price" ? reading.PassAsync() : Task.CompletedTask;
+        Task<int> early = LoadAsync(cache, 3).AsTask();
+        await reading.Reached;
+
+        await cache.SetAsync("price", 2);
+        reading.Open();
+
+        Assert.That(await early, Is.EqualTo(1));
+        Assert.That(await LoadAsync(cache, 3), Is.EqualTo(2));
+    }
+
+    [Test]
+    public async Task The_result_of_a_factory_replaces_what_that_factory_has_set()
+    {
+        await using var hosts = new GossipHosts();
+        HybridCache cache = await hosts.StartHybridCacheAsync(new SecondLevel());
+
+        await cache.GetOrCreateAsync("price", async token =>
+        {
+            await cache.SetAsync("price", 1, cancellationToken: token);
+            return 2;
+        });
+
+        Assert.That(await LoadAsync(cache, 3), Is.EqualTo(2));
+    }
+
+    [Test]
     public async Task The_tags_of_an_entry_are_read_as_the_framework_writes_them([Values(0, 1, 200)] int count)
     {
         var level = new SecondLevel();

@@ -40,7 +40,12 @@ internal sealed class StampedCache(IDistributedCache shared, BuildId build, Writ
     {
         if (StaysLocal(value))
         {
-            await shared.RemoveAsync(key, token).ConfigureAwait(false);
+            // Before the start, a removal would also hit a live value that this instance has only missed.
+            if (await shared.GetAsync(key, token).ConfigureAwait(false) is not null)
+            {
+                await shared.RemoveAsync(key, token).ConfigureAwait(false);
+            }
+
             return;
         }
 

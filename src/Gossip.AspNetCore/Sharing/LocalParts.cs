@@ -52,7 +52,7 @@ internal static class LocalParts
         if (HostedServices(services, application.Environment.ApplicationName) is [var first, ..] types)
         {
             yield return $"{List([.. types.Select(NameOf)])}: {(types.Length == 1 ? "runs" : "run")} on every instance. "
-                + $"To run on one, use AddHostedServiceOnOneInstance<{(IsHostedService(first) ? first.Name : "T")}>().";
+                + $"To run on one, use AddHostedServiceOnOneInstance<{(IsHostedService(first) ? InCode(first) : "T")}>().";
         }
     }
 
@@ -76,7 +76,10 @@ internal static class LocalParts
     private static bool IsHostedService(Type type) => type.IsClass && type.IsAssignableTo(typeof(IHostedService));
 
     private static string NameOf(Type type) =>
-        IsHostedService(type) ? type.Name : $"a hosted service that {(type.DeclaringType ?? type).Name} adds";
+        IsHostedService(type) ? InCode(type) : $"a hosted service that {(type.DeclaringType ?? type).Name} adds";
+
+    private static string InCode(Type type) =>
+        type.IsGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GenericTypeArguments.Select(InCode))}>" : type.Name;
 
     /// <summary>The assemblies of "Shop.Web" are taken to be "Shop", "Shop.*", and those with its version and signature.</summary>
     private static bool IsOf(string application, Assembly assembly)
