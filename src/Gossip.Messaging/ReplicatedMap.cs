@@ -171,6 +171,16 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         };
     }
 
+    /// <summary>Returns whether a shared entry was written or removed lately, as this copy has it.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="within">How far to look back.</param>
+    /// <returns>Also <see langword="true"/> if differing clocks or forgotten removals leave that open.</returns>
+    public bool MayHaveChanged(string key, TimeSpan within)
+    {
+        CheckKey(key);
+        return _replica.MayHaveChanged(key, within);
+    }
+
     /// <summary>Renews the sliding expiry of an entry, if this copy has it. Never waits. The other members learn of it within a tenth of a second.</summary>
     /// <param name="key">The key.</param>
     public void Touch(string key)

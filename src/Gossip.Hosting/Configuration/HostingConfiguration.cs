@@ -11,7 +11,7 @@ internal static class HostingConfiguration
     private static readonly string[] Foreign =
     [
         "Services", "Messaging", "DistributedCache", "RateLimiting", "Share", "KeyFolder", "Alone", "Checked", "InstanceTags", "WarmUp",
-        "CopyLoginKeys", "DataProtectionName",
+        "CopyLoginKeys", "DataProtectionName", "FormerDataProtectionName",
     ];
 
     private static readonly Dictionary<string, Action<GossipHostingOptions, SectionReader>> Options = new(StringComparer.OrdinalIgnoreCase)

@@ -27,7 +27,7 @@ internal static class UnlockedFile
         int descriptor = Open(Encoding.UTF8.GetBytes($"{path}\0"), ReadOnlyFlags);
         return descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw (Marshal.GetLastPInvokeError() switch
         {
-            NotFound => new FileNotFoundException(null, path),
+            NotFound => new FileNotFoundException($"Could not find file '{path}'.", path),
             Denied => new UnauthorizedAccessException($"Access to the path '{path}' is denied."),
             int error => (Exception)new IOException($"{Marshal.GetPInvokeErrorMessage(error)}: '{path}'"),
         });

@@ -49,6 +49,18 @@ internal sealed class MapClock(TimeProvider timeProvider, TimeProvider uptime)
     /// <summary>The ticks since this object was created. A step of this machine's clock does not change them.</summary>
     public long Age => uptime.GetElapsedTime(_created).Ticks;
 
+    /// <summary>What the earliest clock of a linked member says, in ticks; <see cref="long.MaxValue"/> if there is none.</summary>
+    public long EarliestOfOthers
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _others.Count == 0 ? long.MaxValue : _others.Values.Min() + Age;
+            }
+        }
+    }
+
     /// <summary>Takes note of another member's clock.</summary>
     public void Heard(ulong instance, long time)
     {
