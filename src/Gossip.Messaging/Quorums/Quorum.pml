@@ -65,6 +65,8 @@
 #define StallChecksLinks 52
 #define ListenToSuspended 53
 #define DrainYieldsToExcused 54
+#define ReleaseOutlastsLease 55
+#define ReleaseProvesNothing 56
 #define Rule(condition) (WITHOUT != condition)
 #define If(condition, set) ((condition) -> (set) : 0)
 
@@ -88,6 +90,7 @@ hidden int NEWCOMERS, FAULTS, KINDS, REGISTRY, PROMPT, WITHOUT;
 #define ForgedResets 128
 #define Stalls 256
 #define Containers 512
+#define BadMembers 1024
 
 #define All ((1 << N) - 1)
 #define One(i) (1 << (i))
@@ -116,6 +119,7 @@ typedef Instance {
     byte closed;                               /* the other end has closed the link */
     byte Vanished;                             /* Ended, by no other sign than that and silence */
     byte yieldedTo;                            /* it has lost the link at its own end, and does not serve without them */
+    byte released;                             /* it ends these links by its own choice, and grants no lease on them */
     byte unnoticed;                            /* its machine has aborted these links during a stall */
     byte unchecked;                            /* Observation.MayHaveLostLink: it is Suspended while there are any */
     byte silent;                               /* not heard of for nearly the patience */
@@ -310,7 +314,7 @@ inline End(i) {
     at[i].Counted = 0; at[i].Excused = 0; at[i].Dismissed = 0; at[i].GivenUp = 0; at[i].awaited = 0; at[i].mayHaveGoneOn = 0;
     at[i].Paused = 0; at[i].Ended = 0; at[i].EndedInSight = 0; at[i].silent = 0; at[i].mayKnowOfDrain = 0;
     at[i].closed = 0; at[i].Vanished = 0; at[i].yieldedTo = 0; Remove(Yielded, One(i));
-    at[i].leftAsNew = 0; at[i].inherited = 0; at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
+    at[i].leftAsNew = 0; at[i].released = 0; at[i].inherited = 0; at[i].unnoticed = 0; at[i].unchecked = 0; Remove(stalled, One(i));
     Each(b) { at[i].said[b].counted = 0; at[i].said[b].excused = 0; at[i].said[b].awaited = 0 }
     skip
 }
@@ -410,6 +414,18 @@ end:
                 (!Any(IsListedApart, i, j) || !Rule(GiveUpNeedsAllListed))))
             MoveTo(i, GivenUp, One(j)); Add(at[i].silent, One(j)); hasLoggedGivingUp = true; copies = 0; faults = faults + (!REGISTRY && !haveFaultsEnded) }
 
+        /* What an instance does about a bad member. It may be wrong about which one that is, so it can do this to any. */
+        Step("%d avoids %d\n", MayFail(BadMembers) && Runs && In(i, at[j].supporters))
+            faults++; Remove(at[j].supporters, One(i)); Remove(at[j].caughtUp, One(i)) }
+        Step("%d releases its link with %d\n", MayFail(BadMembers) && Runs && HasLink(i, j))
+            faults++; Add(at[i].released, One(j)); Add(cut[i], One(j)); Add(cut[j], One(i)) }
+        Step("%d drops its released link, and %d lacks the notice\n", Runs && In(j, at[i].released) && (!In(i, at[j].supporters) || !Rule(ReleaseOutlastsLease)))
+            When(In(i, at[j].supporters), Close(i, j)); Remove(at[i].released, One(j)) }
+        Step("%d gets a reset from %d, which has the notice\n", Runs && In(j, at[i].released))
+            When(In(j, at[i].supporters) && !Rule(ReleaseProvesNothing), Close(j, i)); Remove(at[i].released, One(j)) }
+        Step("Abort at %d of the released link with %d\n", MayFail(Aborts) && Runs && In(j, at[i].released) && In(i, at[j].supporters))
+            faults++; Abort(i, j); Remove(at[i].released, One(j)) }
+
         /* Faults, and their ends. */
         Step("Cut from %d to %d\n", MayFail(Cuts) && i != j && IsLinked(i, j)) faults++; Add(cut[i], One(j)) }
         Step("Cut between %d and %d\n", MayFail(Cuts) && i < j && IsUncut(i, j)) faults++; Add(cut[i], One(j)); Add(cut[j], One(i)) }
@@ -420,7 +436,7 @@ end:
             Each(b) { When(HasLink(i, b), Close(i, b)) }; faults++; End(i) }
         Step("Forged resets around %d (%d)\n", REGISTRY && MayFail(ForgedResets) && Own)
             Each(b) { When(HasLink(i, b), Close(i, b); Close(b, i)) }; faults++; isDeceived = true; hasLoggedGivingUp = true; copies = 0 }
-        Step("Heal %d and %d\n", i < j && !IsUncut(i, j) && !In(j, at[i].unnoticed) && !In(i, at[j].unnoticed)) Remove(cut[i], One(j)); Remove(cut[j], One(i)) }
+        Step("Heal %d and %d\n", i < j && !IsUncut(i, j) && !In(j, at[i].unnoticed | at[i].released) && !In(i, at[j].unnoticed | at[j].released)) Remove(cut[i], One(j)); Remove(cut[j], One(i)) }
         Step("Pause %d (%d)\n", MayFail(Pauses) && Own) faults++; Stop(i); Add(paused, One(i)) }
         Step("Entry of paused %d expires (%d)\n", REGISTRY && i == j && In(i, paused & ~stalled & ~unlisted) && !HasLeaseOut(i)) Add(unlisted, One(i)) }
         Step("Resume %d (%d)\n", i == j && In(i, paused & ~stalled) && !haveFaultsEnded)

@@ -42,6 +42,7 @@ public sealed partial class ModelTests
         ("FAULTS=2 KINDS=768 PROMPT=1", "StallKeepsVote"),
         ("FAULTS=3 KINDS=3 NEWCOMERS=1", "ListenToSuspended"),
         ("FAULTS=3 KINDS=10 NEWCOMERS=1", "DrainYieldsToExcused"),
+        ("FAULTS=2 KINDS=1089", "ReleaseOutlastsLease ReleaseProvesNothing"),
     ];
 
     private static string Model => Repository.Read($"{Folder}/Quorum.pml");
@@ -53,6 +54,8 @@ public sealed partial class ModelTests
     [TestCase("FAULTS=3 KINDS=14 PROMPT=1", Category = "Long")]
     [TestCase("FAULTS=3 KINDS=14 PROMPT=1 NEWCOMERS=1", Category = "Long")]
     [TestCase("FAULTS=2 KINDS=768 PROMPT=1", Category = "Long")]
+    [TestCase("FAULTS=2 KINDS=1089", Category = "Long")]
+    [TestCase("FAULTS=2 KINDS=1407", Category = "Long,Release")]
     [TestCase("FAULTS=2 KINDS=383", Category = "Long,Release")]
     [TestCase("FAULTS=2 KINDS=127 REGISTRY=1", Category = "Long,Release")]
     [TestCase("FAULTS=2 NEWCOMERS=1", Category = "Long,Release")]
