@@ -33,6 +33,7 @@ public sealed partial class Messenger
         Gaps = _parts.Topics.GapCount,
         Maps = [.. _parts.Maps.Replicas.Select(map => KeyValuePair.Create(map.Name, map.Count))],
         MapDetails = [.. _parts.Maps.Replicas.Select(map => map.Statistics)],
+        UnstableMembers = _parts.Mesh.BadMembers.Current,
     };
 
     /// <summary>Asks a member what it measures. Every messenger answers this.</summary>

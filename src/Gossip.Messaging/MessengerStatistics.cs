@@ -20,4 +20,10 @@ public sealed record MessengerStatistics
 
     /// <summary>What each of its maps holds, in the same order.</summary>
     public IReadOnlyList<MapStatistics> MapDetails { get; init; } = [];
+
+    /// <summary>
+    /// The names of the members that keep crashing, losing their link or answering late, each with a sentence that says which. A messenger
+    /// that has such trouble with all others names its own member. Renewed every five seconds.
+    /// </summary>
+    public IReadOnlyList<KeyValuePair<string, string>> UnstableMembers { get; init; } = [];
 }

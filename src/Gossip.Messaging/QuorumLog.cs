@@ -74,4 +74,10 @@ internal sealed partial class QuorumLog(ILogger logger)
         "{Member} seemed to have ended or paused, but it still renews its entry in the registry, so it counts again. If both sides have "
         + "served meanwhile, they may have given old answers. Check for a firewall or proxy that resets or accepts connections for it")]
     public partial void StillRuns(string member);
+
+    [LoggerMessage(
+        253,
+        LogLevel.Warning,
+        "{Member} is unstable. {Symptom} Check its log, its machine and its network, or stop it. This is logged once in ten minutes")]
+    public partial void UnstableMember(string member, string symptom);
 }

@@ -34,6 +34,9 @@ internal abstract class Connection
     /// <inheritdoc cref="IDataLink.IsDialled"/>
     public virtual bool IsDialled => false;
 
+    /// <summary>Whether this side has chosen to end it. No more leases are granted on it.</summary>
+    public virtual bool IsReleased => false;
+
     /// <summary>Where it has ended, once it has.</summary>
     public virtual LinkEnd End => LinkEnd.None;
 
@@ -84,7 +87,14 @@ internal abstract class Connection
         return true;
     }
 
-    /// <summary>Ends the connection, so that another takes its place. What waits is lost.</summary>
+    /// <summary>
+    /// Ends the connection soon, so that another takes its place. What waits is lost. The peer cannot take that for a crash.
+    /// </summary>
+    public virtual void Release()
+    {
+    }
+
+    /// <summary>Ends the connection without notice. That happens on another thread, so the caller may hold a lock.</summary>
     public virtual void Abort()
     {
     }

@@ -42,6 +42,7 @@ internal sealed class Contact
 
     private volatile bool _isSilent;
     private volatile bool _isNew;
+    private volatile bool _needsNotice;
     private bool _hasVoted;
     private Route _link;
     private LinkEnd _linkEnd;
@@ -53,6 +54,9 @@ internal sealed class Contact
 
     /// <summary>The <see cref="RunningClock.Awake"/> at which it last answered.</summary>
     private long _answered;
+
+    /// <summary>When it asked last on its present link, by its own clock.</summary>
+    private long? _lastQuestion;
 
     /// <summary>Until then, stalls can explain that it has given no further lease.</summary>
     private long _lateUntil;
@@ -77,6 +81,17 @@ internal sealed class Contact
 
     /// <summary>Whether it shares something, and has never served. Can be read from any thread.</summary>
     public bool IsNew => _isNew;
+
+    /// <summary>What <see cref="MayFindVanished"/> said at the last beat or grant. Can be read from any thread.</summary>
+    public bool NeedsNotice => _needsNotice;
+
+    public Steadiness Steadiness { get; } = new();
+
+    /// <summary>
+    /// The <see cref="RunningClock.Awake"/> at which it last answered a packet. That only puts off giving it up. It does not end the
+    /// silence, which both ends have to measure alike.
+    /// </summary>
+    public long Pinged { get; set; }
 
     /// <summary>When this process asked last.</summary>
     public long Asked { get; set; }
@@ -156,6 +171,7 @@ internal sealed class Contact
         Outgoing = IsProxyDeclared ? Route.Proxied : connection.IsDialled || _link == Route.Untold ? _link : null;
         RouteDue = 0;
         Asked = 0;
+        _lastQuestion = null;
         End = Finding.None;
         Presumed = null;
         IsRefuted = false;
@@ -166,7 +182,29 @@ internal sealed class Contact
     {
         GrantedUntil = clock.Now + Lease;
         _granted = clock.Awake;
+        _needsNotice = true;
         Lead = asked - clock.Now;
+
+        // A network delays questions, but only a stall leaves some out.
+        if (asked - _lastQuestion > Lease / 2)
+        {
+            Steadiness.NoteStall(clock.Awake);
+        }
+
+        _lastQuestion = asked;
+    }
+
+    /// <summary>Called with each beat.</summary>
+    /// <param name="clock">The clock.</param>
+    /// <param name="isAsked">Whether this process asks it for leases.</param>
+    public void Follow(RunningClock clock, bool isAsked)
+    {
+        _needsNotice = MayFindVanished(clock);
+        if (IsVoter)
+        {
+            bool owesLease = isAsked || IsGivenUp;
+            Steadiness.Follow(isInTouch: !owesLease || HeldUntil > clock.Now || IsResponsive(clock), clock.Awake);
+        }
     }
 
     /// <summary>It has answered a question of that time.</summary>
@@ -179,6 +217,7 @@ internal sealed class Contact
 
         HeldUntil = Math.Max(HeldUntil, asked + Lease);
         _answered = clock.Awake;
+        Steadiness.NoteAnswer(clock.Now - asked);
         if (ToleratesStalls && HeldUntil > clock.Now)
         {
             _lateUntil = HeldUntil + Stall;
@@ -193,6 +232,7 @@ internal sealed class Contact
     /// <summary>This process has not run since a time.</summary>
     public void Resume(RunningClock clock, long since)
     {
+        Steadiness.NoteStall(clock.Awake);
         if (ToleratesStalls && GrantedUntil + Grace > since)
         {
             _uncheckedUntil = clock.Awake + Lease;
@@ -289,6 +329,7 @@ internal sealed class Contact
     {
         NoteRunning(clock);
         IsSilent = false;
+        Steadiness.Hear(clock.Awake);
     }
 
     /// <summary>It has told its status in one of the groups that it shares.</summary>
@@ -326,6 +367,8 @@ internal sealed class Contact
             IsUnlinked = _linkEnd != LinkEnd.None,
             ToleratesStalls = ToleratesStalls,
             MayHaveLostLink = MayHaveLostLink(clock),
+            IsUnsteady = Steadiness.IsUnsteady,
+            IsLate = Steadiness.IsLate,
             IsResponsive = presence == Presence.MayBeRunning && IsResponsive(clock),
         };
     }

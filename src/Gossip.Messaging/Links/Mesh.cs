@@ -16,6 +16,8 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     private readonly Dictionary<string, Neighbour> _neighbours = new(StringComparer.Ordinal);
     private volatile bool _isClosing;
 
+    public BadMembers BadMembers { get; } = new(context, peers);
+
     /// <summary>Whether the node has had another member.</summary>
     public bool HasHadMembers { get; private set; }
 
@@ -186,6 +188,11 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
                         }
                     }
 
+                    if (!known.HasHadLink)
+                    {
+                        peers.FindLatest(name)?.Failures.Add(context.Time);
+                    }
+
                     Remove(name, known);
                 }
 
@@ -227,6 +234,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
             DismissGuests();
             GiveUpUnmet();
             CheckSilentMembers();
+            BadMembers.Check();
         }
     }
 
@@ -260,7 +268,10 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         try
         {
             await context.Node.KeepLinkAsync(
-                guest, (member, link) => context.Host.RunAsync(() => ExchangeAsync(neighbour, member, link)), FoundForeign, neighbour.Gone.Token);
+                guest,
+                (member, link) => context.Host.RunAsync(() => ExchangeAsync(neighbour, member, link, stopping)),
+                FoundForeign,
+                neighbour.Gone.Token);
         }
         catch (ObjectDisposedException)
         {
@@ -274,7 +285,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         }
     }
 
-    private async Task ExchangeAsync(Neighbour neighbour, Member member, IDataLink link)
+    private async Task ExchangeAsync(Neighbour neighbour, Member member, IDataLink link, CancellationToken stopping)
     {
         if (_isClosing || neighbour.Gone.IsCancellationRequested)
         {
@@ -286,9 +297,11 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
             context.Cluster.TryGetMember(member.Name, out Member? current) ? current : member, link, peers, context.Options.MaximumQueuedBytes, context.Time);
         (neighbour.Link, neighbour.HasNoMessenger, neighbour.Since) = (connection, false, context.Time.GetTimestamp());
         neighbour.Hear();
+        neighbour.HasHadLink = true;
         try
         {
-            await connection.RunAsync(peers.Greet(context.Instance, context.Abilities), neighbour.Gone.Token);
+            using CancellationTokenRegistration gone = neighbour.Gone.Token.Register(link.Release);
+            await connection.RunAsync(peers.Greet(context.Instance, context.Abilities), stopping);
         }
         catch (Exception exception)
         {

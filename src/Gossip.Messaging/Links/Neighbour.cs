@@ -26,6 +26,9 @@ internal sealed class Neighbour
 
     public PeerLink? Link { get; set; }
 
+    /// <summary>If so, the end of that link stands for its failure in the <see cref="FailureStreak"/>.</summary>
+    public bool HasHadLink { get; set; }
+
     /// <summary>Since when the start treats it like a member that has failed, because it has missed two checks in a row.</summary>
     public long? Failed { get; private set; }
 

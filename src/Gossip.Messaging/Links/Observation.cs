@@ -51,5 +51,11 @@ internal readonly record struct Observation(
     /// </summary>
     public bool IsResponsive { get; init; }
 
+    /// <inheritdoc cref="Steadiness.IsUnsteady"/>
+    public bool IsUnsteady { get; init; }
+
+    /// <inheritdoc cref="Steadiness.IsLate"/>
+    public bool IsLate { get; init; }
+
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Presence == Presence.MayBeRunning;
 }

@@ -26,6 +26,9 @@ internal sealed class Peer(ulong instance, Member member)
     /// <summary>What its silence means for the maps and jobs that it shares with this process.</summary>
     public Contact Contact { get; } = new();
 
+    /// <summary>Shared with the earlier processes of its member.</summary>
+    public FailureStreak Failures { get; init; } = new();
+
     /// <summary>Whether it belongs to this node's application.</summary>
     public bool IsOfApplication { get; init; } = true;
 

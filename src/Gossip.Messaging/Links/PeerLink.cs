@@ -29,6 +29,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     private volatile bool _hasLeft;
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
+    private volatile bool _isAborted;
     private bool _hasWritten;
     private bool _hasReplied;
     private bool _closesWhenReady;
@@ -45,6 +46,10 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     public override Route Route => link.Route;
 
     public override bool IsDialled => link.IsDialled;
+
+    public override bool IsReleased => _isAborted || link.IsReleased;
+
+    public bool NeedsNotice => Route == Route.Direct && Peer is { Contact.NeedsNotice: true };
 
     public override LinkEnd End => link.HasMemberClosed ? LinkEnd.None : link.HasMemberHungUp ? LinkEnd.There : LinkEnd.Here;
 
@@ -85,8 +90,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
             EndQueues();
         }
 
-        // On another thread: this one may hold the lock of an exchange, which learns of the end.
-        link.AbortAfter(TimeSpan.FromMilliseconds(1));
+        Release();
     }
 
     public override async ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
@@ -119,7 +123,19 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public override void Flush(bool onThisThread) => link.Wake(onThisThread);
 
-    public override void Abort() => link.Abort();
+    public override void Release()
+    {
+        if (!link.TryGiveNotice())
+        {
+            Abort();
+        }
+    }
+
+    public override void Abort()
+    {
+        _isAborted = true;
+        link.AbortAfter(TimeSpan.FromMilliseconds(1));
+    }
 
     public override Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken)
     {
@@ -163,7 +179,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
         if (time.GetElapsedTime(Volatile.Read(ref _heard)) > LongestSilence)
         {
-            link.Abort();
+            link.Release();
             return;
         }
 

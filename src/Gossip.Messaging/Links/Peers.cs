@@ -70,6 +70,7 @@ internal sealed class Peers(TimeProvider time, string application)
             peer ??= new Peer(greeting.Instance, member)
             {
                 Started = time.After(time.GetTimestamp(), -greeting.Age),
+                Failures = FindPredecessor(member)?.Failures ?? new(),
                 TakesStreams = greeting.Abilities.HasFlag(Abilities.Streams),
                 IsOfApplication = !greeting.Abilities.HasFlag(Abilities.Applications)
                     || string.Equals(greeting.Application, application, StringComparison.OrdinalIgnoreCase),
@@ -115,6 +116,10 @@ internal sealed class Peers(TimeProvider time, string application)
                 saidGoodbye = connection.HasClosed && TryEnd(peer, PeerEnd.Goodbye);
                 peer.Connection = null;
                 peer.Await(time, isPrompt: false);
+                if (!saidGoodbye)
+                {
+                    peer.Failures.Add(time);
+                }
             }
         }
 
@@ -186,6 +191,10 @@ internal sealed class Peers(TimeProvider time, string application)
             Array.ForEach(ended, TellEnd);
         }
     }
+
+    /// <summary>A restart keeps the name, the address, or both.</summary>
+    private Peer? FindPredecessor(Member member) =>
+        Array.FindLast(_all, former => former.Member.Name == member.Name || former.Member.EndPoint.Equals(member.EndPoint));
 
     /// <summary>When a peer that is expected back ends, or when one whose process has ended is forgotten.</summary>
     private long? DueOf(Peer peer) => peer is { Connection: null, Since: { } since, End: not PeerEnd.OutOfReach }

@@ -61,6 +61,9 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <summary>Whether this process has never served some shared data. Can be read from any thread.</summary>
     public bool HasNewCopy => Array.Exists(_quorums, quorum => quorum.Verdict.IsNewCopy);
 
+    /// <summary>Whether giving up a peer would be a guess that lets this instance serve.</summary>
+    public bool WouldGuess => Registry is null && !GoesOnAlone && Array.Exists(_quorums, quorum => quorum.Verdict.BehindReason is not null);
+
     /// <summary>The connections whose peers read statuses.</summary>
     public IReadOnlyList<Connection> Connections => _connections;
 
@@ -221,6 +224,11 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         Peer peer = connection.Peer;
         LinkEnd end = connection.End != LinkEnd.There ? connection.End
             : ClosingErrors.Judge(context.Platform, connection.HangUpError, connection.Abilities.HasFlag(Abilities.DoubtsResets));
+        if (end == LinkEnd.There && connection.IsReleased)
+        {
+            end = LinkEnd.Unknown; // a peer that has read the notice hangs up without yielding [ReleaseProvesNothing]
+        }
+
         Change(clock =>
         {
             if (peer is { Connection: null } && peer.Contact.Lose(end, clock))
@@ -293,7 +301,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
         bool wasLasting = contact.IsInTouch(_clock.RunsUntil) && !contact.MayHaveLostLink(_clock);
         contact.Hear(_clock);
-        if (operation == Operation.Question)
+        if (operation == Operation.Question && !connection.IsReleased)
         {
             contact.Grant(_clock, number);
             connection.Reply(ExchangeKind.Leases, Write(Operation.Answer, number));
@@ -381,6 +389,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     {
         BeginDrain();
         _witness.Check(_quorums, _clock.Now, wasLongPaused: false);
+        FollowContacts();
         foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().Where(peer => !peer.Contact.IsGivenUp).ToArray())
         {
             Contact contact = peer.Contact;
@@ -393,7 +402,8 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             Ask(peer);
             long silence = _clock.Awake - contact.Heard;
             contact.IsSilent |= silence >= Contact.Lease;
-            if (silence >= Contact.Patience && !MayBeRunning(peer) && !AwaitsHeir())
+            bool isLongSilent = Math.Min(silence, _clock.Awake - contact.Pinged) >= Contact.Patience;
+            if (isLongSilent && !MayBeRunning(peer) && !AwaitsHeir())
             {
                 if (peer.End is null or PeerEnd.OutOfReach)
                 {
@@ -411,6 +421,18 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
         Array.ForEach(_quorums, quorum => quorum.Forget(peers.All));
         return true;
+    }
+
+    private void FollowContacts()
+    {
+        foreach (Peer peer in peers.All)
+        {
+            peer.Contact.Follow(_clock, IsShared(peer));
+            if (peer is { Connection: { IsReleased: true } released, Contact.NeedsNotice: false })
+            {
+                released.Abort(); // [ReleaseOutlastsLease]
+            }
+        }
     }
 
     /// <summary>

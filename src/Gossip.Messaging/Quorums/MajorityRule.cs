@@ -122,9 +122,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     public void Decide(long now, long runsUntil, bool isListed, bool mayServe)
     {
         bool wasServing = Service == ServiceState.Serving && now < ServedUntil;
-
-        // Backing an excused instance counts it again, which must not cost this one its majority. [BackExcusedOnlyIfSupporting]
-        SupportChoice.Choose(Voters, voter => voter.IsReached && (voter.State != VoterState.Excused || voter.Supports(now) || !wasServing), backsAll: goesOnAlone);
+        ChooseBacked(now, wasServing);
         if ((Self.Birth & Status.Draining) != 0)
         {
             Voters.ForEach(voter => voter.TellOfDrain(now));
@@ -195,6 +193,35 @@ internal sealed class MajorityRule(bool goesOnAlone)
         }
 
         return tally;
+    }
+
+    private void ChooseBacked(long now, bool wasServing)
+    {
+        bool avoidsUnsteady = Voters.Exists(voter => voter.Seen.IsUnsteady) && CanSpareUnsteady(now);
+        SupportChoice.Choose(Voters, IsEligible, backsAll: goesOnAlone);
+
+        bool IsEligible(Voter voter)
+        {
+            // Writes would wait for it at each lapse. It still gets leases, so it knows that this instance runs.
+            bool isAvoided = avoidsUnsteady && voter.Seen.IsUnsteady;
+
+            // Backing an excused instance counts it again, which must not cost this one its majority. [BackExcusedOnlyIfSupporting]
+            bool mayCount = voter.State != VoterState.Excused || voter.Supports(now) || !wasServing;
+            return voter.IsReached && mayCount && !isAvoided;
+        }
+    }
+
+    /// <summary>
+    /// Whether the steady supporters are a majority. Without any, the fault may be this instance's own. One that drains needs every heir.
+    /// </summary>
+    private bool CanSpareUnsteady(long now)
+    {
+        if (goesOnAlone || (Self.Birth & Status.Draining) != 0)
+        {
+            return false;
+        }
+
+        return Voters.Exists(voter => voter.Supports(now) && !voter.Seen.IsUnsteady) && Count(now + 1, onlySteady: true).IsMajority;
     }
 
     /// <summary>If a serving supporter has dismissed the ended instance, that supporter tells newcomers which instances count.</summary>
@@ -300,12 +327,12 @@ internal sealed class MajorityRule(bool goesOnAlone)
         Count(time).IsMajority || HaveAllOthersEnded(time) || (goesOnAlone && Vote == VoteState.Voting);
 
     /// <summary>Counts the supporters whose leases last until a time.</summary>
-    private Tally Count(long time)
+    private Tally Count(long time, bool onlySteady = false)
     {
         Tally tally = StartTally();
         foreach (Voter voter in Voters.Where(Counts))
         {
-            if (!voter.Supports(time - 1))
+            if (!voter.Supports(time - 1) || (onlySteady && voter.Seen.IsUnsteady))
             {
                 tally.AddMissing(voter.Birth, voter.Instance, voter.MayKnowOfDrain);
             }

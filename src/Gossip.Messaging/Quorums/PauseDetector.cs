@@ -14,11 +14,21 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
     /// <summary>A process that ignores so many has stalled for longer than <see cref="Contact.Stall"/>. [StallIsNoPause]</summary>
     private const int RoundsOfPause = 3;
 
+    /// <summary>If four of five packets are lost each way, one of this many pings is still answered in most rounds.</summary>
+    private const int Pings = 32;
+
     /// <summary>Knocks until it knows whether the peer is paused. Called under the lock of <see cref="Leases"/>.</summary>
     public void Start(Peer peer, RunningClock clock)
     {
         peer.Contact.Probed = peer.Contact.Heard;
-        var probe = new Probe(peer, MayBeExcused: peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses);
+
+        // A bad network also lets connections through that then stay silent.
+        bool mayBeExcused = peer.Contact.HeldUntil > clock.Now && !peer.Contact.Steadiness.IsUnsteady;
+        long silence = clock.Awake - Math.Max(peer.Contact.Heard, peer.Contact.Pinged);
+        var probe = new Probe(peer, mayBeExcused, peer.Contact.Heard, clock.Pauses)
+        {
+            PrecedesGuess = silence > Contact.Patience / 3 && leases.WouldGuess,
+        };
         context.Errands.Start("looking into the silence of a peer", async stopping =>
         {
             try
@@ -55,7 +65,10 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
         for (bool isIgnoring = true; isIgnoring && rounds > 0; rounds--)
         {
             Task rest = context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Round), stopping);
-            if (!await KnockAsync(probe.Peer, probe.MayBeExcused, rest, stopping))
+            Task<bool> answers = since is not null || probe.PrecedesGuess ? PingAsync(probe.Peer, stopping) : Task.FromResult(false);
+            Task<bool> ignores = KnockAsync(probe.Peer, probe.MayBeExcused, rest, stopping);
+            await Task.WhenAll(answers, ignores);
+            if (await answers || !await ignores)
             {
                 await rest;
                 return;
@@ -79,6 +92,23 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
                 return rounds == 1;
             });
         }
+    }
+
+    /// <summary>Single packets get through a network that loses too many for a connection.</summary>
+    /// <returns>Whether the process has answered.</returns>
+    private async Task<bool> PingAsync(Peer peer, CancellationToken stopping)
+    {
+        bool hasAnswered = await context.Node.AnswersAnyAsync(peer.Member, Pings, TimeSpan.FromTicks(2 * Round / 3), stopping);
+        if (hasAnswered && !mesh.HasNoMessenger(peer.Member.Name))
+        {
+            leases.Change(clock =>
+            {
+                peer.Contact.Pinged = clock.Awake;
+                return false;
+            });
+        }
+
+        return hasAnswered;
     }
 
     /// <returns>Whether the process has ignored the round.</returns>
@@ -118,7 +148,7 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
 
         await rest;
 
-        // An earlier abort would cost this instance its vote. The next round is late enough.
+        // The link could not end before the last lease anyway. The next round is late enough.
         bool isTooEarly = false;
         leases.Change(clock =>
         {
@@ -127,13 +157,16 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
         });
         if (connection.LastHeard == arrival && !isTooEarly)
         {
-            connection.Abort();
+            connection.Release();
         }
     }
 
     /// <summary>What was so when the knocks began.</summary>
     private sealed record Probe(Peer Peer, bool MayBeExcused, long Heard, int Pauses)
     {
+        /// <summary>Whether this instance will soon serve without the peer, unless that shows a sign of life.</summary>
+        public bool PrecedesGuess { get; init; }
+
         /// <summary>Whether nothing has arrived from the peer since, and this process has run all along.</summary>
         public bool IsUndisturbed(RunningClock clock) =>
             Peer.Contact.Heard == Heard && clock.Pauses == Pauses && (Peer.Connection?.LastHeard ?? 0) == Peer.Contact.LastArrival;

@@ -204,7 +204,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         }
 
         long unsure = now - (_wasCurrent ??= now);
-        _verdict = (sharesData ? Seating.Describe(now) : new Verdict()) with
+        _verdict = (sharesData ? Seating.Describe(now) : new Verdict { Serving = FindServing(now) }) with
         {
             CurrentUntil = isCurrent ? _rule.ServedUntil : 0,
             BehindReason = isCurrent ? null : doubt ?? Explain(now),
@@ -220,6 +220,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         };
         TellChange(now, isCurrent);
     }
+
+    private Peer[] FindServing(long now) =>
+        [.. _rule.Voters.Where(voter => voter.Seen.IsInTouch(now) && voter.Said.Is(OwnState.Serving)).Select(voter => _peers[voter])];
 
     private void TellGoneOn()
     {

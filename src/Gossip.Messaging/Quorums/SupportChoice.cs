@@ -18,8 +18,10 @@ internal static class SupportChoice
 
         List<Voter> chosen = [];
         foreach (Voter voter in voters.Where(isEligible)
-            .OrderByDescending(voter => voter.IsBacked)
+            .OrderBy(voter => voter.Seen.IsUnsteady)
+            .ThenByDescending(voter => voter.IsBacked)
             .ThenByDescending(voter => voter.Said.Others.Values.Count(other => other.Regard.HasFlag(Regard.Reached)))
+            .ThenBy(voter => voter.Seen.IsLate)
             .ThenBy(voter => (voter.Said.Birth, voter.Instance)))
         {
             if (backsAll || chosen.TrueForAll(other => Agree(voter, other)))

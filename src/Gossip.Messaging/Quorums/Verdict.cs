@@ -46,6 +46,9 @@ internal sealed record Verdict
     /// <summary>The greatest <see cref="Status.Capacity"/> of the others.</summary>
     public long LargestCapacity { get; init; }
 
+    /// <summary>The peers that are in touch, and say that they serve. Only for a quorum without data.</summary>
+    public Peer[] Serving { get; init; } = [];
+
     public Seat[] Seats { get; init; } = [];
 
     /// <summary>The votes that do not depend on a seat: this instance's own, and those of instances that only others know.</summary>

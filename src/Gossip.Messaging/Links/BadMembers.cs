@@ -1,0 +1,94 @@
+namespace Gossip.Messaging.Links;
+
+/// <summary>Tells the operator which members half work. One loop changes it, and any thread may read it.</summary>
+internal sealed class BadMembers(MessengerContext context, Peers peers)
+{
+    private const string Crashes = "Its process crashes again and again.";
+    private const string LosesLinks = "Its link with this instance breaks again and again.";
+    private const string AnswersLate = "Its answers to this instance are often lost or late.";
+    private const string ReachesNone = "It is this instance, which has a steady link with none of the others.";
+
+    private static readonly TimeSpan BetweenWarnings = TimeSpan.FromMinutes(10);
+
+    /// <summary>Stands for this instance in <see cref="_warned"/>.</summary>
+    private readonly FailureStreak _self = new();
+
+    /// <summary>When each member was last named. Its streak identifies it, because a restart can change its name.</summary>
+    private readonly Dictionary<FailureStreak, long> _warned = [];
+    private volatile KeyValuePair<string, string>[] _current = [];
+    private bool _lookedLikeOwnFault;
+
+    /// <inheritdoc cref="MessengerStatistics.UnstableMembers"/>
+    public IReadOnlyList<KeyValuePair<string, string>> Current => _current;
+
+    /// <summary>Looks at the peers again, and warns of those that were not named lately.</summary>
+    public void Check()
+    {
+        foreach ((FailureStreak member, long warned) in _warned)
+        {
+            if (context.Time.GetElapsedTime(warned) >= BetweenWarnings)
+            {
+                _warned.Remove(member);
+            }
+        }
+
+        (List<BadMember> found, bool looksLikeOwnFault) = Find();
+        bool isFirstSign = looksLikeOwnFault && !_lookedLikeOwnFault;
+        _lookedLikeOwnFault = looksLikeOwnFault;
+        if (isFirstSign)
+        {
+            return; // the only sound peer may have stalled just now
+        }
+
+        found = looksLikeOwnFault ? [new BadMember(_self, context.Name, ReachesNone)] : found;
+        _current = [.. found.Select(bad => KeyValuePair.Create(bad.Name, bad.Symptom))];
+        foreach (BadMember bad in found)
+        {
+            if (_warned.TryAdd(bad.Streak, context.Time.GetTimestamp()))
+            {
+                context.QuorumLog.UnstableMember(bad.Name, bad.Symptom);
+            }
+        }
+    }
+
+    private (List<BadMember> Found, bool LooksLikeOwnFault) Find()
+    {
+        List<BadMember> found = [];
+        int running = 0;
+        bool hasSoundPeer = false;
+        foreach (IGrouping<FailureStreak, Peer> processes in peers.All.GroupBy(peer => peer.Failures))
+        {
+            Peer latest = processes.Last();
+            running += MayRun(latest) ? 1 : 0;
+            if (FindSymptom(latest, processes.Count(peer => peer.End == PeerEnd.Crashed)) is { } symptom)
+            {
+                found.Add(new BadMember(processes.Key, latest.Member.Name, symptom));
+            }
+            else
+            {
+                hasSoundPeer |= IsSound(latest);
+            }
+        }
+
+        // To the member with the bad network, all others look bad.
+        return (found, running > 1 && !hasSoundPeer && found.Exists(bad => bad.Symptom != Crashes));
+    }
+
+    private bool MayRun(Peer peer) => peer.End is null
+        || (peer is { End: PeerEnd.OutOfReach, Since: { } since } && context.Time.GetElapsedTime(since) < BetweenWarnings);
+
+    private bool IsSound(Peer peer) =>
+        peer is { Connection: not null, Contact.Steadiness.HasLapsed: false } && !peer.Failures.IsOpen(context.Time.GetTimestamp());
+
+    private string? FindSymptom(Peer peer, int crashes)
+    {
+        if (peer.End != PeerEnd.Goodbye && context.Time.GetTimestamp() < peer.Failures.ProbationEnd)
+        {
+            return crashes > 1 ? Crashes : LosesLinks;
+        }
+
+        return peer.End is null && peer.Contact.Steadiness.IsUnsteady ? AnswersLate : null;
+    }
+
+    private sealed record BadMember(FailureStreak Streak, string Name, string Symptom);
+}
