@@ -118,9 +118,14 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
     /// <inheritdoc />
     public void Ended(Peer peer)
     {
+        if (peer.End != PeerEnd.Crashed)
+        {
+            return;
+        }
+
         lock (_gate)
         {
-            foreach (ShardGroup group in _groups.Values.Where(group => group.Options.IsSticky && peer.End == PeerEnd.Crashed))
+            foreach (ShardGroup group in _groups.Values)
             {
                 group.Release(peer);
             }

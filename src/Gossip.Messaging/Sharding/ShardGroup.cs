@@ -17,15 +17,13 @@ namespace Gossip.Messaging.Sharding;
 /// <param name="pause">How long a shard that no member holds is left alone.</param>
 internal sealed class ShardGroup(string name, int count, string self, IReadOnlyCollection<Connection> connections, TimeProvider time, TimeSpan pause)
 {
+    /// <summary>How long shards wait for a message of a linked member. The end of its link and the pause follow.</summary>
+    private static readonly TimeSpan TimeToAnswer = TimeSpan.FromSeconds(15);
+
     private readonly ShardMember _self = new(self, count, connection: null);
     private readonly List<ShardMember> _others = [];
     private readonly Rendezvous _rendezvous = new(name, count);
-
-    /// <summary>The timestamps from which shards that no member holds can be taken.</summary>
-    private readonly long[] _freeAt = new long[count];
-
-    /// <summary>The peers that had shards, or were due to, when their links ended, if that is the reason for the pause.</summary>
-    private readonly Peer?[] _lostWith = new Peer?[count];
+    private readonly Reservations _reservations = new(count, time, pause);
 
     /// <summary>The shards that the application was told to begin, and not yet to stop.</summary>
     private readonly BitArray _begun = new(count);
@@ -56,6 +54,8 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>The shards that the application works on.</summary>
     public int[] Begun => [.. Enumerable.Range(0, count).Where(shard => _begun[shard])];
 
+    private IEnumerable<int> All => Enumerable.Range(0, count);
+
     /// <summary>What this node says about its part.</summary>
     public byte[] Describe(params int[] handed) => new ShardMessage(name, count, _self.TakesPart, _self.Held, handed).Write();
 
@@ -73,6 +73,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>Adds another member, which has the same number of shards.</summary>
     public void Add(ShardMember member)
     {
+        member.ProbationEnd = FindProbationEnd(member.Connection!.Peer);
         _others.Add(member);
         if (member.TakesPart)
         {
@@ -86,19 +87,30 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <summary>Removes a member that may still work on its shards for a while.</summary>
     public void Remove(ShardMember member)
     {
-        Reserve(shard => member.Held[shard] || DueTo(shard) == member, member.Connection?.Peer);
+        _reservations.AddLost(All.Where(shard => member.Held[shard] || DueTo(shard) == member), member);
         _others.Remove(member);
         _rendezvous.Remove(member);
         Settle(hasNews: false);
         Changed.Set();
     }
 
-    /// <summary>Ends the pause for the shards of a peer whose process has ended.</summary>
+    /// <summary>A peer has crashed. The shards that it held wait for a restart, unless they are sticky or it keeps failing.</summary>
     public void Release(Peer peer)
     {
-        for (int shard = 0; shard < count; shard++)
+        if (!Options.IsSticky)
         {
-            _freeAt[shard] = _lostWith[shard] == peer ? long.MinValue : _freeAt[shard];
+            _reservations.EndUnheld(peer);
+        }
+
+        if (Options.IsSticky || FindProbationEnd(peer) is not null)
+        {
+            _reservations.End(peer);
+        }
+
+        // Its next process may be linking already, and the shards would be due to that one.
+        if (_isCurrent)
+        {
+            TakeFree();
         }
 
         Changed.Set();
@@ -112,6 +124,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     {
         Verdict? verdict = Quorum?.Verdict;
         Quorum?.Report.Update(_isAvailable ? verdict!.BehindReason : null, verdict!.Awake);
+        ExpectRetirements(verdict);
         bool takesPart = _isAvailable && !(verdict?.BehindFor > pause.Ticks * 4 / 5);
         if (takesPart == _self.TakesPart && _isCurrent == (verdict?.BehindReason is null))
         {
@@ -121,7 +134,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         _isCurrent = verdict?.BehindReason is null;
         if (takesPart != _self.TakesPart)
         {
-            Reserve(_ => takesPart);
+            _reservations.Add(takesPart ? All : []);
             SetPart(_self, takesPart);
             Settle(hasNews: true);
         }
@@ -133,16 +146,22 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public void Hear(ShardMember member, in ShardMessage message)
     {
         BitArray held = message.Held;
-        Reserve(shard => member.Held[shard] && !held[shard]);
+        _reservations.Add(All.Where(shard => member.Held[shard] && !held[shard]));
+        member.ReceiptDue = null;
         member.Held = held;
-        if (member.TakesPart != message.TakesPart)
-        {
-            SetPart(member, message.TakesPart);
-        }
-
+        _reservations.EndUnheld(member.Connection!.Peer);
         foreach (int shard in message.Handed)
         {
             _self.Held[shard] = true;
+        }
+
+        if (message.TakesPart && !member.TakesPart)
+        {
+            Admit(member);
+        }
+        else if (member.TakesPart && !message.TakesPart)
+        {
+            SetPart(member, takesPart: false);
         }
 
         Settle(hasNews: message.Handed.Length > 0);
@@ -198,6 +217,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     /// <param name="timer">Set to the time when there may be another change, if there is none now.</param>
     public ShardChange? Next(DeadlineTimer timer)
     {
+        _others.ForEach(member => member.Follow(time.GetTimestamp()));
         if (_stopping >= 0)
         {
             _stopping = -1;
@@ -219,7 +239,13 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
             return null;
         }
 
-        TakeFree(timer);
+        long free = TakeFree();
+        long next = _others.Select(member => member.NextDeadline).Append(free).Min();
+        if (next < long.MaxValue)
+        {
+            timer.Set(next);
+        }
+
         for (int shard = 0; shard < count; shard++)
         {
             if (_self.Held[shard] && !_begun[shard] && !IsHeldByAnother(shard))
@@ -233,24 +259,25 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     }
 
     /// <summary>Takes the shards that should be this node's and that no member has held for the pause.</summary>
-    private void TakeFree(DeadlineTimer timer)
+    /// <returns>The timestamp at which the next one is free.</returns>
+    private long TakeFree()
     {
         long now = time.GetTimestamp(), next = long.MaxValue;
         bool hasTaken = false;
         for (int shard = 0; shard < count; shard++)
         {
-            if (DueTo(shard) != _self || _self.Held[shard] || IsHeldByAnother(shard))
+            if (!IsLeftToSelf(shard))
             {
                 continue;
             }
 
-            if (_freeAt[shard] <= now)
+            if (_reservations.FreeAt(shard) <= now)
             {
                 _self.Held[shard] = hasTaken = true;
             }
             else
             {
-                next = Math.Min(next, _freeAt[shard]);
+                next = Math.Min(next, _reservations.FreeAt(shard));
             }
         }
 
@@ -259,14 +286,56 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
             Settle(hasNews: true);
         }
 
-        if (next < long.MaxValue)
+        return next;
+    }
+
+    /// <summary>
+    /// A member begins to take part. It is handed its free shards, because it might fail again before its own pause is over.
+    /// </summary>
+    private void Admit(ShardMember member)
+    {
+        long now = time.GetTimestamp();
+        int[] free = [.. All.Where(shard => _isCurrent && IsLeftToSelf(shard) && _reservations.FreeAt(shard) <= now)];
+        SetPart(member, takesPart: true);
+        if (Array.FindAll(free, shard => DueTo(shard) == member) is [_, ..] handed)
         {
-            timer.Set(next);
+            _reservations.Add(handed);
+            member.Connection!.Send(ExchangeKind.Shards, Describe(handed));
         }
     }
 
+    private bool IsLeftToSelf(int shard) => DueTo(shard) == _self && !_self.Held[shard] && !IsHeldByAnother(shard);
+
+    /// <summary>A member without a majority stops its work, and says so.</summary>
+    private void ExpectRetirements(Verdict? verdict)
+    {
+        foreach (ShardMember member in _others)
+        {
+            if (verdict is not { BehindReason: null } || !member.TakesPart || verdict.Serving.Contains(member.Connection!.Peer))
+            {
+                member.RetirementDue = null;
+            }
+            else if (member.RetirementDue is null && member.Connection.Peer.Contact.IsVoter)
+            {
+                member.RetirementDue = time.After(time.GetTimestamp(), TimeToAnswer);
+                Changed.Set();
+            }
+        }
+    }
+
+    private long? FindProbationEnd(Peer peer) => peer.Failures.ProbationEnd is var end && end > time.GetTimestamp() ? end : null;
+
     /// <summary>Returns the member that should have a shard. Of several that hold a sticky one after a partition, the first by name keeps it.</summary>
-    private ShardMember? DueTo(int shard) => Options.IsSticky ? KeeperOf(shard) ?? _rendezvous[shard] : _rendezvous[shard];
+    private ShardMember? DueTo(int shard) => (Options.IsSticky ? KeeperOf(shard) : StandInFor(shard)) ?? _rendezvous[shard];
+
+    /// <summary>
+    /// Returns this node if it holds a shard in place of a member that keeps failing. The others need not agree: none takes a held shard.
+    /// </summary>
+    private ShardMember? StandInFor(int shard)
+    {
+        bool mayKeep = _rendezvous[shard] is { ProbationEnd: not null } && _self.TakesPart;
+        return mayKeep && _self.Held[shard] && !IsHeldByAnother(shard) ? _self : null;
+    }
 
     private ShardMember? KeeperOf(int shard) =>
         _others.Append(_self).Where(member => member.TakesPart && member.Held[shard]).MinBy(member => member.Name, StringComparer.Ordinal);
@@ -286,16 +355,6 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         }
     }
 
-    /// <summary>Leaves shards alone for the pause, because a member may still work on them, or is about to begin.</summary>
-    private void Reserve(Func<int, bool> condition, Peer? lostWith = null)
-    {
-        long freeAt = time.After(time.GetTimestamp(), pause);
-        for (int shard = 0; shard < count; shard++)
-        {
-            (_freeAt[shard], _lostWith[shard]) = condition(shard) ? (freeAt, lostWith) : (_freeAt[shard], _lostWith[shard]);
-        }
-    }
-
     /// <summary>Hands over the shards that should be another member's and that the application does not work on.</summary>
     /// <param name="hasNews">Whether to tell the other members how things stand even if nothing is handed over.</param>
     private void Settle(bool hasNews)
@@ -312,9 +371,10 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
         foreach (int shard in handed)
         {
             _self.Held[shard] = false;
-            _freeAt[shard] = time.After(time.GetTimestamp(), pause);
+            DueTo(shard)?.ReceiptDue ??= time.After(time.GetTimestamp(), TimeToAnswer);
         }
 
+        _reservations.Add(handed);
         byte[]? toAll = null;
         foreach (Connection connection in connections)
         {

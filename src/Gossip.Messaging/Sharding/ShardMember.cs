@@ -20,4 +20,33 @@ internal sealed class ShardMember(string name, int count, Connection? connection
 
     /// <summary>The shards that no other member may begin with.</summary>
     public BitArray Held { get; set; } = new(count);
+
+    /// <summary>If it keeps failing, the timestamp until which the others keep the shards that are due to it.</summary>
+    public long? ProbationEnd { get; set; }
+
+    /// <summary>When it has to have confirmed the shards that it was handed.</summary>
+    public long? ReceiptDue { get; set; }
+
+    /// <summary>When it has to have said that it no longer takes part, because it has no majority.</summary>
+    public long? RetirementDue { get; set; }
+
+    /// <summary>The timestamp at which <see cref="Follow"/> has something to do.</summary>
+    public long NextDeadline =>
+        Math.Min(ProbationEnd ?? long.MaxValue, Math.Min(ReceiptDue ?? long.MaxValue, RetirementDue ?? long.MaxValue));
+
+    /// <summary>Ends its probation, and replaces a link on which an awaited message is stuck behind other data.</summary>
+    public void Follow(long now)
+    {
+        if (ProbationEnd <= now)
+        {
+            ProbationEnd = null;
+        }
+
+        if (ReceiptDue <= now || RetirementDue <= now)
+        {
+            ReceiptDue = null;
+            RetirementDue = null;
+            Connection?.Release();
+        }
+    }
 }
