@@ -46,21 +46,12 @@ public sealed class Request<TRequest, TAnswer>
     {
         Memory<byte> bytes = _parts.Codec.Write(request, RequestExchange.RequestHeaderLength);
         await _parts.LinkedAsync(cancellationToken);
-        await _parts.Mesh.WaitForMembersAsync(cancellationToken);
-        Member[] members = [_parts.Context.Cluster.LocalMember, .. _parts.Peers.Connections.Select(connection => connection.Member)];
         Channel<Answer<TAnswer>> answers = Channel.CreateUnbounded<Answer<TAnswer>>();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-
-        // Each member gets a copy, with a header of its own.
-        Task all = Task.WhenAll(members.Select(async member => answers.Writer.TryWrite(await TryAskAsync(member, bytes.ToArray(), end.Token))));
+        Task all = AskEachAsync(bytes, answers.Writer, end.Token);
         try
         {
-            foreach (Member member in _parts.Mesh.FindUnlinked().ExceptBy(members.Select(member => member.Name), member => member.Name))
-            {
-                yield return Failed(member, RequestFailure.NotConnected, $"{member.Name} could not be asked: it is not connected.");
-            }
-
-            for (int i = 0; i < members.Length; i++)
+            while (await answers.Reader.WaitToReadAsync(cancellationToken))
             {
                 Answer<TAnswer> answer = await answers.Reader.ReadAsync(cancellationToken);
                 if (answer.Failure is not { Failure: RequestFailure.NotSupported })
@@ -68,6 +59,8 @@ public sealed class Request<TRequest, TAnswer>
                     yield return answer;
                 }
             }
+
+            cancellationToken.ThrowIfCancellationRequested();
         }
         finally
         {
@@ -78,6 +71,43 @@ public sealed class Request<TRequest, TAnswer>
 
     private static Answer<TAnswer> Failed(Member member, RequestFailure failure, string message) =>
         new(member, default, new RequestFailedException(member, failure, message));
+
+    /// <summary>The members that are linked do not wait for one that is still linking.</summary>
+    private async Task AskEachAsync(Memory<byte> request, ChannelWriter<Answer<TAnswer>> answers, CancellationToken cancellationToken)
+    {
+        Dictionary<string, Task> asked = new(StringComparer.Ordinal);
+        try
+        {
+            Ask([_parts.Context.Cluster.LocalMember]);
+            Ask(_parts.Peers.Connections.Where(connection => connection.IsSettled).Select(connection => connection.Member));
+            await _parts.Mesh.WaitForMembersAsync(cancellationToken);
+            Ask(_parts.Peers.Connections.Select(connection => connection.Member));
+            foreach (Member member in _parts.Mesh.FindUnlinked().Where(member => !asked.ContainsKey(member.Name)))
+            {
+                answers.TryWrite(Failed(member, RequestFailure.NotConnected, $"{member.Name} could not be asked: it is not connected."));
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            return; // the caller has stopped reading
+        }
+        finally
+        {
+            await Task.WhenAll(asked.Values);
+            answers.Complete();
+        }
+
+        void Ask(IEnumerable<Member> members)
+        {
+            foreach (Member member in members.Where(member => !asked.ContainsKey(member.Name)))
+            {
+                asked.Add(member.Name, AskOneAsync(member));
+            }
+        }
+
+        // Each member gets a copy, with a header of its own.
+        async Task AskOneAsync(Member member) => answers.TryWrite(await TryAskAsync(member, request.ToArray(), cancellationToken));
+    }
 
     private async Task<Answer<TAnswer>> TryAskAsync(Member member, byte[] request, CancellationToken cancellationToken)
     {
