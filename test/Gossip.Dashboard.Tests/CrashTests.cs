@@ -58,14 +58,33 @@ internal sealed class CrashTests
         Assert.That(browser.Complaints, Is.Empty);
     }
 
-    private static async Task CrashAnotherAsync(Site site)
+    [Test]
+    [Category("Long")]
+    public async Task The_page_marks_a_member_that_keeps_crashing()
+    {
+        await using Site site = await StartAsync("shop-1", isReal: true);
+        for (int crashes = 1; crashes <= 3; crashes++)
+        {
+            await CrashAnotherAsync(site, crashes);
+        }
+
+        await using Chromium browser = await Chromium.StartAsync();
+        await browser.OpenAsync(site.Address);
+
+        const string Row = "document.querySelector('#members tr[data-name=vm-ae8dd3]')";
+        await browser.WaitUntilAsync($"{Row}?.innerText.includes('Unstable. Its process crashes') === true", Patience.Limit);
+        await browser.AttachPictureAsync("a crash loop");
+        Assert.That(browser.Complaints, Is.Empty);
+    }
+
+    private static async Task CrashAnotherAsync(Site site, int crashes = 1)
     {
         Messenger messenger = site.App.Services.GetRequiredService<Messenger>();
         await using Site other = await StartAsync(
             "vm-ae8dd3", $"{messenger.Cluster.LocalMember.EndPoint}", new() { ["app"] = "<b>Orders", ["version"] = "1.2.0", ["https"] = "443", ["pid"] = "4711" });
         await Eventually.Async(() => messenger.LinkCount == 1);
         await other.App.Services.GetRequiredService<Cluster>().ShutdownAsync();
-        await Eventually.Async(() => messenger.GetStatistics().Gaps == 1 && messenger.Cluster.Members.Count == 1);
+        await Eventually.Async(() => messenger.GetStatistics().Gaps == crashes && messenger.Cluster.Members.Count == 1);
     }
 
     private static Task<Site> StartAsync(string name, string? seed = null, Dictionary<string, string>? tags = null, bool isReal = false) => Site.StartAsync(

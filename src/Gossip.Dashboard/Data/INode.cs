@@ -38,6 +38,9 @@ internal interface INode
     /// <summary>The members that can be asked for their reports.</summary>
     IReadOnlyList<Member> Neighbours { get; }
 
+    /// <inheritdoc cref="MessengerStatistics.UnstableMembers"/>
+    IReadOnlyList<KeyValuePair<string, string>> UnstableMembers => [];
+
     /// <summary>What its messenger has done; <see langword="null"/> if it has none.</summary>
     string? Messages { get; }
 

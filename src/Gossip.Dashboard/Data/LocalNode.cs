@@ -30,6 +30,8 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
 
     public string? Messages => messenger?.Current?.GetStatistics() is { } all ? Describe(all) : null;
 
+    public IReadOnlyList<KeyValuePair<string, string>> UnstableMembers => messenger?.Current?.GetStatistics().UnstableMembers ?? [];
+
     public MemberReport? Report() => cluster.Current is { } current ? MemberReport.Of(current, messenger?.Current) : null;
 
     public Task<MemberReport?> AskAsync(Member member, CancellationToken cancellationToken) =>

@@ -23,6 +23,16 @@ internal static class PageJson
         json.WriteNumber("failed", counts.Failed);
         json.WriteNumber("left", counts.Left);
         json.WriteString("messages", node.Messages);
+        json.WriteStartArray("unstable");
+        foreach ((string name, string symptom) in node.UnstableMembers)
+        {
+            json.WriteStartObject();
+            json.WriteString("name", name);
+            json.WriteString("symptom", symptom);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
         if (node.Summary is { } summary)
         {
             WriteTexts(json, "shared", summary.Shared);
