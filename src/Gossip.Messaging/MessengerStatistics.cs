@@ -23,7 +23,7 @@ public sealed record MessengerStatistics
 
     /// <summary>
     /// The names of the members that keep crashing, losing their link or answering late, each with a sentence that says which. A messenger
-    /// that has such trouble with all others names its own member. Renewed every five seconds.
+    /// that has such trouble with most others names its own member. Renewed every five seconds.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> UnstableMembers { get; init; } = [];
 }

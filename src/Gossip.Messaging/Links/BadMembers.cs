@@ -6,7 +6,7 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
     private const string Crashes = "Its process crashes again and again.";
     private const string LosesLinks = "Its link with this instance breaks again and again.";
     private const string AnswersLate = "Its answers to this instance are often lost or late.";
-    private const string ReachesNone = "It is this instance, which has a steady link with none of the others.";
+    private const string ReachesFew = "It is this instance, which has no steady link with most of the others.";
 
     private static readonly TimeSpan BetweenWarnings = TimeSpan.FromMinutes(10);
 
@@ -16,7 +16,6 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
     /// <summary>When each member was last named. Its streak identifies it, because a restart can change its name.</summary>
     private readonly Dictionary<FailureStreak, long> _warned = [];
     private volatile KeyValuePair<string, string>[] _current = [];
-    private bool _lookedLikeOwnFault;
 
     /// <inheritdoc cref="MessengerStatistics.UnstableMembers"/>
     public IReadOnlyList<KeyValuePair<string, string>> Current => _current;
@@ -32,15 +31,7 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
             }
         }
 
-        (List<BadMember> found, bool looksLikeOwnFault) = Find();
-        bool isFirstSign = looksLikeOwnFault && !_lookedLikeOwnFault;
-        _lookedLikeOwnFault = looksLikeOwnFault;
-        if (isFirstSign)
-        {
-            return; // the only sound peer may have stalled just now
-        }
-
-        found = looksLikeOwnFault ? [new BadMember(_self, context.Name, ReachesNone)] : found;
+        List<BadMember> found = Find();
         _current = [.. found.Select(bad => KeyValuePair.Create(bad.Name, bad.Symptom))];
         foreach (BadMember bad in found)
         {
@@ -51,11 +42,11 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
         }
     }
 
-    private (List<BadMember> Found, bool LooksLikeOwnFault) Find()
+    private List<BadMember> Find()
     {
         List<BadMember> found = [];
         int running = 0;
-        bool hasSoundPeer = false;
+        int sound = 0;
         foreach (IGrouping<FailureStreak, Peer> processes in peers.All.GroupBy(peer => peer.Failures))
         {
             Peer latest = processes.Last();
@@ -66,19 +57,26 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
             }
             else
             {
-                hasSoundPeer |= IsSound(latest);
+                sound += IsSound(latest) ? 1 : 0;
             }
         }
 
         // To the member with the bad network, all others look bad.
-        return (found, running > 1 && !hasSoundPeer && found.Exists(bad => bad.Symptom != Crashes));
+        List<BadMember> crashing = found.FindAll(bad => bad.Symptom == Crashes);
+        if (found.Count - crashing.Count > Math.Max(1, sound))
+        {
+            return [.. crashing, new BadMember(_self, context.Name, ReachesFew)];
+        }
+
+        // Without a sound peer for comparison, it is too early to blame another member's network.
+        return sound > 0 || running <= 1 ? found : found.FindAll(bad => bad.Symptom == Crashes || _warned.ContainsKey(bad.Streak));
     }
 
     private bool MayRun(Peer peer) => peer.End is null
         || (peer is { End: PeerEnd.OutOfReach, Since: { } since } && context.Time.GetElapsedTime(since) < BetweenWarnings);
 
-    private bool IsSound(Peer peer) =>
-        peer is { Connection: not null, Contact.Steadiness.HasLapsed: false } && !peer.Failures.IsOpen(context.Time.GetTimestamp());
+    private bool IsSound(Peer peer) => peer is { Connection: not null, Contact.Steadiness: { HasLapsed: false, IsLate: false } }
+        && !peer.Failures.IsOpen(context.Time.GetTimestamp());
 
     private string? FindSymptom(Peer peer, int crashes)
     {

@@ -24,6 +24,7 @@ internal sealed class Steadiness
     private long? _lapsedAt;
     private long? _heardInLapse;
     private long _stalledAt = long.MinValue;
+    private long _fastestAnswer = long.MaxValue;
 
     /// <summary>One bit for each of the latest answers.</summary>
     private ushort _lateAnswers;
@@ -37,7 +38,12 @@ internal sealed class Steadiness
     /// <summary>Whether several of its latest answers were late. That is an earlier sign, and a weaker one.</summary>
     public bool IsLate => BitOperations.PopCount(_lateAnswers) > 1;
 
-    public void NoteAnswer(long roundTrip) => _lateAnswers = unchecked((ushort)((_lateAnswers << 1) | (roundTrip > LateAnswer ? 1 : 0)));
+    public void NoteAnswer(long roundTrip)
+    {
+        _fastestAnswer = Math.Min(_fastestAnswer, roundTrip);
+        int bit = roundTrip - _fastestAnswer > LateAnswer ? 1 : 0;
+        _lateAnswers = unchecked((ushort)((_lateAnswers << 1) | bit));
+    }
 
     /// <summary>One of the two processes has just continued after a stall.</summary>
     public void NoteStall(long now) => _stalledAt = now;

@@ -21,11 +21,8 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
     public void Start(Peer peer, RunningClock clock)
     {
         peer.Contact.Probed = peer.Contact.Heard;
-
-        // A bad network also lets connections through that then stay silent.
-        bool mayBeExcused = peer.Contact.HeldUntil > clock.Now && !peer.Contact.Steadiness.IsUnsteady;
         long silence = clock.Awake - Math.Max(peer.Contact.Heard, peer.Contact.Pinged);
-        var probe = new Probe(peer, mayBeExcused, peer.Contact.Heard, clock.Pauses)
+        var probe = new Probe(peer, MayBeExcused: peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses)
         {
             PrecedesGuess = silence > Contact.Patience / 3 && leases.WouldGuess,
         };
@@ -65,6 +62,8 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
         for (bool isIgnoring = true; isIgnoring && rounds > 0; rounds--)
         {
             Task rest = context.Node.Timers.DelayAsync(TimeSpan.FromTicks(Round), stopping);
+
+            // A bad network also lets connections through that then stay silent.
             Task<bool> answers = since is not null || probe.PrecedesGuess ? PingAsync(probe.Peer, stopping) : Task.FromResult(false);
             Task<bool> ignores = KnockAsync(probe.Peer, probe.MayBeExcused, rest, stopping);
             await Task.WhenAll(answers, ignores);
@@ -104,6 +103,7 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, Leases 
             leases.Change(clock =>
             {
                 peer.Contact.Pinged = clock.Awake;
+                peer.Contact.Steadiness.Hear(clock.Awake);
                 return false;
             });
         }

@@ -102,7 +102,9 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
             _reservations.EndUnheld(peer);
         }
 
-        if (Options.IsSticky || FindProbationEnd(peer) is not null)
+        // A peer that has only vanished may be running. It then stops just the work that needs a majority.
+        bool hasStopped = Quorum is not null || peer.Contact.End != Finding.Vanished;
+        if (Options.IsSticky || (hasStopped && FindProbationEnd(peer) is not null))
         {
             _reservations.End(peer);
         }

@@ -90,6 +90,23 @@ public sealed class BadMemberTests
         Assert.That(run.Healthy.Sum(other => other.Work.Count(work => work.Group == "jobs")), Is.EqualTo(BadInstance.ShardCount));
     }
 
+    [Test]
+    public void A_member_that_only_seems_to_keep_crashing_causes_no_second_holder()
+    {
+        using var run = new BadRun(new BadPlan(1, BadFault.Cuts));
+        for (int aborts = 0; aborts < 3; aborts++)
+        {
+            run.Sever().Dispose();
+            run.Checks.Advance(7);
+        }
+
+        using Partition cut = run.Sever();
+        run.Checks.Advance(3);
+
+        Assert.That(run.Healthy.SelectMany(Plain).Intersect(Plain(run.Bad)), Is.Empty);
+        Assert.That(run.Checks.Faults, Is.Empty);
+    }
+
     private static int[] Plain(BadInstance instance) =>
         [.. instance.Work.Where(work => work.Group == "orders").Select(work => work.Shard).Order()];
 

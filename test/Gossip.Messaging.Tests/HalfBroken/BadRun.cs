@@ -68,6 +68,14 @@ internal sealed class BadRun : IDisposable
         _instances[_plan.Bad] = new BadInstance(_cluster, _registry, Bad.Node);
     }
 
+    /// <summary>The machine of the bad member aborts its connections, and is cut off once the resets have arrived.</summary>
+    public Partition Sever()
+    {
+        Bad.Node.Transport.AbortConnections();
+        _cluster.Advance(TimeSpan.FromMilliseconds(0.7));
+        return _cluster.Network.Divide([Bad.Node.Transport]);
+    }
+
     public void Dispose() => _cluster.Dispose();
 
     private void ImpairNetwork()
