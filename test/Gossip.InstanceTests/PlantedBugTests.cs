@@ -10,25 +10,25 @@ internal sealed class PlantedBugTests
     private const string One = "start:a ready wait:2";
     private const string Two = "start:a ready start:b ready wait:2";
 
-    /// <summary>Steps that need an exception, and the layouts in which they do. Each leaves an instance on machine a, and no other.</summary>
+    /// <summary>Steps that need an exception, and the layouts in which they do. Each leaves only an instance on a.</summary>
     private static readonly Dictionary<Excuse, (string Layouts, string Steps)> Faults = new()
     {
         [Excuse.LongPartition] = ("seeds", $"{Two} cut:b wait:20 heal wait:8 term:b gone"),
         [Excuse.Takeover] = ("folder own", $"{Two} cut:b deny:a:registry wait:25 heal allow wait:8 term:b gone"),
         [Excuse.LoneStart] = ("folder own", $"{One} pause:a start:b ready wait:1 resume wait:8 term:b gone"),
         [Excuse.ForgedReset] = ("folder own", $"{Two} reject:b wait:4 heal wait:12 term:b gone"),
-        [Excuse.LastCopyEnded] = ("folder own", $"{Two} pause:a wait:4 kill:b resume wait:16"),
+        [Excuse.LastCopyEnded] = ("seeds own", $"{Two} cut:b wait:3 kill:a wait:22 heal {One} term:b gone"),
         [Excuse.NoFolder] = ("none", $"{One} term:a gone {One}"),
         [Excuse.CrashOfAll] = ("folder own", $"{One} kill:a {One}"),
         [Excuse.KilledWhileSaving] = ("folder own", $"{One} term:a after:a:file kill:a {One}"),
         [Excuse.FolderFailed] = ("folder own", $"{One} fill:a:folder term:a gone allow {One}"),
-        [Excuse.NoMajorityAtStop] = ("folder own", $"{Two} cut:a kill:a wait:2 term:b gone heal {One}"),
+        [Excuse.NoMajorityAtStop] = ("seeds own", $"{Two} cut:a kill:a wait:2 term:b gone heal {One}"),
         [Excuse.SaveElsewhere] = ("own", $"start:b ready wait:2 term:b gone {One}"),
         [Excuse.UncheckedSave] = ("seeds-own", $"{One} term:a gone start:b ready wait:2 term:b gone {One}"),
         [Excuse.NoTrace] = ("seeds-own", $"start:b ready wait:2 kill:b {One}"),
     };
 
-    /// <summary>Steps in which a bug shows, and the layouts in which it can. An alarm is false only before any fault, so it is not here.</summary>
+    /// <summary>Steps in which a bug shows, and the layouts in which it can. Alarms are judged only before any fault.</summary>
     private static readonly Dictionary<string, (string Layouts, string Steps)> Bugs = new()
     {
         ["wipe"] = ("folder own seeds seeds-own", "term:a gone start:a"),

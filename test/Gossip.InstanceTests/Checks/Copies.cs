@@ -53,8 +53,14 @@ internal sealed class Copies(Site site)
     {
         if (!shown.IsAt(reader))
         {
-            Learn(reader, write => write == shown || (write.Holders.TryGetValue(shown.Writer, out double since) && since <= shown.Began));
+            Learn(reader, write => write == shown || (IsEarlier(write) && !MayBeOvertaken(write)));
         }
+
+        bool IsEarlier(Write write) => write.Holders.TryGetValue(shown.Writer, out double since) && since <= shown.Began;
+
+        // After a fault, the connection of one writer can deliver its backlog, while that of another never does.
+        bool MayBeOvertaken(Write write) =>
+            write.Writer != shown.Writer && write.KeptFrom.ContainsKey(reader) && shown.KeptFrom.ContainsKey(reader);
     }
 
     public void Learn(Instance instance, Predicate<Write> isLearned) =>
@@ -75,6 +81,9 @@ internal sealed class Bond(VirtualClock clock)
 
     /// <summary>When entries could last travel between them.</summary>
     public double LastReached { get; set; } = double.MinValue;
+
+    /// <summary>When its listing of the registry last lacked the other.</summary>
+    public double LastHidden { get; set; } = double.MinValue;
 
     /// <summary>While the network was cut between them.</summary>
     public Periods Cuts { get; } = new(clock);
