@@ -2,7 +2,7 @@ using static Gossip.InstanceTests.ExplorerProcess;
 
 namespace Gossip.InstanceTests;
 
-/// <summary>The oldest of three instances half works.</summary>
+/// <summary>One instance half works.</summary>
 [Category("Long")]
 internal sealed class BadMemberTests
 {
@@ -12,4 +12,8 @@ internal sealed class BadMemberTests
     [TestCase($"seeds 1 {Three} lose:a:70 wait:60 works:bc")]
     public async Task The_others_keep_serving_and_no_answer_is_old(string script) =>
         Assert.That(await ResultAsync(script), Is.EqualTo("passed"));
+
+    [Test]
+    public async Task An_instance_serves_again_after_each_of_many_long_pauses() =>
+        Assert.That(await ResultAsync("10503900"), Is.EqualTo("passed"));
 }

@@ -385,6 +385,11 @@ internal sealed class Contact
 
     private void NoteRunning(RunningClock clock)
     {
+        if (Paused is not null)
+        {
+            Steadiness.NoteStall(clock.Awake); // a long pause ends the link, so no gap between its questions shows it
+        }
+
         Heard = clock.Awake;
         HeardAt = clock.Now;
         Paused = null;
