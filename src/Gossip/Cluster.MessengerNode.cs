@@ -111,6 +111,9 @@ public sealed partial class Cluster
             }
         }
 
+        public Task<bool> AnswersAnyAsync(Member member, int pings, TimeSpan timeout, CancellationToken cancellationToken) =>
+            cluster.RunAsync(end => cluster._node.Network.Pinger.AnswersAnyAsync(member.Address, pings, timeout, end), cancellationToken);
+
         public Task RejoinAsync(Member member, CancellationToken cancellationToken) =>
             cluster.RunAsync(stopping => cluster._node.Joining.Joiner.TryMemberAsync(member.Address, join: false, stopping), cancellationToken);
 

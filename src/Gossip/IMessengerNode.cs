@@ -74,6 +74,9 @@ internal interface IMessengerNode
     /// <summary>Returns whether a member answers a packet of this node, or of a few other members. Takes all the time if not.</summary>
     Task<bool> IsReachedAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken);
 
+    /// <summary>Returns whether a member answers any of several packets. Takes all the time if not.</summary>
+    Task<bool> AnswersAnyAsync(Member member, int pings, TimeSpan timeout, CancellationToken cancellationToken);
+
     /// <summary>Exchanges the state with a member, so that each takes back that the other has failed. Does not throw if that fails.</summary>
     Task RejoinAsync(Member member, CancellationToken cancellationToken);
 

@@ -103,6 +103,20 @@ internal sealed class Pinger(NodeContext node, PendingProbes pending, PacketSend
         },
         cancellationToken);
 
+    /// <summary>Whether a node answers any of several pings that are sent together, as datagrams without news.</summary>
+    public Task<bool> AnswersAnyAsync(NodeAddress address, int pings, TimeSpan timeout, CancellationToken cancellationToken) => ExpectAsync(
+        address,
+        async probe =>
+        {
+            for (int i = 0; i < pings; i++)
+            {
+                Send(address, probe, asDatagram: true);
+            }
+
+            return await probe.WaitAsync(timeout);
+        },
+        cancellationToken);
+
     /// <summary>Compares this node's view with another's, without the news that is under way.</summary>
     /// <returns>The result, or <see langword="null"/> if the node does not answer.</returns>
     public Task<ViewComparison?> CompareAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(

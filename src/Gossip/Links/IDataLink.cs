@@ -8,6 +8,9 @@ internal interface IDataLink
     /// <inheritdoc cref="Link.IsOutdated"/>
     bool IsOutdated { get; }
 
+    /// <inheritdoc cref="Link.IsReleased"/>
+    bool IsReleased { get; }
+
     /// <inheritdoc cref="Link.HasMemberClosed"/>
     bool HasMemberClosed { get; }
 
@@ -40,6 +43,12 @@ internal interface IDataLink
 
     /// <inheritdoc cref="Link.Close"/>
     void Close(TimeSpan? patience = null);
+
+    /// <inheritdoc cref="Link.Release"/>
+    void Release();
+
+    /// <inheritdoc cref="Link.TryGiveNotice"/>
+    bool TryGiveNotice();
 
     /// <inheritdoc cref="Link.Abort"/>
     void Abort();

@@ -34,6 +34,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     private volatile bool _acceptsData;
     private volatile bool _hasDeclined;
     private volatile bool _isClosing;
+    private volatile bool _isReleased;
     private volatile bool _isEndAnnounced;
     private volatile bool _hasEndedUnasked;
     private volatile bool _hasFailedHere;
@@ -56,6 +57,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     public long Began { get; } = context.Time.GetTimestamp();
 
     public bool IsOpen => !_closeWanted.IsCancellationRequested && !_aborted.IsCancellationRequested;
+
+    /// <summary>Whether this side closes the link after <see cref="TryGiveNotice"/>.</summary>
+    public bool IsReleased => _isReleased;
 
     /// <summary>Whether a key of the cluster was removed, and the link has not renewed its own keys yet.</summary>
     public bool IsOutdated => frames.KeyRemoved.IsCancellationRequested;
@@ -88,6 +92,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
 
     /// <summary>Whether this node has opened it.</summary>
     public virtual bool IsDialled => false;
+
+    /// <summary>Whether it still matters at which side the link ends.</summary>
+    private bool IsWatched => IsOpen || (_isReleased && !_aborted.IsCancellationRequested);
 
     /// <summary>Queues a frame. Does nothing if the link has ended or sends its last frames.</summary>
     /// <param name="frame">The frame.</param>
@@ -137,6 +144,28 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
             AbortAfter(patience ?? context.ClosingTime);
             _closeWanted.Cancel();
         }
+    }
+
+    /// <summary>Ends a link that is of no more use, while this node keeps running. What waits may be lost.</summary>
+    public void Release()
+    {
+        if (!TryGiveNotice())
+        {
+            Abort();
+        }
+    }
+
+    /// <summary>Releases the link by closing it, if its protocol <see cref="ILinkProtocol.NeedsNotice"/>.</summary>
+    /// <returns>Whether the link closes in that way.</returns>
+    public bool TryGiveNotice()
+    {
+        if (IsOpen && _protocol is { NeedsNotice: true })
+        {
+            _isReleased = true;
+            Close();
+        }
+
+        return _isReleased;
     }
 
     /// <summary>Ends the link immediately. What waits is lost.</summary>
@@ -261,7 +290,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
                 break;
             case null when exception is IOException:
                 break; // the stream has ended where TLS did not expect that
-            case null or SocketError.OperationAborted when !IsOpen:
+            case null or SocketError.OperationAborted when !IsWatched:
                 break; // the link had ended, and has cancelled the call
             default:
                 _hasFailedHere = true;
@@ -271,9 +300,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
 
     private void Break()
     {
-        if (IsOpen)
+        if (IsWatched)
         {
-            HasBroken = !_isEndAnnounced;
+            HasBroken = !_isEndAnnounced && !_isReleased;
             _hasEndedUnasked = true;
         }
 
@@ -389,6 +418,9 @@ internal sealed record LinkContext(TimeProvider Time, TimeSpan ClosingTime, Time
 /// <summary>A stream of bytes in both directions that a package above the core sends over a link.</summary>
 internal interface ILinkProtocol
 {
+    /// <summary>Whether the other side could take a sudden end of the link for the end of this process.</summary>
+    bool NeedsNotice => false;
+
     /// <summary>Writes the next bytes to send. After it has returned 0, it is called again only after <see cref="Link.Wake"/>.</summary>
     /// <returns>The number of bytes written.</returns>
     int Fill(Span<byte> buffer);

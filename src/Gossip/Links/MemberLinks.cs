@@ -137,7 +137,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     public async Task AcceptAsync(Member member, Stream stream, uint sequenceNumber, byte[] secret, CancellationToken cancellationToken)
     {
         FrameStream frames = await handshake.AgreeAsync(stream, sequenceNumber, secret, LinkKind.Link, cancellationToken);
-        if (await handshake.GreetAsync(frames, member, StreamRole.Listener, cancellationToken) is { } greeting && Accepts(member, greeting))
+        if (await handshake.GreetAsync(frames, member, StreamRole.Listener, cancellationToken) is { } greeting
+            && await MakeRoomAsync(member, greeting, cancellationToken))
         {
             var link = new MemberLink(node, member, frames, greeting);
             link.Send(handshake.NewGreeting(frames, StreamRole.Listener));
@@ -237,6 +238,18 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             (partner.Dialled, partner.HasGreeted) = (null, false);
         }
+    }
+
+    /// <summary>Waits until a former link has ended that cannot simply be aborted.</summary>
+    /// <returns>Whether the new link is accepted.</returns>
+    private async ValueTask<bool> MakeRoomAsync(Member member, Greeting greeting, CancellationToken cancellationToken)
+    {
+        if (_partners.GetValueOrDefault(member.Name)?.Link is { } former && Accepts(member, greeting) && former.TryGiveNotice())
+        {
+            await former.WaitForEndAsync(cancellationToken);
+        }
+
+        return Accepts(member, greeting);
     }
 
     /// <summary>If two members greet each other at the same time, the link of the one whose name comes first is kept.</summary>
@@ -351,9 +364,13 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             // A connection with a former address may stay silent for minutes.
             bool hasFailed = member?.State == MemberState.Failed && !partner.IsDraining;
-            if (_isClosed || hasFailed || HasMoved(link.Member))
+            if (_isClosed)
             {
                 link.Abort();
+            }
+            else if (hasFailed || HasMoved(link.Member))
+            {
+                link.Release();
             }
             else if (!link.LocalEndPoint.Equals(node.Local.EndPoint))
             {

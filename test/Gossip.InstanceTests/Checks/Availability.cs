@@ -59,6 +59,8 @@ internal sealed class Availability(Site site, Observer observer)
 
         /// <summary>Anything that the table does not cover.</summary>
         Other = 256,
+
+        BadNetwork = 512,
     }
 
     private double Now => site.Clock.Now;
@@ -126,6 +128,8 @@ internal sealed class Availability(Site site, Observer observer)
             _ when !hasStalled && AreOnly(Faults.Stop | Faults.Crash | Faults.Pause | Faults.Stall) =>
                 "Stops, crashes and pauses cause no error on the others",
             Faults.Registry => "Sessions go on if only the registry fails",
+            Faults.BadNetwork when site.Impairments.Spares(instance) && AreMost(_members.FindAll(site.Impairments.Spares)) =>
+                "A member that half works harms only itself",
             Faults.Cut when IsInMajority(instance) => "The majority goes on",
             Faults.Cut when began > _cut!.Value.Time + TimeToFailOver && MayFailOver(instance) => "The rest continue after 20 s",
             _ => null,
@@ -134,7 +138,7 @@ internal sealed class Availability(Site site, Observer observer)
 
     private bool AreOnly(Faults allowed) => (_faults & ~allowed) == Faults.None;
 
-    private bool IsWhole() => observer.AreAllOne && !site.Store.Outages.IsOn
+    private bool IsWhole() => observer.AreAllOne && !site.Store.Outages.IsOn && !site.Impairments.IsOn
         && site.Machines.TrueForAll(machine => machine is { Side: 0, Registry.Failures.IsOn: false, Folder.Failures.IsOn: false })
         && site.Instances.TrueForAll(instance => instance.HasEnded ? IsForgotten(instance) : instance.Signalled is null)
         && !site.Interruptions.Exists(time => time > _lastTrouble);
@@ -157,6 +161,7 @@ internal sealed class Availability(Site site, Observer observer)
     private Faults FindFaults()
     {
         Faults found = FindFaultsOfNetwork() | If(site.Resets.IsOn || site.Aborts.Exists(time => time >= _lastHealthy), Faults.Other);
+        found |= If(site.Impairments.IsOn, Faults.BadNetwork);
         bool isDirect = _members.TrueForAll(member => !member.Machine.HasProxy);
         foreach (Instance instance in site.Instances.Where(instance => !(instance.Ended < _lastHealthy)))
         {

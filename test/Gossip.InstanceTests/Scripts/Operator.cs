@@ -136,6 +136,9 @@ internal sealed class Operator(Site site, Checker checker)
             case "mute":
                 site.Mute(machines);
                 break;
+            case "lose" or "lose-in" or "lose-out" or "delay": // until "heal"
+                site.Impairments.Begin(step, machines, Number(value));
+                break;
             case "reject":
                 site.Reject(machines);
                 break;

@@ -25,7 +25,8 @@ internal sealed class ScriptDrawer
 
     private string Free => string.Concat(Site.MachineNames.Except(_running + _ending));
 
-    public static Script Draw(int seed) => new ScriptDrawer(seed).DrawScript(seed);
+    public static Script Draw(int seed) =>
+        seed % BadMemberDrawer.Rarity == 0 ? new BadMemberDrawer(seed).Draw() : new ScriptDrawer(seed).DrawScript(seed);
 
     private Script DrawScript(int seed)
     {

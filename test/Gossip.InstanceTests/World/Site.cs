@@ -71,6 +71,8 @@ internal sealed class Site : ISeedProvider, IDisposable
     /// <summary>While a firewall forged resets.</summary>
     public Periods Resets { get; }
 
+    public Impairments Impairments => field ??= new Impairments(this);
+
     public bool HasStore { get; set; }
 
     /// <summary>In seconds. The <c>SaveTime</c> of new instances.</summary>
@@ -153,6 +155,7 @@ internal sealed class Site : ISeedProvider, IDisposable
         Resets.Set(false);
         Machines.ForEach(machine => machine.Side = 0);
         Network.Heal();
+        Impairments.End();
     }
 
     public Fiber FindFiber()
