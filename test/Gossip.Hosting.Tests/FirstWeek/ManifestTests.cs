@@ -102,12 +102,32 @@ public sealed partial class ManifestTests
     [Test]
     public void The_key_and_the_folder_of_keys_are_where_the_application_looks()
     {
-        V1EnvVar key = Container.Env.Single(variable => variable.ValueFrom is not null);
+        V1EnvVar key = Container.Env.Single(variable => variable.ValueFrom?.SecretKeyRef is not null);
         V1VolumeMount mount = Container.VolumeMounts.Single();
 
         Assert.That(key.Name, Is.EqualTo("GOSSIP_KEY"));
         Assert.That(Container.Env.Single(variable => variable.Name == "Gossip__KeyFolder").Value, Is.EqualTo(mount.MountPath));
         Assert.That(Pod.Volumes.Single().Name, Is.EqualTo(mount.Name));
+    }
+
+    [Test]
+    public void A_pod_requests_what_the_manual_advises()
+    {
+        IDictionary<string, ResourceQuantity> requests = Container.Resources.Requests;
+
+        Assert.That((requests["cpu"].ToDecimal(), requests["memory"].ToInt64()), Is.EqualTo((0.25m, 256L << 20)));
+        Assert.That(Repository.Read("docs/operations/deploy.md"), Does.Contain("a quarter of a CPU core and 256 MiB"));
+    }
+
+    [Test]
+    public void The_name_of_the_cluster_includes_the_namespace()
+    {
+        V1EnvVar name = Container.Env.Single(variable => variable.Name == "Gossip__ClusterName");
+
+        // Kubernetes expands only the variables that come earlier.
+        V1EnvVar space = Container.Env.TakeWhile(variable => variable != name)
+            .Single(variable => variable.ValueFrom?.FieldRef?.FieldPath == "metadata.namespace");
+        Assert.That(name.Value, Is.EqualTo($"{_deployment.Metadata.Name}.$({space.Name})"));
     }
 
     [Test]

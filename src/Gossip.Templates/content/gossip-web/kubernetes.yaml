@@ -70,6 +70,8 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
+          resources: # without requests, a busy pod on the same node can starve this one. Add what your application needs.
+            requests: { cpu: 250m, memory: 256Mi }
           ports:
             - { containerPort: 8080 }
             - { containerPort: 7946, protocol: TCP }
@@ -79,6 +81,11 @@ spec:
               valueFrom:
                 secretKeyRef: { name: gossip-web-app, key: GOSSIP_KEY }
             - { name: Gossip__Seeds, value: gossip-web-app-nodes }
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: { fieldPath: metadata.namespace }
+            # Keeps the pods of other namespaces out. Do not add or change it in a running deployment: new pods could not join the old ones.
+            - { name: Gossip__ClusterName, value: "gossip-web-app.$(POD_NAMESPACE)" }
             - { name: Gossip__DrainTime, value: "00:00:05" } # requests still come for a moment after a pod begins to stop
             - { name: Gossip__KeyFolder, value: /keys }
           readinessProbe:
