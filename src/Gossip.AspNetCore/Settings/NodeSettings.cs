@@ -76,6 +76,12 @@ internal sealed class NodeSettings(
             (options.Seeds, options.SeedProvider, options.PeerStore) = ([], null, null);
         }
 
+        // The setting is meant for the seeds of a deployment, which an instance in another place may lack.
+        if (application.Place != Place.Production && options.Seeds is [])
+        {
+            options.SeedsListAll = false;
+        }
+
         // With another port, the machine may have other instances.
         if (options is { Transport: null, BindEndPoints: [{ Port: int port }, ..] } && (port != GossipOptions.DefaultPort || options.SparePorts > 0)
             && !Has(application, nameof(options.NodeName)) && options.NodeName == new GossipOptions().NodeName)

@@ -29,6 +29,7 @@ internal static class GossipConfiguration
         [nameof(GossipOptions.NameServers)] = EndPoints(DnsPort, (options, value) => options.NameServers = value),
         [nameof(GossipOptions.Seeds)] = (options, reader) =>
             reader.List<string>(Parsers.Text, "an address or a name such as seed.internal:7946", value => options.Seeds = value),
+        [nameof(GossipOptions.SeedsListAll)] = Flag((options, value) => options.SeedsListAll = value),
         [nameof(GossipOptions.Metadata)] = (options, reader) => reader.Exactly(value => options.Metadata = Encoding.UTF8.GetBytes(value)),
         [nameof(GossipOptions.Tags)] = (options, reader) => reader.Pairs(NamesWithValues, value => options.Tags = value.ToDictionary()),
         [nameof(GossipOptions.ProtocolVersion)] = Number<byte>((options, value) => options.ProtocolVersion = value),

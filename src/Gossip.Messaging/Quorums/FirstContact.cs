@@ -4,12 +4,12 @@ namespace Gossip.Messaging.Quorums;
 
 /// <summary>
 /// Keeps a new instance from starting with an empty copy before running instances have had the time to find it. Having found none is no proof that there
-/// are none, unless a registry says so. Guarded by <see cref="Leases"/>.
+/// are none, unless a registry or the <see cref="SeedCheck"/> says so. Guarded by <see cref="Leases"/>.
 /// </summary>
-internal sealed class FirstContact(MessengerContext context, Peers peers)
+internal sealed class FirstContact(MessengerContext context, Peers peers, Mesh mesh)
 {
     /// <summary>Members look for a lost seed every second.</summary>
-    private static readonly TimeSpan TimeToBeFound = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan TimeToBeFound = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// From 7 to 14 s. It differs between instances, because a name may list only ready ones: the first then becomes ready alone, and the rest find it.
@@ -28,13 +28,21 @@ internal sealed class FirstContact(MessengerContext context, Peers peers)
         Over,
     }
 
+    /// <summary>Takes the place of the timed wait, if the seeds list all instances.</summary>
+    public SeedCheck Seeds { get; } = new(context, peers, mesh);
+
     /// <summary>Whether the time has run out, so that this instance has only assumed that no other serves.</summary>
-    public bool HasGuessed => _stage == Stage.Over;
+    public bool HasGuessed => _stage == Stage.Over || Seeds.HasGuessed;
 
     /// <summary>Says why this instance still waits, as a sentence; <see langword="null"/> if it does not.</summary>
     /// <param name="hasSearched">Whether the first attempt to join is over.</param>
     public string? FindDoubt(bool hasSearched)
     {
+        if (context.NodeOptions.SeedsListAll)
+        {
+            return Seeds.Doubt;
+        }
+
         if (_stage is Stage.Unneeded or Stage.Over || !context.HasNode)
         {
             return null;

@@ -30,6 +30,7 @@ public sealed class OptionBindingTests
             "VerifyOutgoing": false,
             "AllowedNetworks": ["10.0.0.0/8", "2001:db8::/32"],
             "RequireNodeNames": true,
+            "SeedsListAll": true,
             "SparePorts": 7,
             "StreamTimeout": "00:00:11",
             "ProbeInterval": "00:00:01.5",

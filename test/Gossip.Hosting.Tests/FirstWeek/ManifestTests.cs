@@ -75,6 +75,7 @@ public sealed partial class ManifestTests
 
         Assert.That(pod.Options().Seeds, Is.EqualTo(new[] { _nodes.Metadata.Name }));
         Assert.That(_nodes.Spec.PublishNotReadyAddresses, Is.True);
+        Assert.That(pod.Options().SeedsListAll, Is.True);
         Assert.That(_nodes.Spec.Ports.Select(each => (each.Port, each.Protocol)), Is.EquivalentTo(new[] { (port, "TCP"), (port, "UDP") }));
         Assert.That(Container.Ports.Select(each => (each.ContainerPort, each.Protocol ?? "TCP")), Is.EquivalentTo(new[] { (port, "TCP"), (port, "UDP"), (WebPort, "TCP") }));
     }

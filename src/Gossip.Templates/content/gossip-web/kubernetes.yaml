@@ -81,6 +81,7 @@ spec:
               valueFrom:
                 secretKeyRef: { name: gossip-web-app, key: GOSSIP_KEY }
             - { name: Gossip__Seeds, value: gossip-web-app-nodes }
+            - { name: Gossip__SeedsListAll, value: "true" } # so a pod can tell a cached DNS answer from a current one
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: { fieldPath: metadata.namespace }

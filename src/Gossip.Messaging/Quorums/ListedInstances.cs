@@ -1,0 +1,146 @@
+using System.Net;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>
+/// What a new instance knows from seeds that list all instances. An answer that lacks this instance is older than it, and may lack others
+/// too. An answer that has it also has every instance that was started before it. This rule has no clock, lock or I/O.
+/// </summary>
+internal sealed class ListedInstances
+{
+    /// <summary>How long listed addresses may stay out of reach. The pods of a lost node can stay listed for ever.</summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    private const int MostAttemptsUnderWay = 16;
+    private const int MostNamed = 5;
+
+    private List<Listed> _others = [];
+    private IReadOnlyList<JoinFailure> _unresolved = [];
+    private string _staleAnswer = "There is no answer yet.";
+
+    /// <summary>When the first answer came that had this instance.</summary>
+    private TimeSpan? _listedSince;
+
+    /// <summary>Whether this instance is listed, and all others that are listed with it have answered.</summary>
+    public bool HaveAllAnswered => _listedSince is not null && !Missing.Any();
+
+    /// <summary>Whether a listed node runs, and does not let this one join.</summary>
+    public bool IsRejected => _others.Exists(other => other.IsRejecting);
+
+    /// <summary>Names the addresses and seeds that have not answered.</summary>
+    public string MissingNames => Name([.. Missing]);
+
+    private IEnumerable<string> Missing => _others.Where(other => !other.HasAnswered).Select(other => $"{other.Address.EndPoint}")
+        .Concat(_unresolved.Select(failure => failure.Address));
+
+    /// <summary>Whether the <see cref="Limit"/> has passed, and each address was tried.</summary>
+    public bool IsOverdue(TimeSpan now) =>
+        now - _listedSince >= Limit && _others.TrueForAll(other => other.HasAnswered || other.Failure is not null);
+
+    /// <summary>Takes in an answer. Name servers have separate caches, so a stale answer can follow a current one.</summary>
+    public void Hear(SeedAnswer answer, TimeSpan now)
+    {
+        if (answer.Own.Count == 0)
+        {
+            _staleAnswer = answer.Failures is [var failure, ..]
+                ? failure.Error.Message
+                : $"They list {Name([.. answer.Others.Select(other => $"{other.EndPoint}")])}.";
+            return;
+        }
+
+        _listedSince ??= now;
+        _unresolved = answer.Failures;
+
+        // With both IP versions, each instance is listed twice, and may listen on only one of its addresses.
+        _others =
+        [
+            .. from address in answer.Others
+               where answer.Own.Any(own => own.EndPoint.AddressFamily == address.EndPoint.AddressFamily)
+               select _others.Find(other => other.Address.Equals(address)) ?? new Listed(address),
+        ];
+    }
+
+    /// <summary>Returns the addresses to try now. The caller ends each attempt with <see cref="Listed.EndAttempt"/>.</summary>
+    /// <param name="linked">The addresses of the peers, which need no attempt.</param>
+    public List<Listed> BeginAttempts(IReadOnlySet<IPEndPoint> linked)
+    {
+        ILookup<bool, Listed> byLink = _others.ToLookup(other => linked.Contains(other.Address.EndPoint));
+        foreach (Listed other in byLink[true])
+        {
+            other.Answer();
+        }
+
+        int room = MostAttemptsUnderWay - _others.Count(other => other.IsBeingTried);
+        List<Listed> due = [.. byLink[false].Where(other => !other.IsBeingTried).OrderBy(other => other.Attempts).Take(room)];
+        due.ForEach(other => other.BeginAttempt());
+        return due;
+    }
+
+    /// <summary>Says what is missing, as sentences.</summary>
+    public string Explain(IPEndPoint own)
+    {
+        if (_listedSince is null)
+        {
+            return $"The seeds do not list this instance, {own}, so they may lack others too. {_staleAnswer} "
+                + "A DNS cache can explain that for half a minute. Otherwise, check that the name lists instances that are not ready.";
+        }
+
+        if (_others.Find(other => other.IsRejecting) is { } rejecting)
+        {
+            return "A listed instance is running, but joining it failed. Check that both have the same key and ClusterName. "
+                + rejecting.Failure;
+        }
+
+        return HaveAllAnswered
+            ? "This instance has found no other that serves."
+            : $"The seeds also list {MissingNames}, which this instance does not reach. It waits for {Limit.TotalSeconds:0} s, "
+                + "or for as long as a registry lists them. Check firewalls and network policies.";
+    }
+
+    private static string Name(string[] all) =>
+        string.Join(", ", all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} more" : "");
+
+    /// <summary>The address of another instance.</summary>
+    internal sealed class Listed(NodeAddress address)
+    {
+        public NodeAddress Address => address;
+
+        public int Attempts { get; private set; }
+
+        public bool IsBeingTried { get; private set; }
+
+        public bool HasAnswered { get; private set; }
+
+        public JoinFailure? Failure { get; private set; }
+
+        /// <summary>A refused connection is no rejection: a network policy can cause it, and so does a process that has ended.</summary>
+        public bool IsRejecting => Failure is { IsRefusal: true };
+
+        public void BeginAttempt()
+        {
+            Attempts++;
+            IsBeingTried = true;
+        }
+
+        /// <summary>Only an answer takes back a rejection. Silence does not make a wrong key right.</summary>
+        public void EndAttempt(JoinFailure? failure)
+        {
+            IsBeingTried = false;
+            if (failure is null)
+            {
+                Answer();
+            }
+            else if (!IsRejecting)
+            {
+                HasAnswered = false;
+                Failure = failure;
+            }
+        }
+
+        public void Answer()
+        {
+            HasAnswered = true;
+            Failure = null;
+        }
+    }
+}

@@ -1,0 +1,213 @@
+using System.Net;
+using Gossip.Messaging.Links;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>
+/// Holds back the start of an instance with <see cref="GossipOptions.SeedsListAll"/>, whatever it shares. The instance passes when it has
+/// met one that has passed, or all <see cref="ListedInstances"/>. It tells its peers of that with an empty message.
+/// </summary>
+internal sealed partial class SeedCheck(MessengerContext context, Peers peers, Mesh mesh) : IExchange
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer than DNS caches in Kubernetes keep an answer.</summary>
+    private static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(45);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Only for the messenger's own loops and errands.</summary>
+    private readonly ListedInstances _listed = new();
+    private volatile string? _doubt = context.NodeOptions.SeedsListAll ? "This instance has not looked up its seeds yet." : null;
+    private volatile bool _hasMetServing;
+    private volatile bool _hasGuessed;
+    private bool _isLookingUp;
+    private bool _hasLogged;
+    private TimeSpan _warned;
+
+    /// <summary>Why this instance has not passed, as sentences; <see langword="null"/> if it has. Can be read from any thread.</summary>
+    public string? Doubt => _doubt;
+
+    /// <summary>Whether it has passed only because the time ran out.</summary>
+    public bool HasGuessed => _hasGuessed;
+
+    /// <summary>Returns when this instance has passed, or is no longer starting.</summary>
+    public async Task RunAsync(Func<bool> isStarting, CancellationToken cancellationToken)
+    {
+        if (_doubt is null)
+        {
+            return;
+        }
+
+        context.Node.LookForSeeds();
+        while (isStarting() && !TryPass())
+        {
+            Report();
+            Ask();
+            await peers.Changes.UntilAsync(() => _hasMetServing || !isStarting(), Interval, context.Time, cancellationToken);
+        }
+    }
+
+    public void Linked(Connection connection)
+    {
+        lock (_gate)
+        {
+            if (context.NodeOptions.SeedsListAll && _doubt is null)
+            {
+                TellPassed(connection);
+            }
+        }
+    }
+
+    /// <summary>A peer without the setting tells nothing. It serves unless its status says that it is new.</summary>
+    public void Settled(Connection connection)
+    {
+        if (!connection.Abilities.HasFlag(Abilities.SeedCheck) && !connection.Peer.Contact.IsNew)
+        {
+            MeetServing(connection.Peer);
+        }
+    }
+
+    public void Receive(Connection connection, ReadOnlySpan<byte> message) => MeetServing(connection.Peer);
+
+    public void Lost(Connection connection)
+    {
+    }
+
+    private static void TellPassed(Connection connection)
+    {
+        if (connection.Abilities.HasFlag(Abilities.SeedCheck))
+        {
+            connection.Send(ExchangeKind.SeedCheck, default);
+        }
+    }
+
+    private void MeetServing(Peer peer)
+    {
+        if (peer.IsOfApplication && _doubt is not null)
+        {
+            _hasMetServing = true;
+            peers.Changes.Announce();
+        }
+    }
+
+    private bool TryPass()
+    {
+        foreach (Connection connection in peers.Connections.Where(connection => connection.IsSettled))
+        {
+            Settled(connection); // it may have begun to serve since
+        }
+
+        if (_hasMetServing || HasMetAll())
+        {
+            Pass();
+        }
+        else if (MayGiveUp())
+        {
+            _hasGuessed = true;
+            StartsWithout(context.Logger, _listed.MissingNames, ListedInstances.Limit.TotalSeconds);
+            Pass();
+        }
+
+        return _doubt is null;
+    }
+
+    /// <summary>A restarted container keeps its address, so an old answer can list it. The others then need a moment to find it.</summary>
+    private bool HasMetAll() => _listed.HaveAllAnswered && mesh.FindUnmet() is [] && peers.Age >= FirstContact.TimeToBeFound;
+
+    private bool MayGiveUp()
+    {
+        bool isRejected = _listed.IsRejected && !context.Options.IgnoresRejections;
+        bool mayOthersRun = isRejected || context.Options.Registry?.NotReadyReason is not null;
+        return !mayOthersRun && !_listed.HaveAllAnswered && _listed.IsOverdue(peers.Age);
+    }
+
+    private void Pass()
+    {
+        lock (_gate)
+        {
+            _doubt = null;
+            foreach (Connection connection in peers.Connections)
+            {
+                TellPassed(connection);
+            }
+        }
+    }
+
+    private void Report()
+    {
+        string links = mesh.FindUnmet() is [_, ..] names ? $" It waits for a link with {string.Join(", ", names)}." : "";
+        string doubt = _listed.Explain(context.Cluster.LocalMember.EndPoint) + links;
+        _doubt = doubt;
+        if (peers.Age - _warned >= BetweenWarnings)
+        {
+            _warned = peers.Age;
+            StillWaits(context.Logger, Math.Round(_warned.TotalSeconds), doubt);
+        }
+        else if (!_hasLogged && peers.Age >= FirstContact.TimeToBeFound)
+        {
+            _hasLogged = true;
+            context.QuorumLog.WaitsToBeFound(doubt);
+        }
+    }
+
+    /// <summary>A silent name server or address must not delay the others.</summary>
+    private void Ask()
+    {
+        if (!_isLookingUp)
+        {
+            _isLookingUp = true;
+            Start("looking up the seeds", LookUpAsync);
+        }
+
+        TryListed();
+    }
+
+    private void TryListed()
+    {
+        HashSet<IPEndPoint> linked = [.. peers.Connections.Select(connection => connection.Member.EndPoint)];
+        foreach (ListedInstances.Listed other in _listed.BeginAttempts(linked))
+        {
+            Start("trying a listed address", async stopping => other.EndAttempt(await context.Node.TryJoinAsync(other.Address, stopping)));
+        }
+    }
+
+    private async Task LookUpAsync(CancellationToken stopping)
+    {
+        try
+        {
+            _listed.Hear(await context.Node.LookUpSeedsAsync(stopping), peers.Age);
+            if (_doubt is not null)
+            {
+                TryListed();
+            }
+        }
+        finally
+        {
+            _isLookingUp = false;
+        }
+    }
+
+    private void Start(string errand, Func<CancellationToken, Task> run) => context.Errands.Start(errand, async stopping =>
+    {
+        try
+        {
+            await run(stopping);
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the cluster has ended
+        }
+    });
+
+    [LoggerMessage(255, LogLevel.Warning, "After {Seconds} s, this instance still cannot tell whether it is the first. {Reason}")]
+    private static partial void StillWaits(ILogger logger, double seconds, string reason);
+
+    [LoggerMessage(
+        256,
+        LogLevel.Error,
+        "Starting without {Addresses}, which the seeds list, after {Seconds} s without an answer. If they are running, this instance "
+        + "lacks their sessions and logins. A Gossip:Registry that all instances use rules that out")]
+    private static partial void StartsWithout(ILogger logger, string addresses, double seconds);
+}
