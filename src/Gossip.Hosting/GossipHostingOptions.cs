@@ -53,7 +53,8 @@ public sealed class GossipHostingOptions
     /// <summary>
     /// Where the instances register to find each other: the full path of a folder that they share, or <c>database</c> for a table in the
     /// <see cref="System.Data.Common.DbDataSource"/> of the services (see also <see cref="GossipBuilder.UseRegistry"/>). The folder or table is
-    /// created if it is missing. An instance that has never joined is not ready while it cannot use the registry, or while an instance that
+    /// created if it is missing. In a pod, <c>kubernetes</c> stands for Leases in its namespace.
+    /// An instance that has never joined is not ready while it cannot use the registry, or while an instance that
     /// registered before it is alive, unless <see cref="AloneStatus"/> is healthy. The default is none.
     /// </summary>
     public string? Registry { get; set; }

@@ -37,7 +37,7 @@ public sealed class RegistryStorage
     /// <summary>Whether documents with another key are left out: they are those of other developers.</summary>
     private bool HasDevelopmentKey { get; init; }
 
-    /// <summary>A path in the registry's folder for a file of this purpose, without an extension; <see langword="null"/> if the registry is a database.</summary>
+    /// <summary>A path in the registry's folder for a file of this purpose, without an extension; <see langword="null"/> if the registry is no folder.</summary>
     public string? FilePath => (_store as FolderDocuments)?.PathOf(_scope);
 
     /// <summary>Creates the storage for one purpose, without any input or output.</summary>
@@ -73,7 +73,7 @@ public sealed class RegistryStorage
     }
 
     /// <summary>Adds a document, encrypted with the primary key.</summary>
-    /// <param name="content">The content, at most 2 MiB.</param>
+    /// <param name="content">The content, at most 2 MiB, and in Kubernetes 189 KiB.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Its <see cref="RegistryDocument.Id"/>.</returns>
     public Task<string> AddAsync(ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default) =>

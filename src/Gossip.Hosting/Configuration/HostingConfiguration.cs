@@ -29,7 +29,8 @@ internal static class HostingConfiguration
         [nameof(GossipHostingOptions.DesignTime)] = (options, reader) =>
             reader.Flag(value => options.DesignTime = value),
         [nameof(GossipHostingOptions.Registry)] = (options, reader) =>
-            reader.Value<string>(Parsers.Text, "a path, or database", value => options.Registry = Registry.RegistrySetting.Parse(value)),
+            reader.Value<string>(
+                Parsers.Text, "a path, database or kubernetes", value => options.Registry = Registry.RegistrySetting.Parse(value)),
         [nameof(GossipHostingOptions.OnFault)] = (options, reader) => Name<ClusterFaultBehavior>(reader, value => options.OnFault = value),
         [nameof(GossipHostingOptions.DrainTime)] = (options, reader) => reader.Time(value => options.DrainTime = value),
         [nameof(GossipHostingOptions.DegradedHealthScore)] = (options, reader) =>

@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Gossip.Hosting.Storage;
 
 namespace Gossip.Hosting.Registry;
@@ -28,7 +26,7 @@ internal sealed class FolderStore(Disk disk, string folder, string cluster) : IR
     /// <summary>Writes in place. A renewal writes the same bytes again, or changes single digits, so readers never see half of it, and it needs no free space.</summary>
     public Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken) => disk.RunAsync(() =>
     {
-        ReadOnlySpan<byte> content = Serialize(entry);
+        ReadOnlySpan<byte> content = EntryJson.Write(entry, cluster);
         using Stream file = OpenOrCreate(id);
         file.Write(content);
         if (file.Length > content.Length)
@@ -69,26 +67,6 @@ internal sealed class FolderStore(Disk disk, string folder, string cluster) : IR
         }
     }
 
-    private ReadOnlySpan<byte> Serialize(RegistryEntry entry)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer))
-        {
-            json.WriteStartObject();
-            json.WriteNumber("format", RegistryEntry.Format);
-            json.WriteString("cluster", cluster);
-            json.WriteString("name", entry.Name);
-            json.WriteString("address", entry.EndPoint.ToString());
-            json.WriteString("machine", entry.Machine);
-            json.WriteNumber("admitted", entry.IsAdmitted ? 1 : 0);
-            json.WriteNumber("abstains", entry.Abstains ? 1 : 0);
-            json.WriteEndObject();
-        }
-
-        buffer.Write("\n"u8);
-        return buffer.WrittenSpan;
-    }
-
     /// <returns>The row, or <see langword="null"/> if the file was deleted meanwhile.</returns>
     private RegistryRow? Read(ListedFile listed)
     {
@@ -105,8 +83,9 @@ internal sealed class FolderStore(Disk disk, string folder, string cluster) : IR
             using Stream file = disk.Open(listed.Path, FileUse.ReadUnlocked);
             byte[] content = new byte[Math.Min(file.Length, MaximumFileBytes)];
             int length = file.Read(content);
+            RegistryEntry? entry = EntryJson.Read(content.AsMemory(0, length), cluster);
             // Network file systems cache the times in a listing, but not those of a file that was just opened.
-            return new RegistryRow(unreadable.Id, Milliseconds(disk.GetWriteTime(file)), Parse(content.AsMemory(0, length)));
+            return new RegistryRow(unreadable.Id, Milliseconds(disk.GetWriteTime(file)), entry);
         }
         catch (FileNotFoundException)
         {
@@ -115,27 +94,6 @@ internal sealed class FolderStore(Disk disk, string folder, string cluster) : IR
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return unreadable;
-        }
-    }
-
-    private RegistryEntry? Parse(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(content);
-            JsonElement root = document.RootElement;
-            RegistryEntry? entry = Text("cluster") == cluster
-                ? RegistryEntry.From(Number("format"), Text("name"), Text("address"), Text("machine"), Number("admitted"))
-                : null;
-            return entry is null ? null : entry with { Abstains = root.TryGetProperty("abstains", out _) && Number("abstains") == 1 };
-
-            string? Text(string field) => root.GetProperty(field).GetString();
-
-            long Number(string field) => root.GetProperty(field).GetInt64();
-        }
-        catch (Exception exception) when (exception is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
-        {
-            return null;
         }
     }
 

@@ -20,7 +20,7 @@ internal interface IRegistryStore
     /// <summary>The name that keeps the entries apart from those of other clusters.</summary>
     string Cluster { get; }
 
-    /// <summary>The documents in the same folder or database.</summary>
+    /// <summary>The documents in the same place.</summary>
     IDocumentStore Documents { get; }
 
     /// <summary>Adds or renews an entry. Creates the folder or table if it is missing.</summary>

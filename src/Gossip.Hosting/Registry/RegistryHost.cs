@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Hosting.Kubernetes;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Running;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -32,6 +34,7 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<RegistryView>(name));
         services.AddKeyedSingleton<IClusterReadiness>(
             name, (provider, _) => new EntryHealth(provider.GetRequiredClusterService<RegistryHost>(name)));
+        services.TryAddSingleton(provider => new ApiClient(ServiceAccount.Of(provider)));
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
     }

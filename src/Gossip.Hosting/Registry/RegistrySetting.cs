@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Gossip.Hosting.Kubernetes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -12,6 +13,9 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
     /// <summary>The value that stands for a table in the application's database.</summary>
     public const string Database = "database";
 
+    /// <summary>The value that stands for Leases in the pod's namespace.</summary>
+    private const string Kubernetes = "kubernetes";
+
     private static string ExampleFolder => OperatingSystem.IsWindows() ? @"\\server\share\gossip" : "/mnt/shared/gossip";
 
     private GossipHostingOptions Hosting => services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(clusterName);
@@ -19,6 +23,8 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
     private string Value => Hosting.Registry?.Trim() ?? "";
 
     private bool IsDatabase => Value.Equals(Database, StringComparison.OrdinalIgnoreCase);
+
+    private bool IsKubernetes => Value.Equals(Kubernetes, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads the value of the configuration, where <c>none</c> takes back an earlier one.</summary>
     public static string Parse(string text) => text.Trim().Equals("none", StringComparison.OrdinalIgnoreCase) ? "" : text;
@@ -46,6 +52,11 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
     public IRegistryStore CreateStore(GossipOptions options)
     {
         string cluster = options.Label.Length > 0 ? options.Label : Hosting.ClusterName ?? "";
+        if (IsKubernetes)
+        {
+            return new KubernetesStore(new LeaseApi(services.GetRequiredService<ApiClient>(), options.TimeProvider), cluster);
+        }
+
         return IsDatabase
             ? new DatabaseStore(GetDataSource(), cluster)
             : new FolderStore(Storage.Disk.Of(services), Path.GetFullPath(Value), cluster);
@@ -64,6 +75,11 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
             return HasDataSource() ? null : $"Registry is '{Database}', but the services have no DbDataSource: {Cure}";
         }
 
+        if (IsKubernetes)
+        {
+            return ServiceAccount.Of(services).FindFault() is { } fault ? $"Registry is '{Kubernetes}', but {fault}" : null;
+        }
+
         // Such a value may contain a password, so the message does not repeat it.
         if (Value.Contains("://", StringComparison.Ordinal) || Value.Split('/', '\\')[0].Contains('=', StringComparison.Ordinal))
         {
@@ -73,7 +89,8 @@ internal sealed class RegistrySetting(string clusterName, IServiceProvider servi
         // A mistyped word, or a path relative to one release, would become a folder that no other instance sees.
         return Path.IsPathFullyQualified(Value) && !Value.Contains('\0', StringComparison.Ordinal)
             ? null
-            : $"Registry is '{Value}', allowed is '{Database}' or the full path of a folder that all instances share, such as {ExampleFolder}";
+            : $"Registry is '{Value}', allowed is '{Kubernetes}', '{Database}' or the full path of a folder that all instances share, "
+                + $"such as {ExampleFolder}";
     }
 
     private bool HasDataSource() =>

@@ -16,9 +16,9 @@ public sealed class RegistrySettingTests
     public async Task TearDown() => await _hosts.DisposeAsync();
 
     [TestCase("database", "the services have no DbDataSource")]
-    [TestCase("postgres", "Registry is 'postgres', allowed is 'database' or the full path of a folder")]
-    [TestCase("./gossip", "Registry is './gossip', allowed is 'database' or the full path of a folder")]
-    [TestCase("~/gossip", "Registry is '~/gossip', allowed is 'database' or the full path of a folder")]
+    [TestCase("postgres", "Registry is 'postgres', allowed is 'kubernetes', 'database' or the full path of a folder")]
+    [TestCase("./gossip", "Registry is './gossip', allowed is 'kubernetes', 'database' or the full path of a folder")]
+    [TestCase("~/gossip", "Registry is '~/gossip', allowed is 'kubernetes', 'database' or the full path of a folder")]
     [TestCase("Host=db;Password=secret/1", "looks like a connection string")]
     [TestCase("postgres://shop:secret@db/shop", "looks like a connection string")]
     public void A_wrong_value_stops_the_start_and_names_the_cure(string value, string message)

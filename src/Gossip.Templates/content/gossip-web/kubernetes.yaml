@@ -30,6 +30,28 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: { app: gossip-web-app }
+##if (registry == "kubernetes")
+#---
+#apiVersion: v1
+#kind: ServiceAccount
+#metadata:
+#  name: gossip-web-app
+#---
+#apiVersion: rbac.authorization.k8s.io/v1
+#kind: Role
+#metadata:
+#  name: gossip-web-app-registry
+#rules:
+#  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create, patch, list, delete] }
+#---
+#apiVersion: rbac.authorization.k8s.io/v1
+#kind: RoleBinding
+#metadata:
+#  name: gossip-web-app-registry
+#roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: gossip-web-app-registry }
+#subjects:
+#  - { kind: ServiceAccount, name: gossip-web-app }
+#endif
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -51,6 +73,9 @@ spec:
         traffic.sidecar.istio.io/excludeInboundPorts: "7946"
         traffic.sidecar.istio.io/excludeOutboundPorts: "7946"
     spec:
+##if (registry == "kubernetes")
+#      serviceAccountName: gossip-web-app
+#endif
       topologySpreadConstraints: # so that a node that fails does not take all pods with it
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -89,6 +114,9 @@ spec:
             - { name: Gossip__ClusterName, value: "gossip-web-app.$(POD_NAMESPACE)" }
             - { name: Gossip__DrainTime, value: "00:00:05" } # requests still come for a moment after a pod begins to stop
             - { name: Gossip__KeyFolder, value: /keys }
+##if (registry == "kubernetes")
+#            - { name: Gossip__Registry, value: kubernetes }
+#endif
           readinessProbe:
             httpGet: { path: /health, port: 8080 }
             periodSeconds: 2

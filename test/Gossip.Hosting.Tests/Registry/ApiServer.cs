@@ -1,0 +1,104 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Gossip.Hosting.Kubernetes;
+
+namespace Gossip.Hosting.Tests.Registry;
+
+/// <summary>
+/// An HTTPS server on loopback that gives prepared answers, and the files of a service account for it. The chaos tests use a real one.
+/// </summary>
+internal sealed class ApiServer : IAsyncDisposable
+{
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ConcurrentQueue<(int Status, string Body, string Header)> _answers = new();
+    private readonly Task _serving;
+    private volatile X509Certificate2? _certificate;
+
+    public ApiServer()
+    {
+        _listener.Start();
+        Account = new ServiceAccount("127.0.0.1", $"{((IPEndPoint)_listener.LocalEndpoint).Port}", TemporaryFolder.Create("account"));
+        WriteFile("namespace", "shop");
+        WriteFile("token", "first\n");
+        WriteFile("ca.crt", ChangeCertificate(IPAddress.Loopback));
+        _serving = ServeAsync();
+    }
+
+    public ServiceAccount Account { get; }
+
+    /// <summary>Each with its head and body.</summary>
+    public ConcurrentQueue<string> Requests { get; } = new();
+
+    public void Answer(int status, string body = "{}", string header = "Server: test") => _answers.Enqueue((status, body, header));
+
+    public void WriteFile(string name, string text) => File.WriteAllText(Path.Combine(Account.Folder, name), text);
+
+    /// <returns>The new authority that has issued it, in PEM.</returns>
+    public string ChangeCertificate(IPAddress address)
+    {
+        using var authority = new TestAuthority();
+        using X509Certificate2 issued = authority.IssueFor(new X500DistinguishedName("CN=api"), names => names.AddIpAddress(address));
+
+        // Windows cannot serve with a key that is only in memory.
+        _certificate?.Dispose();
+        _certificate = X509CertificateLoader.LoadPkcs12(issued.Export(X509ContentType.Pkcs12), password: null);
+        return authority.Certificate.ExportCertificatePem();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _serving;
+        _listener.Dispose();
+        _stopping.Dispose();
+        _certificate?.Dispose();
+    }
+
+    private async Task ServeAsync()
+    {
+        while (!_stopping.IsCancellationRequested)
+        {
+            try
+            {
+                using TcpClient client = await _listener.AcceptTcpClientAsync(_stopping.Token);
+                await using var stream = new SslStream(client.GetStream());
+                var options = new SslServerAuthenticationOptions { ServerCertificate = _certificate };
+                await stream.AuthenticateAsServerAsync(options, _stopping.Token);
+                Requests.Enqueue(await ReadAsync(stream));
+                (int status, string body, string header) = _answers.TryDequeue(out var answer) ? answer : (500, "", "Server: test");
+                string head = $"HTTP/1.1 {status} -\r\n{header}\r\nConnection: close\r\nContent-Length: {Encoding.UTF8.GetByteCount(body)}";
+                await stream.WriteAsync(Encoding.UTF8.GetBytes($"{head}\r\n\r\n{body}"), _stopping.Token);
+            }
+            catch (Exception exception) when (exception is IOException or AuthenticationException or OperationCanceledException)
+            {
+                continue; // the client has refused the certificate, or the test is over
+            }
+        }
+    }
+
+    private async Task<string> ReadAsync(Stream stream)
+    {
+        using var reader = new StreamReader(stream, Encoding.Latin1, leaveOpen: true);
+        List<string> head = [];
+        while ((await reader.ReadLineAsync(_stopping.Token) ?? throw new EndOfStreamException()) is [_, ..] line)
+        {
+            head.Add(line);
+        }
+
+        if (head.Find(line => line.StartsWith("Content-Length", StringComparison.Ordinal)) is { } length)
+        {
+            char[] body = new char[int.Parse(length.Split(':')[1], CultureInfo.InvariantCulture)];
+            await reader.ReadBlockAsync(body, _stopping.Token);
+            head.Add(new string(body));
+        }
+
+        return string.Join('\n', head);
+    }
+}
