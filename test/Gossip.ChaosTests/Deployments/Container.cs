@@ -33,8 +33,8 @@ internal sealed class Container : IParticipant
             cd '{_disk}'
             printf 'passwd: files\nhosts: files\n' > nsswitch.conf
             chmod a+rX . hosts
-            mkdir -p app dotnet home .{settings.Volume} .{settings.Scratch}
-            chown {User} home {settings.Scratch?.TrimStart('/')}
+            mkdir -p app dotnet home .{settings.Volume}
+            chown {User} home
             mount --bind hosts /etc/hosts
             mount --bind nsswitch.conf /etc/nsswitch.conf
             mount --bind '{shared}/app' app

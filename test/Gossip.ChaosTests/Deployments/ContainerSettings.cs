@@ -10,9 +10,6 @@ internal sealed record ContainerSettings(IReadOnlyDictionary<string, string> Var
     /// <summary>The path of the volume that all containers share.</summary>
     public string? Volume { get; init; }
 
-    /// <summary>The path of a writable folder that ends with the container.</summary>
-    public string? Scratch { get; init; }
-
     /// <summary>The health check. Without one, the container counts as ready as soon as it runs.</summary>
     public Func<Container, Task<bool>>? Check { get; init; }
 

@@ -31,9 +31,6 @@ internal sealed class Recipe(object? value)
     public Recipe this[string path] =>
         path.Split('.').Aggregate(this, (part, name) => (part.Items is [var only] ? only : part).Fields.GetValueOrDefault(name) ?? new Recipe(null));
 
-    /// <summary>Reads the documents of a file of <c>dotnet new gossip-web</c>.</summary>
-    public static Recipe[] FromTemplate(string file) => [.. Repository.Read($"src/Gossip.Templates/content/gossip-web/{file}").Split("\n---\n").Select(FromYaml)];
-
     /// <summary>Reads the block of docs/operations/deploy.md that has a word.</summary>
     public static Recipe FromDocs(string word)
     {

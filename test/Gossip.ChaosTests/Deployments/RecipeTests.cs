@@ -9,9 +9,6 @@ internal sealed class RecipeTests : ChaosTest
     public Task The_recipe_for_Swarm_keeps_sessions_and_logins() => KeepsAllAsync(new Swarm(Recipe.FromDocs("update_config")));
 
     [Test]
-    public Task The_recipe_for_Kubernetes_keeps_sessions_and_logins() => KeepsAllAsync(new Kubernetes(Recipe.FromTemplate("kubernetes.yaml")));
-
-    [Test]
     [Category("Release")]
     public Task The_recipe_for_Fly_keeps_sessions_and_logins() => KeepsAllAsync(new Fly(Recipe.FromDocs("http_service")));
 

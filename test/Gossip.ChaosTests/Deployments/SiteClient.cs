@@ -10,16 +10,19 @@ internal sealed class SiteClient : IDisposable
 
     private readonly HttpClient _http;
 
-    public SiteClient(string name, string networkNamespace, IPAddress address)
+    public SiteClient(string name, string networkNamespace, IPAddress address, int port = Port)
     {
         Name = name;
-        _http = new HttpClient(NamespaceHttp.Handler(networkNamespace, new IPEndPoint(address, Port)));
+        _http = new HttpClient(NamespaceHttp.Handler(networkNamespace, new IPEndPoint(address, port)));
     }
 
     public string Name { get; }
 
     /// <summary>How often a request may be handled again. nginx does that if an instance ends during it.</summary>
     public int Repeats { get; init; }
+
+    /// <summary>Whether each request has its own connection. A Service of Kubernetes chooses a pod only for a new one.</summary>
+    public bool ClosesConnections { get; init; }
 
     /// <summary>Returns whether a page answers with success.</summary>
     public async Task<bool> AnswersAsync(string path) => (await GetAsync(path, new CookieContainer())).Text is not null;
@@ -32,6 +35,7 @@ internal sealed class SiteClient : IDisposable
         // HttpClient repeats a request whose connection breaks, unless it has a body.
         using var request = new HttpRequestMessage(HttpMethod.Get, address) { Content = new ByteArrayContent([]) };
         request.Headers.TryAddWithoutValidation("Cookie", cookies.GetCookieHeader(address));
+        request.Headers.ConnectionClose = ClosesConnections;
         try
         {
             using HttpResponseMessage response = await _http.SendAsync(request);
