@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Messaging.Links;
 
 /// <content>
@@ -6,6 +8,9 @@ namespace Gossip.Messaging.Links;
 /// </content>
 internal sealed partial class Mesh
 {
+    /// <summary>Unless a seed is silent, the node's own search ends within this time, with the answers of all seeds.</summary>
+    private static readonly TimeSpan TimeForOtherSeeds = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Waits until the node has joined others or tried its seeds, or is linked with an instance that drains.</summary>
     public async Task WaitForFirstSearchAsync(CancellationToken cancellationToken)
     {
@@ -38,6 +43,7 @@ internal sealed partial class Mesh
         while (true)
         {
             await context.Node.WaitForDrainingAsync(cancellationToken);
+            await context.Time.DelayAsync(TimeForOtherSeeds, cancellationToken);
             InviteDraining();
         }
     }
