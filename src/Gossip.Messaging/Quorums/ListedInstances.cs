@@ -24,18 +24,18 @@ internal sealed class ListedInstances
     /// <summary>Whether this instance is listed, and all others that are listed with it have answered.</summary>
     public bool HaveAllAnswered => _listedSince is not null && !Missing.Any();
 
-    /// <summary>Whether a listed node runs, and does not let this one join.</summary>
-    public bool IsRejected => _others.Exists(other => other.IsRejecting);
-
     /// <summary>Names the addresses and seeds that have not answered.</summary>
     public string MissingNames => Name([.. Missing]);
 
     private IEnumerable<string> Missing => _others.Where(other => !other.HasAnswered).Select(other => $"{other.Address.EndPoint}")
         .Concat(_unresolved.Select(failure => failure.Address));
 
-    /// <summary>Whether the <see cref="Limit"/> has passed, and each address was tried.</summary>
-    public bool IsOverdue(TimeSpan now) =>
-        now - _listedSince >= Limit && _others.TrueForAll(other => other.HasAnswered || other.Failure is not null);
+    /// <summary>Whether a listed node has lately been running, and has not let this one join.</summary>
+    public bool IsRejected(TimeSpan now) => _others.Exists(other => now - other.Rejected < Limit);
+
+    /// <summary>Whether each missing address has been tried, and has been listed for the <see cref="Limit"/>.</summary>
+    public bool IsOverdue(TimeSpan now) => now - _listedSince >= Limit
+        && _others.Where(other => !other.HasAnswered).All(other => other.Failure is not null && now - other.Since >= Limit);
 
     /// <summary>Takes in an answer. Name servers have separate caches, so a stale answer can follow a current one.</summary>
     public void Hear(SeedAnswer answer, TimeSpan now)
@@ -56,7 +56,7 @@ internal sealed class ListedInstances
         [
             .. from address in answer.Others
                where answer.Own.Any(own => own.EndPoint.AddressFamily == address.EndPoint.AddressFamily)
-               select _others.Find(other => other.Address.Equals(address)) ?? new Listed(address),
+               select _others.Find(other => other.Address.Equals(address)) ?? new Listed(address, now),
         ];
     }
 
@@ -101,9 +101,15 @@ internal sealed class ListedInstances
         string.Join(", ", all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} more" : "");
 
     /// <summary>The address of another instance.</summary>
-    internal sealed class Listed(NodeAddress address)
+    internal sealed class Listed(NodeAddress address, TimeSpan since)
     {
         public NodeAddress Address => address;
+
+        /// <summary>When it was first listed.</summary>
+        public TimeSpan Since => since;
+
+        /// <summary>When it last rejected this instance, unless it has answered since.</summary>
+        public TimeSpan? Rejected { get; private set; }
 
         public int Attempts { get; private set; }
 
@@ -122,18 +128,20 @@ internal sealed class ListedInstances
             IsBeingTried = true;
         }
 
-        /// <summary>Only an answer takes back a rejection. Silence does not make a wrong key right.</summary>
-        public void EndAttempt(JoinFailure? failure)
+        public void EndAttempt(JoinFailure? failure, TimeSpan now)
         {
             IsBeingTried = false;
             if (failure is null)
             {
                 Answer();
+                return;
             }
-            else if (!IsRejecting)
+
+            HasAnswered = false;
+            Failure = failure;
+            if (IsRejecting)
             {
-                HasAnswered = false;
-                Failure = failure;
+                Rejected = now;
             }
         }
 
@@ -141,6 +149,7 @@ internal sealed class ListedInstances
         {
             HasAnswered = true;
             Failure = null;
+            Rejected = null;
         }
     }
 }

@@ -118,7 +118,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
 
     private bool MayGiveUp()
     {
-        bool isRejected = _listed.IsRejected && !context.Options.IgnoresRejections;
+        bool isRejected = _listed.IsRejected(peers.Age) && !context.Options.IgnoresRejections;
         bool mayOthersRun = isRejected || context.Options.Registry?.NotReadyReason is not null;
         return !mayOthersRun && !_listed.HaveAllAnswered && _listed.IsOverdue(peers.Age);
     }
@@ -169,7 +169,8 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         HashSet<IPEndPoint> linked = [.. peers.Connections.Select(connection => connection.Member.EndPoint)];
         foreach (ListedInstances.Listed other in _listed.BeginAttempts(linked))
         {
-            Start("trying a listed address", async stopping => other.EndAttempt(await context.Node.TryJoinAsync(other.Address, stopping)));
+            Start("trying a listed address", async stopping =>
+                other.EndAttempt(await context.Node.TryJoinAsync(other.Address, stopping), peers.Age));
         }
     }
 
@@ -208,6 +209,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         256,
         LogLevel.Error,
         "Starting without {Addresses}, which the seeds list, after {Seconds} s without an answer. If they are running, this instance "
-        + "lacks their sessions and logins. A Gossip:Registry that all instances use rules that out")]
+        + "lacks their sessions and logins. Check the network and the key. A Gossip:Registry that all instances use rules that out, "
+        + "unless AloneStatus is Healthy")]
     private static partial void StartsWithout(ILogger logger, string addresses, double seconds);
 }

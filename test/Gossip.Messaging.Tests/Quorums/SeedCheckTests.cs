@@ -138,6 +138,19 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
     }
 
     [Test]
+    public void A_rejection_lapses_after_two_minutes_of_silence()
+    {
+        Instance old = StartServing(options => options with { Label = "other" });
+        Instance next = Start();
+        List(old, next);
+        _instances.Advance(20);
+
+        old.Node.Crash(CrashKind.ProcessLost);
+
+        Assert.That(_instances.AwaitReady(next), Is.InRange(118, 123));
+    }
+
+    [Test]
     public void Its_own_address_of_the_other_IP_version_is_not_waited_for()
     {
         Instance first = Start();
