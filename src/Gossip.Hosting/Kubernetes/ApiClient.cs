@@ -5,13 +5,13 @@ using System.Security.Cryptography.X509Certificates;
 namespace Gossip.Hosting.Kubernetes;
 
 /// <summary>Sends requests to the API server as the pod's service account. It trusts only the cluster's CA.</summary>
-internal sealed class ApiClient(ServiceAccount account) : IDisposable
+internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDisposable
 {
     /// <summary>In bytes. More than a page of the largest Leases.</summary>
     private const int LongestAnswer = 32 << 20;
 
-    /// <summary>The Service may lead to a server that is gone. A later connection can get another before the entry expires.</summary>
-    private static readonly TimeSpan TimeToConnect = TimeSpan.FromSeconds(5);
+    /// <summary>A connection may lead to a server that is gone. A new one can reach another before the entry expires.</summary>
+    public static readonly TimeSpan TimeForFirstAttempt = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
     private HttpClient? _client;
@@ -20,9 +20,27 @@ internal sealed class ApiClient(ServiceAccount account) : IDisposable
 
     public string Namespace => field ??= account.ReadNamespace();
 
-    /// <summary>Reads the token for each request, because the kubelet rotates it.</summary>
+    /// <summary>Sends a request, and once more on a new connection if no answer comes soon. So it must be safe to repeat.</summary>
     /// <exception cref="HttpRequestException">The server was not reached, or has a certificate that is not valid for it.</exception>
     public async Task<ApiAnswer> SendAsync(HttpMethod method, string path, byte[]? json, CancellationToken cancellationToken)
+    {
+        HttpClient client = GetClient(silent: null);
+        using var deadline = new CancellationTokenSource(TimeForFirstAttempt, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            return await SendOnceAsync(client, method, path, json, either.Token);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return await SendOnceAsync(GetClient(silent: client), method, path, json, cancellationToken);
+        }
+    }
+
+    /// <summary>Reads the token for each request, because the kubelet rotates it.</summary>
+    private async Task<ApiAnswer> SendOnceAsync(
+        HttpClient client, HttpMethod method, string path, byte[]? json, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(method, new Uri(account.Server, path));
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", account.ReadToken());
@@ -36,14 +54,14 @@ internal sealed class ApiClient(ServiceAccount account) : IDisposable
 
         try
         {
-            using HttpResponseMessage response = await GetClient().SendAsync(request, cancellationToken);
+            using HttpResponseMessage response = await client.SendAsync(request, cancellationToken);
             byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             return new ApiAnswer(response.StatusCode, body, response.Headers.RetryAfter?.Delta);
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        catch (HttpRequestException exception)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            string advice = exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            string advice = exception.HttpRequestError == HttpRequestError.SecureConnectionError
                 ? $"Its certificate must name that address, and come from a root CA in {account.Folder}."
                 : "If a network policy restricts egress, allow the API server.";
             throw new HttpRequestException(
@@ -61,14 +79,14 @@ internal sealed class ApiClient(ServiceAccount account) : IDisposable
         }
     }
 
-    /// <summary>A rotation of the CA replaces the client. A call that is under way then fails, and its caller tries again.</summary>
-    private HttpClient GetClient()
+    /// <summary>Replaces a client that was silent, or has a former CA. That cancels its other requests.</summary>
+    private HttpClient GetClient(HttpClient? silent)
     {
         string authorities = account.ReadAuthorities();
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (_client is null || authorities != _authorities)
+            if (_client is null || _client == silent || authorities != _authorities)
             {
                 HttpClient? former = _client;
                 _client = new HttpClient(CreateHandler(authorities)) { MaxResponseContentBufferSize = LongestAnswer };
@@ -93,7 +111,6 @@ internal sealed class ApiClient(ServiceAccount account) : IDisposable
         return new SocketsHttpHandler
         {
             SslOptions = { CertificateChainPolicy = policy },
-            ConnectTimeout = TimeToConnect,
             AllowAutoRedirect = false,
             UseCookies = false,
             UseProxy = false,

@@ -34,7 +34,8 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<RegistryView>(name));
         services.AddKeyedSingleton<IClusterReadiness>(
             name, (provider, _) => new EntryHealth(provider.GetRequiredClusterService<RegistryHost>(name)));
-        services.TryAddSingleton(provider => new ApiClient(ServiceAccount.Of(provider)));
+        services.TryAddSingleton(provider => new ApiClient(
+            ServiceAccount.Of(provider), provider.GetClusterService<TimeProvider>(typeof(RegistryHost)) ?? TimeProvider.System));
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
         services.AddSingleton<IPostConfigureOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));
     }

@@ -15,6 +15,9 @@ namespace Gossip.Hosting.Tests.Registry;
 /// </summary>
 internal sealed class ApiServer : IAsyncDisposable
 {
+    /// <summary>In the place of a status: no answer comes until the client closes the connection.</summary>
+    public const int Silence = 0;
+
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentQueue<(int Status, string Body, string Header)> _answers = new();
@@ -73,6 +76,12 @@ internal sealed class ApiServer : IAsyncDisposable
                 await stream.AuthenticateAsServerAsync(options, _stopping.Token);
                 Requests.Enqueue(await ReadAsync(stream));
                 (int status, string body, string header) = _answers.TryDequeue(out var answer) ? answer : (500, "", "Server: test");
+                if (status == Silence)
+                {
+                    await stream.CopyToAsync(Stream.Null, _stopping.Token);
+                    continue;
+                }
+
                 string head = $"HTTP/1.1 {status} -\r\n{header}\r\nConnection: close\r\nContent-Length: {Encoding.UTF8.GetByteCount(body)}";
                 await stream.WriteAsync(Encoding.UTF8.GetBytes($"{head}\r\n\r\n{body}"), _stopping.Token);
             }

@@ -22,12 +22,13 @@ public sealed class KubernetesRegistryTests : IDisposable
     private readonly HostFixture _hosts = new();
     private readonly ApiServer _server = new();
     private readonly FakeTimeProvider _clock = new();
+    private readonly FakeTimeProvider _deadlines = new();
     private readonly ApiClient _client;
     private readonly KubernetesStore _store;
 
     public KubernetesRegistryTests()
     {
-        _client = new ApiClient(_server.Account);
+        _client = new ApiClient(_server.Account, _deadlines);
         _store = new KubernetesStore(new LeaseApi(_client, _clock), ClusterOfFixture);
     }
 
@@ -114,6 +115,19 @@ public sealed class KubernetesRegistryTests : IDisposable
 
         await write;
         Assert.That((_clock.GetUtcNow() - _clock.Start).TotalSeconds, Is.AtLeast(7));
+    }
+
+    [Test]
+    public async Task A_request_on_a_silent_connection_is_repeated_on_a_new_one()
+    {
+        _server.Answer(ApiServer.Silence);
+        Task write = WriteAsync();
+        await Eventually.Async(() => !_server.Requests.IsEmpty);
+
+        _deadlines.Advance(ApiClient.TimeForFirstAttempt);
+
+        await write.WaitAsync(Patience.Limit);
+        Assert.That(_server.Requests, Has.Count.EqualTo(2));
     }
 
     [TestCase(3, true)]
