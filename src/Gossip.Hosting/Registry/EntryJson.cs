@@ -42,7 +42,8 @@ internal static class EntryJson
 
             long Number(string field) => root.GetProperty(field).GetInt64();
         }
-        catch (Exception exception) when (exception is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
+        catch (Exception exception)
+            when (exception is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
             return null;
         }

@@ -4,7 +4,7 @@ using Gossip.Transports;
 
 namespace Gossip.InstanceTests.World;
 
-/// <summary>A name that lists all instances, ready or not, behind a cache that keeps each answer and each denial for some seconds.</summary>
+/// <summary>A name that lists all instances, ready or not, behind a cache that keeps answers and denials for some seconds.</summary>
 internal sealed class CachedName(Site site, double seconds)
 {
     private const string Name = "nodes";
