@@ -1,4 +1,5 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -7,9 +8,9 @@ namespace Gossip.Messaging;
 /// <summary>
 /// Takes a messenger from <see cref="MessengerState.Starting"/> to <see cref="MessengerState.Ready"/>, in two steps: it links with the members that
 /// the node finds, and then loads what they share. Each step takes at most <see cref="MessengerOptions.StartTimeout"/>, except for
-/// what is required.
+/// what is required. The <see cref="SeedCheck"/> comes before both.
 /// </summary>
-internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
+internal sealed class LifeCycle(MessengerContext context, Mesh mesh, SeedCheck seeds)
 {
     private readonly Lock _gate = new();
     private readonly Changes _changes = new();
@@ -26,7 +27,8 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     public bool IsLinked => _isLinked;
 
     /// <summary>What the start waits for.</summary>
-    public string Missing => _isLinked && Loads is [_, ..] loads ? string.Join("; ", loads.Select(Describe)) : MissingLinks;
+    public string Missing => seeds.Doubt is { } doubt ? $"its seeds. {doubt.TrimEnd('.')}"
+        : _isLinked && Loads is [_, ..] loads ? string.Join("; ", loads.Select(Describe)) : MissingLinks;
 
     private string MissingLinks => context.HasNode && mesh.FindUnmet() is [_, ..] names ? $"a link with {string.Join(", ", names)}" : "its seeds";
 
@@ -94,6 +96,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh)
     /// <summary>Takes the two steps.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        await seeds.RunAsync(() => _state == MessengerState.Starting, cancellationToken);
         _started = context.Time.GetTimestamp();
         try
         {

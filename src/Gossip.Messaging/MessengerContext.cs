@@ -72,6 +72,7 @@ internal sealed class MessengerContext
     /// <summary>What this messenger's greeting says.</summary>
     public Abilities Abilities => Greeting.OwnAbilities
         | (ClosingErrors.DoubtsResets(Platform) ? Abilities.DoubtsResets : Abilities.None)
+        | (NodeOptions.SeedsListAll ? Abilities.SeedCheck : Abilities.None)
         | (Options.BehindProxy ? Abilities.BehindProxy : Abilities.None);
 
     public bool HasNode => _node is not null;

@@ -40,9 +40,10 @@ internal sealed class MessengerParts
             SelfLeft = Drain,
             IsStarting = () => Life!.State == MessengerState.Starting || _leases!.HasNewCopy,
         };
-        Life = new LifeCycle(context, Mesh);
         Snapshots = new MapSnapshots(context);
         Peers.Exchanges[ExchangeKind.Leases] = _leases = new Leases(context, Peers, Mesh);
+        Peers.Exchanges[ExchangeKind.SeedCheck] = _leases.FirstContact.Seeds;
+        Life = new LifeCycle(context, Mesh, _leases.FirstContact.Seeds);
         Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);

@@ -1,4 +1,5 @@
 using Gossip.Detection;
+using Gossip.Joining;
 using Gossip.Links;
 using Gossip.Scheduling;
 using Gossip.Transports;
@@ -34,6 +35,12 @@ public sealed partial class Cluster
             cluster.RunAsync(cluster._node.Joining.Status.WaitForFirstSearchAsync, cancellationToken);
 
         public void LookForSeeds() => cluster._node.Joining.Finder.LookForSeeds();
+
+        public Task<SeedAnswer> LookUpSeedsAsync(CancellationToken cancellationToken) =>
+            cluster.RunAsync(stopping => SeedLookup.RunAsync(cluster._node.Joining.Joiner, Options.Seeds, stopping), cancellationToken);
+
+        public Task<JoinFailure?> TryJoinAsync(NodeAddress address, CancellationToken cancellationToken) =>
+            cluster.RunAsync(stopping => cluster._node.Joining.Joiner.TryMemberAsync(address, join: true, stopping), cancellationToken);
 
         public Task KeepLinkAsync(Member member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken)
         {
@@ -72,6 +79,9 @@ public sealed partial class Cluster
         }
 
         public Member? TakeDraining() => cluster._node.Mailboxes.Draining.Reader.TryRead(out Member? member) ? member : null;
+
+        public async Task WaitForDrainingAsync(CancellationToken cancellationToken) =>
+            await cluster._node.Mailboxes.Draining.Reader.WaitToReadAsync(cancellationToken);
 
         public Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken) => cluster.RunAsync(
             async stopping =>

@@ -114,6 +114,13 @@ public sealed partial record GossipOptions
     public IReadOnlyList<string> Seeds { get; set; } = [];
 
     /// <summary>
+    /// Declares that the <see cref="Seeds"/> list every instance, ready or not, as a headless service of Kubernetes does with
+    /// <c>publishNotReadyAddresses</c>. A messenger then starts only when it has met a serving instance, or when the seeds list this node
+    /// and it has met all others. It waits two minutes for those that it does not reach. Off by default.
+    /// </summary>
+    public bool SeedsListAll { get; set; }
+
+    /// <summary>
     /// Supplies more seeds. Called before every attempt to join in the background. None by default. For example a file:
     /// <see cref="FileSeedProvider"/>.
     /// </summary>

@@ -106,6 +106,9 @@ internal static class GossipOptionsValidation
         Require(
             options.Seeds is { Count: <= KnownSeeds.Maximum },
             nameof(options.Seeds), options.Seeds is null ? "null" : $"a list of {options.Seeds.Count}", $"a list of at most {KnownSeeds.Maximum}", faults);
+        Require(
+            options is not { SeedsListAll: true, Seeds.Count: 0 },
+            nameof(options.Seeds), "empty", $"a name that lists all instances, since {nameof(options.SeedsListAll)} is set", faults);
         foreach (string? seed in options.Seeds ?? [])
         {
             Require(

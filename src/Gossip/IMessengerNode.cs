@@ -37,6 +37,13 @@ internal interface IMessengerNode
     /// <summary>Tries the seeds until all are members, for some minutes at most. At first twice a second, while the node is alone.</summary>
     void LookForSeeds();
 
+    /// <summary>Resolves the <see cref="GossipOptions.Seeds"/>.</summary>
+    Task<SeedAnswer> LookUpSeedsAsync(CancellationToken cancellationToken);
+
+    /// <summary>Joins through one address, without remembering it as a seed.</summary>
+    /// <returns>The failure; <see langword="null"/> if the node there has answered.</returns>
+    Task<JoinFailure?> TryJoinAsync(NodeAddress address, CancellationToken cancellationToken);
+
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
     /// <param name="member">The member. It may have left, and so may this node. The table need not list it.</param>
     /// <param name="use">Uses a link until it ends.</param>
@@ -63,6 +70,9 @@ internal interface IMessengerNode
 
     /// <summary>Returns a node that has answered a push/pull after it had left; <see langword="null"/> if there are no more.</summary>
     Member? TakeDraining();
+
+    /// <summary>Waits until <see cref="TakeDraining"/> may have a node. For one caller at a time.</summary>
+    Task WaitForDrainingAsync(CancellationToken cancellationToken);
 
     /// <summary>Pings a member on a new connection.</summary>
     Task<Knock> KnockAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken);

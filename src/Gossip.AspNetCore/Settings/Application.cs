@@ -23,7 +23,8 @@ internal sealed record Application(IHostEnvironment Environment, IConfiguration 
     private static readonly string[] Finding = ["Seeds", "SeedFile", "PeerFile", "Registry"];
 
     /// <summary>The settings that connect an instance with others.</summary>
-    private static readonly string[] Connecting = [.. Finding, "Keys", "BindEndPoints", "AdvertiseEndPoint", "AdvertiseHost", "NodeName"];
+    private static readonly string[] Connecting =
+        [.. Finding, "SeedsListAll", "Keys", "BindEndPoints", "AdvertiseEndPoint", "AdvertiseHost", "NodeName"];
 
     /// <summary>Whether <see cref="GossipWebOptions.Alone"/> overrides a configured way to find other instances.</summary>
     public bool IgnoresOthers { get; private init; }

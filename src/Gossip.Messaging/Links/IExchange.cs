@@ -79,6 +79,9 @@ internal enum ExchangeKind : byte
     /// <summary>Members that have left and still run. Sent only to a peer with <see cref="Abilities.Leases"/>.</summary>
     Guests = 8,
 
+    /// <summary>The sender knows which instances run. Sent only to a peer with <see cref="Abilities.SeedCheck"/>.</summary>
+    SeedCheck = 12,
+
     /// <summary>Sent as <see cref="Maps"/>, but overtakes all messages except <see cref="Leases"/> if the peer reads those.</summary>
     UrgentMaps = 255,
 }

@@ -40,6 +40,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     {
         context.Host.Start("members to link with", FollowMembersAsync);
         context.Host.Start("silent links", BeatAsync);
+        context.Host.Start("members that drain", FollowDrainingAsync);
     }
 
     /// <summary>Returns the members that should be linked by now, and may have a messenger.</summary>
@@ -74,13 +75,6 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
 
     /// <summary>Returns the live members that may have a messenger, and have no link with this node.</summary>
     public Member[] FindUnlinked() => FindOthers(neighbour => neighbour is null or { HasNoMessenger: false, Link: null });
-
-    /// <summary>Waits until the node has tried its seeds. One that drains is no member, and is waited for like one.</summary>
-    public async Task WaitForFirstSearchAsync(CancellationToken cancellationToken)
-    {
-        await context.Node.WaitForFirstSearchAsync(cancellationToken);
-        InviteDraining();
-    }
 
     /// <summary>Waits until each live member is linked, or is known to have no messenger.</summary>
     public async Task WaitForAllMembersAsync(CancellationToken cancellationToken) =>

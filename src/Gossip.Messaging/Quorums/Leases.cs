@@ -39,7 +39,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
 
-    public FirstContact FirstContact { get; } = new(context, peers);
+    public FirstContact FirstContact { get; } = new(context, peers, mesh);
 
     public QuorumLog Log => context.QuorumLog;
 

@@ -42,6 +42,9 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
+    /// <summary>The same for a name that lists all instances. DNS caches in Kubernetes keep its answers for half a minute.</summary>
+    private static readonly TimeSpan s_patienceWithCache = TimeSpan.FromSeconds(45);
+
     private readonly Random _random = node.NewRandom();
     private readonly JoinBackoff _backoff = new(node.Options.JoinRetryDelay, node.Options.Limits.JoinRetryMaximumDelay, node.NewRandom());
 
@@ -50,6 +53,8 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
 
     /// <summary>When the first of the attempts began that have failed in a row.</summary>
     private long? _failingSince;
+
+    private TimeSpan Patience => node.Options.SeedsListAll ? s_patienceWithCache : s_patience;
 
     private bool IsSearching => seeds.IsSearchWanted && !status.IsJoined;
 
@@ -110,7 +115,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         IReadOnlyList<JoinFailure> failures = await TryAllAsync(cancellationToken);
         _failingSince = failures.Count == 0 ? null : _failingSince ?? began;
         TimeSpan wait = _backoff.Next();
-        Report(failures, wait, isLasting: node.Time.GetElapsedTime(_failingSince ?? began, began) > s_patience);
+        Report(failures, wait, isLasting: node.Time.GetElapsedTime(_failingSince ?? began, began) > Patience);
         await RestAsync(wait, cancellationToken);
         if (status.IsJoined)
         {
@@ -319,7 +324,9 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     {
         if (await joiner.TryMemberAsync(address, join, cancellationToken) is { } failure)
         {
-            if (!IsKnownToHaveEnded(address, failure))
+            // Such a name lists an instance before it listens, and after it has ended.
+            bool isAbsentSeed = join && node.Options.SeedsListAll && MayPass(failure);
+            if (!isAbsentSeed && !IsKnownToHaveEnded(address, failure))
             {
                 node.Diagnostics.PushPullFailed(address, failure.Error);
             }

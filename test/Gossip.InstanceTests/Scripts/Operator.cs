@@ -71,6 +71,9 @@ internal sealed class Operator(Site site, Checker checker)
                 site.Network.Conditions =
                     new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(Number(value))) };
                 break;
+            case "dns": // the seeds are a name with a cache of so many seconds, also beside a registry
+                site.Name = new CachedName(site, Number(value));
+                break;
             case "savetime": // in seconds
                 site.SaveTime = Number(value);
                 break;

@@ -226,6 +226,7 @@ internal sealed class Instance
         options.RandomSeed = Random.Next(1 << 30);
         options.Keyring = new Keyring(Key);
         options.SeedProvider = _site.Layout.HasRegistry ? null : _site;
+        _site.Name?.Configure(options);
     }
 
     private void Configure(GossipDistributedCacheOptions options)

@@ -87,6 +87,9 @@ internal sealed class Site : ISeedProvider, IDisposable
     /// <summary>In seconds. How long it takes to read the entries of a snapshot.</summary>
     public double LoadTime { get; set; }
 
+    /// <summary>The seeds of new instances, if DNS has a cache.</summary>
+    public CachedName? Name { get; set; }
+
     public bool IsBusy { get; set; }
 
     public bool HasSlowDisks { get; set; }
