@@ -86,6 +86,7 @@ public class PushPullBenchmarks
         var effects = new MembershipEffects(
             node,
             new Announcements(node, network.Queues.News, network.Sender, pusher),
+            network,
             new DetectionParts(node, network, mailboxes, errands),
             new EventHub(table, TimeProvider.System),
             mailboxes);

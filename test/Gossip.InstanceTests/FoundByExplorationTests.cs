@@ -310,7 +310,7 @@ internal sealed class FoundByExplorationTests
 
     [Test]
     public Task A_crash_that_the_membership_finds_late_ends_the_wait() => PassesAsync(
-        $"own 1 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
+        $"own 3303473 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
 
     [Test]
     public async Task A_snapshot_counts_although_its_writer_is_killed_before_it_logs_that() => Assert.That(

@@ -27,7 +27,7 @@ public sealed partial class SampleTests
     {
         (string Language, string Text)[] blocks = [.. new DocumentationPage(page).Blocks];
 
-        Assert.That(blocks.Select(block => block.Language).Distinct(), Is.SubsetOf(new[] { "", "csharp", "json", "sql", "yaml", "toml", "nginx", "bash", "text" }));
+        Assert.That(blocks.Select(block => block.Language).Distinct(), Is.SubsetOf(new[] { "", "csharp", "json", "sql", "yaml", "toml", "nginx", "bash", "text", "mermaid" }));
         Assert.That(() => blocks.Where(block => block.Language == "json").Select(block => JsonDocument.Parse(block.Text)).ToArray(), Throws.Nothing);
     }
 
