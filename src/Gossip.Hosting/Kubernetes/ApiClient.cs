@@ -18,6 +18,9 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
     private string? _authorities;
     private bool _isDisposed;
 
+    /// <summary>How long the last answer took. A first attempt gets that much more time, so that a slow server is asked once.</summary>
+    private long _lastTicks;
+
     public string Namespace => field ??= account.ReadNamespace();
 
     /// <summary>Sends a request, and once more on a new connection if no answer comes soon. So it must be safe to repeat.</summary>
@@ -25,7 +28,7 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
     public async Task<ApiAnswer> SendAsync(HttpMethod method, string path, byte[]? json, CancellationToken cancellationToken)
     {
         HttpClient client = GetClient(silent: null);
-        using var deadline = new CancellationTokenSource(TimeForFirstAttempt, time);
+        using var deadline = new CancellationTokenSource(TimeForFirstAttempt + TimeSpan.FromTicks(Volatile.Read(ref _lastTicks)), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
@@ -54,8 +57,10 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
 
         try
         {
+            long began = time.GetTimestamp();
             using HttpResponseMessage response = await client.SendAsync(request, cancellationToken);
             byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            Volatile.Write(ref _lastTicks, time.GetElapsedTime(began).Ticks);
             return new ApiAnswer(response.StatusCode, body, response.Headers.RetryAfter?.Delta);
         }
         catch (HttpRequestException exception)
