@@ -9,6 +9,7 @@ internal sealed class RestoreTests
 {
     private const string Saved = "start:acd ready wait:2 term:acd gone";
     private const string Apart = $"{Saved} cut:cd start:a wait:0.001 start:cd wait:5";
+    private const string OnlyLoader = "start:a ready wait:2 term:a gone start:a after:a:read start:b wait:1";
     private const string OldAnswer = @" answered \d";
 
     [TestCase($"registry 1 {Apart} kill:a wait:5 term:d wait:30")]
@@ -106,9 +107,19 @@ internal sealed class RestoreTests
         await ResultAsync("own 1 start:a ready wait:2 term:a gone hang:a:folder start:ab wait:8 allow ready"), Is.EqualTo("passed"));
 
     [Test]
-    public async Task An_instance_reports_that_the_only_loader_has_stopped() => Assert.That(
-        await TraceAsync("seeds-own 1 start:a ready wait:2 term:a gone loadtime:3 start:a after:a:read start:b wait:1 term:a wait:15"),
+    public async Task The_only_loader_delivers_the_entries_before_it_stops(
+        [Values("seeds-own", "own")] string layout, [Values("term:a:0", "term:a:5", "after:a:load term:a:0")] string stop) => Assert.That(
+        await TraceAsync($"{layout} 1 loadtime:3 {OnlyLoader} {stop} wait:15"), Does.EndWith("passed").And.Not.Contain("Error "));
+
+    [Test]
+    public async Task An_instance_reports_that_the_only_loader_has_run_out_of_time() => Assert.That(
+        await TraceAsync($"seeds-own 1 loadtime:14 {OnlyLoader} term:a wait:25"),
         Does.EndWith("passed SaveElsewhere").And.Match("Error 232: .* before it had sent"));
+
+    [Test]
+    public async Task An_instance_reports_that_the_only_loader_was_killed_while_sending() => Assert.That(
+        await TraceAsync($"seeds-own 1 latency:25 loadtime:3 {OnlyLoader} after:a:load wait:0.03 kill:a wait:25"),
+        Does.Contain("\npassed").And.Match("Error 228: .* before it had sent"));
 
     private static async Task<string> FindLoaderAsync(string script) =>
         Regex.Matches(await TraceAsync(script), @"(\w)\d+ +reads the snapshot")[^1].Groups[1].Value;

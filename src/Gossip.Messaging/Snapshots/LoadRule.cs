@@ -225,7 +225,7 @@ internal readonly record struct LoadFacts
     /// <inheritdoc cref="SnapshotPartners.HaveWitness"/>
     public bool HasWitness { get; init; }
 
-    /// <summary>Whether it was told to stop before its first takeover, so that it needs no entries.</summary>
+    /// <summary>Whether it was told to stop before its first takeover, and no other instance needs its snapshot.</summary>
     public bool StandsAside { get; init; }
 
     /// <summary>Whether another instance serves, and has no look into its folder ahead of it.</summary>

@@ -83,8 +83,8 @@ internal sealed partial class SnapshotState
                 IsNew = IsNew,
                 MustLook = MustLook,
                 HasWitness = _others.HaveWitness,
-                StandsAside = Custody == CustodyState.New && !IsRunning,
-                OtherHasLooked = Others.Exists(other => other is { Serves: true, Said.Stage: not SnapshotStage.Looking }),
+                StandsAside = Custody == CustodyState.New && !IsRunning && !LoadsForOthers,
+                OtherHasLooked = Others.Exists(HasLooked),
                 ForgottenByOthers = _links.All.Select(link => link.Summary.Forgotten).Append(0).Max(),
                 UsesEpochs = Epochs.AreUsed,
                 OldestEpoch = Epochs.Oldest,
@@ -116,6 +116,14 @@ internal sealed partial class SnapshotState
 
     /// <summary>Whether it has entries, and knows of neither a successor nor a complete snapshot of another instance.</summary>
     public bool MayHaveOnlyCopy => _hasEntries && !IsKeptByOthers;
+
+    /// <summary>Whether its stop waits for its load, because another instance needs the entries.</summary>
+    public bool OwesEntries => LoadsForOthers && Load.State is >= LoadState.Pending and < LoadState.Delivered;
+
+    /// <summary>Whether another instance has told of a snapshot, and none has said that its supporters have the entries.</summary>
+    public bool AwaitsDelivery => _furthestHeard is >= LoadState.Queued and < LoadState.Delivered;
+
+    private bool LoadsForOthers => Custody == CustodyState.New && Others.Exists(LacksSnapshot);
 
     private bool IsKeptByOthers => HasSuccessor || Others.Exists(HasCurrentSnapshot);
 
@@ -194,6 +202,19 @@ internal sealed partial class SnapshotState
     /// <summary>A network share may show a journal late. One that the same snapshot names is in this folder all the same.</summary>
     private bool WritesElsewhere(SnapshotPartner other) =>
         other is { MayWrite: true, Place: JournalPlace.Elsewhere } && !other.IsInGroupOf(_rule);
+
+    /// <summary>Returns whether a linked instance will serve, and has not found this one's snapshot in its own folder.</summary>
+    private bool LacksSnapshot(SnapshotPartner other)
+    {
+        ulong found = other.Said.Load.Snapshot;
+        bool mayBeSame = found != 0 && (Load.Snapshot == 0 || Load.Snapshot == found);
+        bool isStarting = other.Said.Stage is SnapshotStage.Unknown or SnapshotStage.Looking;
+        bool mayServePart = other.Said.Stage == SnapshotStage.Running && Load.Snapshot != 0;
+        return other.Peer.Connection is not null && !mayBeSame && (isStarting || mayServePart);
+    }
+
+    private static bool HasLooked(SnapshotPartner other) =>
+        other is { Serves: true, Said: { Stage: not SnapshotStage.Looking, Load.State: LoadState.Idle } };
 
     private bool IsLostWriter(SnapshotPartner other) => other.Peer.Connection is null && other.Said.Journal == Group[0];
 

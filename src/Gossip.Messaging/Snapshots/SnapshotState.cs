@@ -37,6 +37,7 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     private long _behindUntil;
     private volatile int _pulse;
     private bool _hasEntries;
+    private LoadState _furthestHeard;
 
     /// <summary>Whether the folder had a snapshot of others at the last look, which this instance has left there.</summary>
     private bool _hasSpared;
@@ -177,6 +178,11 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             other.LoadAdvanced = _map.Clock.Age;
         }
 
+        if (load.State > _furthestHeard)
+        {
+            _furthestHeard = load.State;
+        }
+
         // Only a comparison brings the loader's coverage, which stands in for the removals that its snapshot had forgotten.
         if (IsUnderWay(other.Said.Load) && !IsUnderWay(load) && other.Peer.Connection is { } connection)
         {
@@ -296,6 +302,11 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
     public bool TryTakeOver(bool hasFoundSnapshot)
     {
         _map.AssertLocked();
+        if (!IsRunning && Load.State == LoadState.Delivered)
+        {
+            Tell(); // once it stands aside, it no longer tells of its load
+        }
+
         bool otherMaySave = Others.Exists(other => other.Serves || other.Said.Journal != 0);
         bool isLeftToOthers = IsNew && (!_hasEntries || otherMaySave);
         return _custody.TryTakeOver(isStopping: !IsRunning, hasOnlyCopy: !hasFoundSnapshot && !isLeftToOthers);
@@ -471,18 +482,19 @@ internal sealed partial class SnapshotState : ISnapshotKeeper
             stage = SnapshotStage.Looking;
         }
 
-        LoadStatus load = IsRunning && MustLook ? Load with { Pulse = Load.Snapshot == 0 ? 0 : _pulse } : default;
+        LoadStatus load = Load with { Pulse = Load.Snapshot == 0 ? 0 : _pulse };
         foreach (MapLink link in _links.All)
         {
             SnapshotPartner other = _others.Find(link.Connection.Peer);
             ulong heeded = other.EarlierWrites is { IsCompleted: false } ? 0 : other.Said.Journal;
             bool hasOwnSnapshot = other.Place != JournalPlace.None && !other.IsInGroupOf(_rule);
             long asked = hasOwnSnapshot && link.Dialogue.HasCompared ? Math.Min(link.Sent, _writes.Latest) : 0;
+            bool isLoading = IsRunning ? MustLook : LoadsForOthers;
             var status = new SnapshotStatus(stage, Journal, Group, _rule.IsSaved, heeded, asked, other.Kept)
             {
                 Epoch = Epochs.Own,
                 Folder = Folder,
-                Load = load,
+                Load = isLoading ? load : default,
             };
             if (other.Told != (link.Connection, status) && link.Connection.Abilities.HasFlag(Abilities.Saving))
             {

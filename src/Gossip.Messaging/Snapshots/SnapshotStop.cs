@@ -22,6 +22,7 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
     /// <summary>Comes after a round trip with all: of those that close together, one has then heard of the rest.</summary>
     public async Task<bool> FinishAsync()
     {
+        await WaitForDeliveryAsync();
         if (Progress is { HasChangedNothing: true } progress)
         {
             // The instances that gave it the entries may be gone.
@@ -38,6 +39,20 @@ internal sealed class SnapshotStop(MapReplica replica, SnapshotState state, Snap
         bool isSafe = await WaitForEndAsync();
         loop.End();
         return isSafe;
+    }
+
+    /// <summary>If the time runs out, the snapshot stays in the folder, and the instance that lacks its entries reports that.</summary>
+    private async Task WaitForDeliveryAsync()
+    {
+        int idleSeconds = 0;
+        while (!IsDelivered() && idleSeconds < StopRule.BehindSeconds && TimeLeft > Second && !_isOverdue)
+        {
+            await loop.Changes.UntilAsync(IsDelivered, Second, time, CancellationToken.None);
+            bool isLoading = replica.Read(() => state is { IsCurrent: true, Load.Snapshot: not 0 });
+            idleSeconds = isLoading ? 0 : idleSeconds + 1;
+        }
+
+        bool IsDelivered() => !replica.Read(() => state.OwesEntries);
     }
 
     /// <summary>The folder may hang. It gets as much time as an instance that is behind has for its quorum.</summary>

@@ -12,7 +12,7 @@ internal sealed class StopRule(TimeSpan timeLeft)
     public const int StalledSeconds = 30;
 
     /// <summary>How long an instance that is behind waits at least.</summary>
-    private const int BehindSeconds = 3;
+    public const int BehindSeconds = 3;
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 

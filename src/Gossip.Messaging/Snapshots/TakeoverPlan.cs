@@ -22,9 +22,6 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
     private bool _wasWithdrawn;
     private bool _isOutdated;
 
-    /// <summary>Whether another instance has told of a snapshot, and none has merged it.</summary>
-    private bool _awaitsDelivery;
-
     /// <summary>When the latest look began that has found a snapshot, which this instance or another then loads.</summary>
     private long _foundAt = long.MinValue;
 
@@ -123,12 +120,6 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
         _isExplained |= loading.Has(FoundSnapshot.Merged) || loading.Has(FoundSnapshot.Damaged);
         _wasWithdrawn |= loading.Has(FoundSnapshot.Withdrawn);
         _isOutdated = loading.Has(FoundSnapshot.Outdated);
-        LoadState furthest = state.LoadFacts.Loaders.Select(other => other.Load.State).DefaultIfEmpty().Max();
-        if (furthest >= LoadState.Queued)
-        {
-            _awaitsDelivery = furthest < LoadState.Sending;
-        }
-
         if (loading.HasFoundSnapshot)
         {
             _foundAt = began;
@@ -253,7 +244,7 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
             }
         }
 
-        bool hasOnlyPart = _awaitsDelivery && loading.Latest is null && replica.Hash != 0;
+        bool hasOnlyPart = state.AwaitsDelivery && loading.Latest is null && replica.Hash != 0;
         if (hasOnlyPart)
         {
             log.Quorum.MayLackWrites($"the map '{replica.Name}'", NotDelivered);
@@ -264,7 +255,7 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
             yield break;
         }
 
-        if (_isOutdated || _awaitsDelivery)
+        if (_isOutdated || state.AwaitsDelivery)
         {
             LogLoss(_isOutdated ? Outdated : NotDelivered);
             yield break;
