@@ -120,9 +120,8 @@ internal sealed class FoundByExplorationTests
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
     [TestCase("registry 1901505 start:a ready start:b ready wait:1.2 sever:b:NotConnected wait:3.832 heal wait:1.231 term:ab:0.3 gone "
         + "start:e ready blackout:abcde", "CrashOfAll")]
-    [TestCase("own 1901958 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:abcde:file after:abcde:file "
-        + "after:abcde:file after:abcde:file after:abcde:file after:abcde:file cut:b kill:b wait:1.576 start:e ready wait:1.145 term:e:2",
-        "SaveElsewhere")]
+    [TestCase("own 1901958 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:b:save cut:b kill:b wait:1.576 "
+        + "start:e ready wait:1.145 term:e:2", "SaveElsewhere")]
     [TestCase("seeds 1902689 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
         + "wait:21 blackout:abcde", "LoneStart NoTrace")]
