@@ -7,7 +7,8 @@ using Microsoft.Extensions.Caching.Memory;
 namespace Gossip.Caching.Hybrid;
 
 /// <summary>
-/// Keeps a value out of the cache if any instance invalidated it while it was loaded. <see cref="HybridCache"/> itself would store it in both
+/// Keeps a value out of the cache if any instance invalidated it while it was loaded.
+/// <see cref="HybridCache"/> itself would store it in both
 /// levels. Calls that began before the change may still get that value, and later ones load again.
 /// </summary>
 /// <param name="cache">The framework's cache.</param>

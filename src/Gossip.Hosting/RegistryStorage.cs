@@ -37,7 +37,10 @@ public sealed class RegistryStorage
     /// <summary>Whether documents with another key are left out: they are those of other developers.</summary>
     private bool HasDevelopmentKey { get; init; }
 
-    /// <summary>A path in the registry's folder for a file of this purpose, without an extension; <see langword="null"/> if the registry is no folder.</summary>
+    /// <summary>
+    /// A path in the registry's folder for a file of this purpose, without an extension;
+    /// <see langword="null"/> if the registry is no folder.
+    /// </summary>
     public string? FilePath => (_store as FolderDocuments)?.PathOf(_scope);
 
     /// <summary>Creates the storage for one purpose, without any input or output.</summary>
