@@ -97,7 +97,7 @@ internal sealed class Checker
         {
             if (value is not null && value == latest?.Number && !_site.HasStore)
             {
-                _observer.Copies.Show(reader, latest);
+                _observer.Copies.Show(reader, latest, _judge.FindSources);
             }
 
             return;

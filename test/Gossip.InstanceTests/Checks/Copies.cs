@@ -49,7 +49,10 @@ internal sealed class Copies(Site site)
     }
 
     /// <summary>An instance has answered with a write. So it must also have those that the writer had before.</summary>
-    public void Show(Instance reader, Write shown)
+    /// <param name="reader">The instance.</param>
+    /// <param name="shown">The write.</param>
+    /// <param name="findSources">See <see cref="Judge.FindSources"/>.</param>
+    public void Show(Instance reader, Write shown, Func<Instance, Write, HashSet<Instance>> findSources)
     {
         if (!shown.IsAt(reader))
         {
@@ -59,8 +62,8 @@ internal sealed class Copies(Site site)
         bool IsEarlier(Write write) => write.Holders.TryGetValue(shown.Writer, out double since) && since <= shown.Began;
 
         // After a fault, the connection of one writer can deliver its backlog, while that of another never does.
-        bool MayBeOvertaken(Write write) =>
-            write.Writer != shown.Writer && write.KeptFrom.ContainsKey(reader) && shown.KeptFrom.ContainsKey(reader);
+        bool MayBeOvertaken(Write write) => write.Writer != shown.Writer
+            && write.KeptFrom.Keys.Where(shown.KeptFrom.ContainsKey).Any(parted => findSources(reader, write).Contains(parted));
     }
 
     public void Learn(Instance instance, Predicate<Write> isLearned) =>

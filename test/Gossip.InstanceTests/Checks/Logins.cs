@@ -13,6 +13,7 @@ internal sealed class Logins(Site site, List<Key> keys)
 
     private readonly List<Key> _open = [];
     private readonly HashSet<(Instance Instance, int Era)> _done = [];
+    private int _nextNumber = keys.Count;
 
     private int Era => site.Interruptions.Count + site.Instances.Sum(instance => (instance.Signalled ?? instance.Ended) is null ? 1 : 2);
 
@@ -30,9 +31,19 @@ internal sealed class Logins(Site site, List<Key> keys)
             return null;
         }
 
-        var login = new Key($"visitor{keys.Count}");
+        var login = new Key($"visitor{_nextNumber++}");
         keys.Add(login);
         _open.Add(login);
         return login.Begin(instance, isRemoval: false, site.Clock.Now);
+    }
+
+    /// <summary>A write has ended. Any answer is right for a login that has failed, so its key makes room for another.</summary>
+    public void End(Write write)
+    {
+        if (write.Key.Latest is null)
+        {
+            keys.Remove(write.Key);
+            _open.Remove(write.Key);
+        }
     }
 }

@@ -17,6 +17,9 @@ internal sealed class Observer
     /// <summary>In seconds. By then the crash of a process is known, unless a partition hides it.</summary>
     private const double TimeToKnowCrash = 1;
 
+    /// <summary>In seconds. By then a forged reset has ended its link.</summary>
+    private const double TimeToReset = 0.05;
+
     private readonly Site _site;
     private readonly Dictionary<Instance, History> _histories = [];
 
@@ -54,7 +57,7 @@ internal sealed class Observer
         {
             ForEachPair(ObserveService);
         }
-        else if (!_site.Resets.IsOn && _site.Running.Any() && AreAllOne)
+        else if (!_site.Resets.Overlaps(Now - TimeToReset, Now) && _site.Running.Any() && AreAllOne)
         {
             Divisions.End();
         }

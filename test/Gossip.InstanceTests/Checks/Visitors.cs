@@ -83,8 +83,23 @@ internal sealed class Visitors(Site site, Checker checker)
         }
     }
 
-    private Task LogInOrOutAsync(Instance instance) =>
-        instance.IsReady || instance.Serves ? WriteAsync(instance, _logins.Begin(instance)) : Task.CompletedTask;
+    private async Task LogInOrOutAsync(Instance instance)
+    {
+        bool takesVisitors = instance.IsReady || instance.Serves;
+        if (!takesVisitors || _logins.Begin(instance) is not { } write)
+        {
+            return;
+        }
+
+        try
+        {
+            await WriteAsync(instance, write);
+        }
+        finally
+        {
+            _logins.End(write);
+        }
+    }
 
     private Task WriteOneAsync(Instance instance)
     {
@@ -92,13 +107,8 @@ internal sealed class Visitors(Site site, Checker checker)
         return WriteAsync(instance, key.Begin(instance, isRemoval: key != checker.Order && instance.Random.Next(4) == 0, site.Clock.Now));
     }
 
-    private async Task WriteAsync(Instance instance, Write? write)
+    private async Task WriteAsync(Instance instance, Write write)
     {
-        if (write is null)
-        {
-            return;
-        }
-
         Key key = write.Key;
         if (write.IsRemoval)
         {
