@@ -42,7 +42,8 @@ internal sealed partial class QuorumLog(ILogger logger)
         227,
         LogLevel.Error,
         "This instance and {Member} have both served {What} without knowing of each other, so they may have given old answers. They now merge their "
-        + "entries, and the last write of each key wins. Set Gossip:Registry to rule that out")]
+        + "entries, and the last write of each key wins. Set Gossip:Registry to rule that out. If that is a network share, check "
+        + "that it lists new files immediately")]
     public partial void ServedApart(string member, string what);
 
     [LoggerMessage(

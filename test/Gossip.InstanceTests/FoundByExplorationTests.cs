@@ -348,6 +348,24 @@ internal sealed class FoundByExplorationTests
             + "wait:1.08 start:b"),
         Is.EqualTo("passed"));
 
+    [Test]
+    public async Task A_stop_during_a_partition_gives_the_other_side_no_majority() =>
+        Assert.That(await ResultAsync("own 1 start:a ready start:bcd ready wait:2 cut:ab wait:2 term:b:0 wait:25"), Is.EqualTo("passed"));
+
+    [Test]
+    public async Task Two_that_each_start_as_the_first_on_a_late_share_say_so() => Assert.That(
+        await TraceAsync("registry 6005058 busy latency:10 share start:a start:b ready wait:1.2 term:ab:0.3 gone start:a after:a:join "
+            + "term:a:0 gone start:abc after:b:join pause:b start:d ready wait:1.877 term:c:8 wait:1.749 start:e ready"),
+        Does.Contain("Error 227").And.Contain("\npassed"));
+
+    [Test]
+    public Task A_forged_reset_counts_if_the_cut_follows_before_the_links_return() =>
+        PassesAsync("seeds 7001276 start:c ready start:d after:d:serve reject:d heal cut:d wait:2.367");
+
+    [Test]
+    public Task A_snapshot_can_have_the_backlog_of_one_writer_and_not_of_another() => PassesAsync(
+        "own 6000316 container:abcde start:a start:b start:e ready pause:a wait:2.709 cut:a wait:2.895 kill:b heal term:e:8 term:a:5 gone");
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

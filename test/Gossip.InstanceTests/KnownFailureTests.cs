@@ -22,9 +22,6 @@ internal sealed class KnownFailureTests
     [TestCase("own 5001402 start:e ready start:d ready wait:1.2 term:d:0 after:abcde:save pause:e wait:21 resume wait:1.357 term:e:8 "
         + "after:abcde:save wait:0.027 kill:e wait:0.155 wait:0.936 gone start:a after:a:load pause:a start:d wait:2.971 wait:0.585 "
         + "term:d:2 wait:0.075 heal resume start:c ready start:b ready", Rule.LossIsLogged)]
-    [TestCase("own 1 start:a ready start:bcd ready wait:2 cut:ab wait:2 term:b:0 wait:25", Rule.NoOldAnswer)]
-    [TestCase("registry 6005058 busy latency:10 share start:a start:b ready wait:1.2 term:ab:0.3 gone start:a after:a:join term:a:0 gone "
-        + "start:abc after:b:join pause:b start:d ready wait:1.877 term:c:8 wait:1.749 start:e ready check", Rule.OldAnswerIsLogged)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

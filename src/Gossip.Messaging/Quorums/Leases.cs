@@ -443,8 +443,10 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         !GoesOnAlone && Registry is { } registry
         && (registry.Heirs.Any(IsUnlinked) || Array.Exists(_quorums, quorum => quorum.AwaitsSupport(_clock.Now)));
 
+    /// <summary>A link can stay open for a long time across a partition, so a silent one does not count.</summary>
     private bool IsUnlinked(string name) =>
-        name != context.Name && peers.FindConnection(name) is not { IsSettled: true } && !mesh.HasNoMessenger(name);
+        name != context.Name && peers.FindConnection(name) is not { IsSettled: true, Peer.Contact.IsSilent: false }
+        && !mesh.HasNoMessenger(name);
 
     private bool IsShared(Peer peer) => Array.Exists(_quorums, quorum => quorum.Includes(peer));
 

@@ -28,6 +28,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private volatile Verdict _verdict = new() { BehindReason = "This instance has not started." };
     private ReadOnlyMemory<byte> _told;
     private long? _wasCurrent;
+
+    /// <summary>When this instance began to serve, if it had looked for others and found none that had served.</summary>
+    private long? _servedAsFirst;
     private bool _isStarted;
     private string? _withdrawal;
     private string? _gap;
@@ -112,13 +115,26 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
                 voter.Suspend(); // it may be a stand-in
             }
 
-            if (sharesData && leases.FirstContact.HasGuessed && status.Is(OwnState.Serving) && Now < _verdict.CurrentUntil)
+            if (sharesData && HasServedApart(peer, status))
             {
                 leases.Log.ServedApart(peer.Member.Name, what);
             }
         }
 
         Find(peer)?.Hear(status);
+    }
+
+    /// <summary>Judges the first status of a peer. A newcomer sends that before it serves.</summary>
+    private bool HasServedApart(Peer peer, Status first)
+    {
+        if (leases.FirstContact.HasGuessed && first.Is(OwnState.Serving) && Now < _verdict.CurrentUntil)
+        {
+            return true;
+        }
+
+        // One side can stop serving as soon as a third instance names the other.
+        bool hasServed = first.Is(OwnState.Voting) || first.Is(OwnState.Serving);
+        return hasServed && _servedAsFirst is { } since && leases.FirstContact.MayHaveRunFor(peer, Now - since);
     }
 
     /// <summary>A peer tells when it has served while the two were apart.</summary>
@@ -207,6 +223,11 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             _wasCurrent = now;
             TellGoneOn();
             NoteGap(now);
+        }
+
+        if (isCurrent && mayBeFirst && leases.CanBeReplaced)
+        {
+            _servedAsFirst = now;
         }
 
         long unsure = now - (_wasCurrent ??= now);
