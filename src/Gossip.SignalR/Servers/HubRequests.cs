@@ -21,6 +21,8 @@ internal sealed class HubRequests : IAsyncDisposable
     private readonly Func<string, bool> _isConnected;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
+    private readonly Lock _timerGate = new();
+    private bool _isTimerSet;
     private long _count;
 
     /// <summary>Creates the requests of a server.</summary>
@@ -30,7 +32,7 @@ internal sealed class HubRequests : IAsyncDisposable
     {
         _isConnected = isConnected;
         _time = time;
-        _timer = time.CreateTimer(_ => EndOrphans(), null, s_interval, s_interval);
+        _timer = time.CreateTimer(_ => EndOrphans(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The answer to a request whose connection has closed, or was lost with its server.</summary>
@@ -61,6 +63,7 @@ internal sealed class HubRequests : IAsyncDisposable
         _requests[id] = request;
         try
         {
+            StartTimer();
             await send(id);
             return await request.Outcome.Task.WaitAsync(cancellationToken);
         }
@@ -130,12 +133,38 @@ internal sealed class HubRequests : IAsyncDisposable
         }
     }
 
+    private void StartTimer()
+    {
+        lock (_timerGate)
+        {
+            if (!_isTimerSet)
+            {
+                _isTimerSet = true;
+                _timer.Change(s_interval, s_interval);
+            }
+        }
+    }
+
+    /// <summary>A request is added before it starts the timer, so none is left without one.</summary>
+    private void StopTimerIfIdle()
+    {
+        lock (_timerGate)
+        {
+            if (_requests.IsEmpty)
+            {
+                _isTimerSet = false;
+                _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
     /// <summary>
     /// Ends the requests for connections that closed on another server or were lost with it. Such a connection has to be missing twice: an answer
     /// that it sent before may still be waiting to be read.
     /// </summary>
     private void EndOrphans()
     {
+        StopTimerIfIdle();
         foreach (Request request in _requests.Values)
         {
             if (request.Patience != Timeout.InfiniteTimeSpan && _time.GetElapsedTime(request.Sent) >= request.Patience)
