@@ -54,10 +54,10 @@ internal sealed class CacheParts : IDisposable
         bool trustsSave = settings.Store != CacheStoreRole.Shared || file?.HasFormerSave == true;
         Memory = new GossipDistributedCache(Context.Messenger, settings, file);
         MemoryRecord = RegistryStorage.Create(services, $"distributed cache has entries 1\n{application}", cluster) is { } ofMemory
-            ? new(ofMemory, () => file?.Keyring is null && Memory.Map.Count > 0, ReportLost)
+            ? new(ofMemory, () => file?.Keyring is null && Memory.Map.Count > 0, ReportLost) { IsNeverDue = file?.Keyring is not null }
             : null;
         StoreRecord = RegistryStorage.Create(services, $"distributed cache is in a store 1\n{application}", cluster) is { } ofStore
-            ? new(ofStore, () => Store?.HasEntries == true, ReportLeftBehind)
+            ? new(ofStore, () => Store?.HasEntries == true, ReportLeftBehind) { IsNeverDue = settings.Store == CacheStoreRole.None }
             : null;
         if (settings.Store != CacheStoreRole.None)
         {

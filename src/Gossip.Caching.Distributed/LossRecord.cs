@@ -15,6 +15,9 @@ internal sealed record LossRecord(RegistryStorage Registry, Func<bool> IsDue, Ac
     private const byte Format = 2;
     private const int Length = 1 + sizeof(ulong);
 
+    /// <summary>Whether the settings rule out that it is ever due.</summary>
+    public bool IsNeverDue { get; init; }
+
     /// <summary>Returns the content for an instance to add.</summary>
     public static byte[] Write(ulong instance)
     {

@@ -39,6 +39,9 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
     private int _admissions;
     private bool _isFailing;
 
+    /// <summary>Whether the record of an earlier run is gone, and no later round would have any work.</summary>
+    private bool IsFinished => _isRecorded == false && _record!.IsNeverDue && _parts!.Store is null;
+
     public void AddSteps(HostedPart part)
     {
         part.On(HostStep.StartWork, () => Start(part));
@@ -72,6 +75,11 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         while (!stoppingToken.IsCancellationRequested)
         {
             await RecordAsync(mustCheck: _parts!.Context.Time.GetElapsedTime(_asked) >= CheckInterval, stoppingToken);
+            if (IsFinished)
+            {
+                return;
+            }
+
             TimeSpan interval = _parts.Memory.Map.StartedEmpty is null ? IntervalAtStart : Interval;
             await Task.Delay(_isFailing ? AfterFailure : interval, _parts.Context.Time, stoppingToken);
         }
