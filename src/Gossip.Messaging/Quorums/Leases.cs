@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
@@ -13,8 +12,6 @@ namespace Gossip.Messaging.Quorums;
 /// </summary>
 internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) : IExchange
 {
-    private const int HeaderLength = 1 + sizeof(long);
-
     /// <summary>The most groups that a peer may tell of.</summary>
     private const int MostGroups = 4096;
 
@@ -28,14 +25,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// <summary>Replaced, never changed.</summary>
     private volatile Quorum[] _quorums = [];
     private bool _hasLeft;
-
-    private enum Operation : byte
-    {
-        Question = 1,
-        Answer = 2,
-        Status = 3,
-        Service = 4,
-    }
 
     public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
 
@@ -74,15 +63,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     private EndDetector Ends => field ??= new EndDetector(context, peers, mesh, this);
 
     private RouteFinder Routes => field ??= new RouteFinder(context, this);
-
-    public static byte[] WriteService(ulong group, byte[] periods) => [.. Write(Operation.Service, (long)group), .. periods];
-
-    public static byte[] Write(ulong group, Status status)
-    {
-        byte[] message = Write(Operation.Status, (long)group, status.Length);
-        status.Write(message.AsSpan(HeaderLength));
-        return message;
-    }
 
     /// <inheritdoc cref="RunningClock.Read"/>
     public long Read() => _clock.Read();
@@ -159,13 +139,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         lock (_gate)
         {
             bool wasPaused = Advance();
-            if (!change(_clock) && !wasPaused)
-            {
-                return;
-            }
-
-            concerned = group is null || wasPaused ? _quorums : Array.FindAll(_quorums, quorum => quorum.Key == group);
-            Array.ForEach(concerned, quorum => quorum.Update(_clock));
+            concerned = Update(wasPaused, hasChanged: change(_clock), group);
         }
 
         Array.ForEach(concerned, quorum => quorum.Changed());
@@ -250,30 +224,46 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     public void Receive(Connection connection, ReadOnlySpan<byte> message)
     {
-        if (message.Length < HeaderLength)
+        ReadOnlySpan<byte> body = LeaseMessage.Read(message, out LeaseOperation operation, out long number);
+        if (operation == LeaseOperation.Service)
         {
-            throw new WireException("A message about leases is too short.");
-        }
-
-        var operation = (Operation)message[0];
-        long number = BinaryPrimitives.ReadInt64LittleEndian(message[1..]);
-        if (operation == Operation.Service)
-        {
-            ReceiveService(connection.Peer, (ulong)number, message[HeaderLength..]);
+            ReceiveService(connection.Peer, (ulong)number, body);
             return;
         }
 
-        Status? status = operation == Operation.Status ? Status.Read(message[HeaderLength..]) : null;
-        Change(_ => connection.Peer.Connection == connection && Receive(connection, operation, number, status), status is null ? null : (ulong)number);
+        Status? status = operation == LeaseOperation.Status ? Status.Read(body) : null;
+        Quorum[] concerned;
+        lock (_gate)
+        {
+            bool wasPaused = Advance();
+            bool hasChanged = connection.Peer.Connection == connection && Receive(connection, operation, number, status);
+            concerned = Update(wasPaused, hasChanged, group: status is null ? null : (ulong)number);
+        }
+
+        Array.ForEach(concerned, quorum => quorum.Changed());
     }
 
-    private static byte[] Write(Operation operation, long number, int more = 0)
+    /// <summary>Lets the quorums decide that a change concerns. A pause concerns all.</summary>
+    /// <returns>Those quorums, whose users have to be told outside the lock.</returns>
+    private Quorum[] Update(bool wasPaused, bool hasChanged, ulong? group)
     {
-        byte[] message = new byte[HeaderLength + more];
-        message[0] = (byte)operation;
-        BinaryPrimitives.WriteInt64LittleEndian(message.AsSpan(1), number);
-        return message;
+        if (!hasChanged && !wasPaused)
+        {
+            return [];
+        }
+
+        Quorum[] concerned = group is null || wasPaused ? _quorums : FindAll(group.Value);
+        foreach (Quorum quorum in concerned)
+        {
+            quorum.Update(_clock);
+        }
+
+        return concerned;
     }
+
+    private Quorum[] FindAll(ulong group) => Array.FindAll(_quorums, quorum => quorum.Key == group);
+
+    private Quorum? Find(ulong group) => Array.Find(_quorums, quorum => quorum.Key == group);
 
     /// <summary>After a stall, a peer may have ended unnoticed. Telling it of the drain would give up a tie to one that is gone.</summary>
     private void BeginDrain()
@@ -290,23 +280,23 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         {
             lock (_gate)
             {
-                Array.Find(_quorums, quorum => quorum.Key == group)?.HearOfService(peer, periods);
+                Find(group)?.HearOfService(peer, periods);
             }
         }
     }
 
     /// <returns>Whether the quorum has to decide before the next message.</returns>
-    private bool Receive(Connection connection, Operation operation, long number, Status? status)
+    private bool Receive(Connection connection, LeaseOperation operation, long number, Status? status)
     {
         (Peer peer, Contact contact, long now) = (connection.Peer, connection.Peer.Contact, _clock.Now);
         bool wasLasting = contact.IsInTouch(_clock.RunsUntil) && !contact.MayHaveLostLink(_clock);
         contact.Hear(_clock);
-        if (operation == Operation.Question && !connection.IsReleased)
+        if (operation == LeaseOperation.Question && !connection.IsReleased)
         {
             contact.Grant(_clock, number);
-            connection.Reply(ExchangeKind.Leases, Write(Operation.Answer, number));
+            connection.Reply(ExchangeKind.Leases, LeaseMessage.Write(LeaseOperation.Answer, number));
         }
-        else if (operation == Operation.Answer)
+        else if (operation == LeaseOperation.Answer)
         {
             contact.Hold(_clock, number);
         }
@@ -320,7 +310,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
             statuses[(ulong)number] = status;
             contact.HearStatus(status.Is(OwnState.Voting));
-            Array.Find(_quorums, quorum => quorum.Key == (ulong)number)?.Hear(peer, status);
+            Find((ulong)number)?.Hear(peer, status);
         }
 
         if (contact.HeldUntil <= now && IsShared(peer))
@@ -357,11 +347,16 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             }
         }
 
-        if (paused is not { } since)
+        if (paused is { } since)
         {
-            return false;
+            Resume(since);
         }
 
+        return paused is not null;
+    }
+
+    private void Resume(long since)
+    {
         _witness.Check(_quorums, _clock.Now, wasLongPaused: _clock.Now - since > Contact.LongPause);
         Array.ForEach(_quorums, quorum => quorum.Resume(since, _clock.Now));
         foreach (Peer peer in peers.All)
@@ -371,8 +366,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
         // Questions have waited meanwhile. They must not renew the backing of a peer that is no longer in touch.
         Array.ForEach(_quorums, quorum => quorum.Update(_clock));
-
-        return true;
     }
 
     private async Task BeatAsync(CancellationToken cancellationToken)
@@ -390,7 +383,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         BeginDrain();
         _witness.Check(_quorums, _clock.Now, wasLongPaused: false);
         FollowContacts();
-        foreach (Peer peer in _quorums.SelectMany(quorum => quorum.Peers).Distinct().Where(peer => !peer.Contact.IsGivenUp).ToArray())
+        foreach (Peer peer in FindPeersToAsk())
         {
             Contact contact = peer.Contact;
             if (peer.Connection is { } connection && connection.LastHeard != contact.LastArrival)
@@ -405,13 +398,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
             bool isLongSilent = Math.Min(silence, _clock.Awake - contact.Pinged) >= Contact.Patience;
             if (isLongSilent && !MayBeRunning(peer) && !AwaitsHeir())
             {
-                if (peer.End is null or PeerEnd.OutOfReach)
-                {
-                    Log.GivesUp(peer.Member.Name, silence / TimeSpan.TicksPerSecond);
-                }
-
-                Array.ForEach(_quorums, quorum => quorum.GiveUp(peer));
-                contact.IsGivenUp = true;
+                GiveUp(peer, silence);
             }
             else if (peer.End is null or PeerEnd.OutOfReach && contact.NeedsProbe(_clock))
             {
@@ -421,6 +408,30 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
         Array.ForEach(_quorums, quorum => quorum.Forget(peers.All));
         return true;
+    }
+
+    /// <summary>Returns the peers that share a quorum and are not given up, each once.</summary>
+    private List<Peer> FindPeersToAsk()
+    {
+        List<Peer> found = new(_connections.Count);
+        foreach (Quorum quorum in _quorums)
+        {
+            quorum.AddPeersTo(found);
+        }
+
+        found.RemoveAll(peer => peer.Contact.IsGivenUp);
+        return found;
+    }
+
+    private void GiveUp(Peer peer, long silence)
+    {
+        if (peer.End is null or PeerEnd.OutOfReach)
+        {
+            Log.GivesUp(peer.Member.Name, silence / TimeSpan.TicksPerSecond);
+        }
+
+        Array.ForEach(_quorums, quorum => quorum.GiveUp(peer));
+        peer.Contact.IsGivenUp = true;
     }
 
     private void FollowContacts()
@@ -446,7 +457,18 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     private bool IsUnlinked(string name) =>
         name != context.Name && peers.FindConnection(name) is not { IsSettled: true } && !mesh.HasNoMessenger(name);
 
-    private bool IsShared(Peer peer) => Array.Exists(_quorums, quorum => quorum.Includes(peer));
+    private bool IsShared(Peer peer)
+    {
+        foreach (Quorum quorum in _quorums)
+        {
+            if (quorum.Includes(peer))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private void Ask(Peer peer)
     {
@@ -454,7 +476,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
         if (peer.Connection is { } connection && _clock.Now - peer.Contact.Asked > 3 * Contact.Beat / 2 && _connections.Contains(connection))
         {
             peer.Contact.Asked = _clock.Now;
-            connection.Send(ExchangeKind.Leases, Write(Operation.Question, _clock.Now));
+            connection.Send(ExchangeKind.Leases, LeaseMessage.Write(LeaseOperation.Question, _clock.Now));
             Routes.Follow(peer, _clock.Now);
         }
     }

@@ -23,6 +23,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private readonly Dictionary<Voter, Separation> _separations = [];
     private readonly ServiceRecord _service = new();
 
+    /// <summary>The <see cref="Status.Others"/> of this instance. Every beat fills it again.</summary>
+    private readonly Dictionary<ulong, (long, Regard)> _others = [];
+
     /// <summary>The instances that were given up while this one was not current.</summary>
     private readonly HashSet<Peer> _givenUp = [];
     private volatile Verdict _verdict = new() { BehindReason = "This instance has not started." };
@@ -78,13 +81,22 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>Returns once a status that one peer has got is queued for all.</summary>
     public void WaitUntilTold() => leases.Change(this, () => { });
 
-    /// <summary>The other instances that are not out.</summary>
-    internal IEnumerable<Peer> Peers => _rule.Voters.Where(voter => !voter.IsOut).Select(voter => _peers[voter]);
-
     /// <summary>Whether this instance neither votes nor serves.</summary>
     internal bool Abstains => _rule.Vote != VoteState.Voting && _rule.Service != ServiceState.Serving;
 
     internal bool Includes(Peer peer) => Find(peer) is { IsOut: false };
+
+    /// <summary>Adds the other instances that are not out, unless the list has them.</summary>
+    internal void AddPeersTo(List<Peer> peers)
+    {
+        foreach (Voter voter in _rule.Voters)
+        {
+            if (!voter.IsOut && !peers.Contains(_peers[voter]))
+            {
+                peers.Add(_peers[voter]);
+            }
+        }
+    }
 
     /// <summary>Whether this instance does not serve, and hears another that has served and does not support it yet.</summary>
     internal bool AwaitsSupport(long now) =>
@@ -166,6 +178,11 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     internal void Forget(IReadOnlyList<Peer> remembered)
     {
+        if (!_rule.Voters.Exists(voter => voter.IsOut))
+        {
+            return;
+        }
+
         foreach (Voter voter in _rule.Voters.FindAll(voter => voter.IsOut && !remembered.Contains(_peers[voter])).Where(_rule.TryForget))
         {
             _peers.Remove(voter);
@@ -303,7 +320,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         if (peer.Connection is { } connection && connection.Abilities.HasFlag(Abilities.ServiceRecords)
             && separation.Take() is (long from, long to) && _service.Write(from, to, peer.Contact.Lead) is [_, ..] periods)
         {
-            connection.Send(ExchangeKind.Leases, Leases.WriteService(Key, periods));
+            connection.Send(ExchangeKind.Leases, LeaseMessage.WriteService(Key, periods));
         }
     }
 
@@ -338,18 +355,22 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         OwnState state = (_isStarted ? OwnState.Started : 0) | (_rule.Vote == VoteState.Voting ? OwnState.Voting : 0)
             | (isCurrent ? OwnState.Serving : 0)
             | (_withdrawal is null ? 0 : OwnState.Withdrawn) | (_rule.Vote == VoteState.New ? OwnState.New : 0);
-        Dictionary<ulong, (long, Regard)> others = [];
-        foreach (Voter voter in _rule.Voters.Where(voter => voter.RegardAt(now) != Regard.None))
+        _others.Clear();
+        foreach (Voter voter in _rule.Voters)
         {
-            others[voter.Instance] = (voter.Birth, voter.RegardAt(now));
+            Regard regard = voter.RegardAt(now);
+            if (regard != Regard.None)
+            {
+                _others[voter.Instance] = (voter.Birth, regard);
+            }
         }
 
-        foreach ((ulong instance, long birth) in _rule.InheritedStrangers.Take(Status.MostOthers - others.Count))
+        foreach ((ulong instance, long birth) in _rule.InheritedStrangers.Take(Status.MostOthers - _others.Count))
         {
-            others[instance] = (birth, Regard.Counted);
+            _others[instance] = (birth, Regard.Counted);
         }
 
-        byte[] message = Leases.Write(Key, new Status(state, leases.Self.Birth, Capacity, others));
+        byte[] message = LeaseMessage.Write(Key, new Status(state, leases.Self.Birth, Capacity, _others));
         if (!_told.Span.SequenceEqual(message))
         {
             _told = message;

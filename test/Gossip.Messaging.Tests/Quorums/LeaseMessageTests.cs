@@ -18,7 +18,7 @@ public sealed class LeaseMessageTests
         quorum.Open();
         quorum.Start();
         leases.Linked(peer);
-        byte[] original = Leases.Write(
+        byte[] original = LeaseMessage.Write(
             quorum.Key, new Status((OwnState)7, 1, 2, new Dictionary<ulong, (long, Regard)> { [leases.Self.Instance] = (3, (Regard)15), [9] = (4, (Regard)15) }));
         int refused = 0;
         for (int i = 0; i < 3000; i++)
