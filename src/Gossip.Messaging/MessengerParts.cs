@@ -131,11 +131,11 @@ internal sealed class MessengerParts
         Peers.Start();
         Context.Host.Start("errands", Context.Errands.RunAsync);
         Context.Host.Start("peers", Peers.RunAsync);
-        Context.Host.Start("topics", Topics.RunAsync);
-        Context.Host.Start("maps", Maps.RunAsync);
+        Context.Host.Start("topics", stopping => Topics.RunAsync(() => node.Timers, stopping));
+        Context.Host.Start("maps", stopping => Maps.RunAsync(() => node.Timers, stopping));
         Context.Host.Start("leases", _leases.RunAsync);
         Context.Host.Start("late leases", _leases.FollowLateLeasesAsync);
-        Context.Host.Start("expiry of maps", stopping => Maps.TickAsync(() => node.Timers, stopping));
+        Context.Host.Start("expiry of maps", stopping => Maps.TickAsync(() => node.EarlyTimers, stopping));
         Context.Host.StartAside("files of maps", Maps.SaveAsync);
         Mesh.Start();
         Context.Host.Start("the start of the messenger", Life.RunAsync);

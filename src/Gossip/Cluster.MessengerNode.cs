@@ -27,6 +27,8 @@ public sealed partial class Cluster
 
         public TimeProvider Timers => cluster.Context.Timers;
 
+        public TimeProvider EarlyTimers => Timers is ReceiverTimeProvider timers ? timers.Early : cluster.Context.Time;
+
         public bool DetectsCrashes => cluster.Context.DetectsCrashes;
 
         public bool SetHasMessenger(bool value) => cluster.Links.SetHasMessenger(value);

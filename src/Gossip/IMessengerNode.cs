@@ -24,6 +24,9 @@ internal interface IMessengerNode
     /// <summary>The clock, with timers that do not wait for the thread pool after <see cref="LeaveThreadPool"/>.</summary>
     TimeProvider Timers { get; }
 
+    /// <summary>Like <see cref="Timers"/>, but a timer may fire at any earlier time, if that saves a wake-up.</summary>
+    TimeProvider EarlyTimers { get; }
+
     /// <inheritdoc cref="NodeContext.DetectsCrashes"/>
     bool DetectsCrashes { get; }
 

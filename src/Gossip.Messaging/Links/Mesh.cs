@@ -222,7 +222,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     {
         while (true)
         {
-            await context.Time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
+            await context.Node.Timers.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
             Array.ForEach(Links(), link => link.Beat());
             InviteDraining();
             DismissGuests();

@@ -140,11 +140,11 @@ internal sealed class MapExchange(
     }
 
     /// <summary>Compares the maps with those of other members, again and again.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(Func<TimeProvider> timers, CancellationToken cancellationToken)
     {
         while (true)
         {
-            await timeProvider.DelayAsync(CompareInterval, cancellationToken);
+            await timers().DelayAsync(CompareInterval, cancellationToken);
             Maintain();
         }
     }

@@ -62,6 +62,12 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     public void Sweep(bool hasAllRenewals)
     {
         long now = map.Clock.Age;
+        if (!_shared.Due.ContainsAnyInRange(long.MinValue, now))
+        {
+            HasBacklog = false;
+            return;
+        }
+
         List<MapEntry> expired = [];
         for (int buckets = 0, seen = 0; buckets < SharedEntries.BucketCount && seen < SweepLength && expired.Count < MostEnded; buckets++)
         {

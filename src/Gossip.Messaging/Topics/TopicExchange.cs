@@ -102,11 +102,11 @@ internal sealed class TopicExchange : IExchange
     }
 
     /// <summary>Frees the memory of old messages.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(Func<TimeProvider> timers, CancellationToken cancellationToken)
     {
         while (true)
         {
-            await _time.DelayAsync(PeerLink.BetweenBeats, cancellationToken);
+            await timers().DelayAsync(PeerLink.BetweenBeats, cancellationToken);
             lock (_gate)
             {
                 _sender.Trim();

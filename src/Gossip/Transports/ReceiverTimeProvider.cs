@@ -20,6 +20,11 @@ internal sealed class ReceiverTimeProvider(TimeProvider beneath) : TimeProvider
     private readonly List<ReceiverTimer> _timers = [];
     private readonly List<int> _threads = [];
 
+    /// <summary>
+    /// The same clock, with timers that save a wake-up by firing early: with the last timer of their thread that is due before them.
+    /// </summary>
+    public TimeProvider Early => field ??= new EarlyClock(this);
+
     private TimeProvider Beneath => beneath;
 
     public override long TimestampFrequency => beneath.TimestampFrequency;
@@ -30,17 +35,8 @@ internal sealed class ReceiverTimeProvider(TimeProvider beneath) : TimeProvider
 
     public override DateTimeOffset GetUtcNow() => beneath.GetUtcNow();
 
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-    {
-        var timer = new ReceiverTimer(this, callback, state);
-        lock (_gate)
-        {
-            _timers.Add(timer);
-        }
-
-        timer.Change(dueTime, period);
-        return timer;
-    }
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        Start(new ReceiverTimer(this, callback, state), dueTime, period);
 
     /// <summary>Registers the calling thread as one that receives packets.</summary>
     public void Enter()
@@ -92,6 +88,17 @@ internal sealed class ReceiverTimeProvider(TimeProvider beneath) : TimeProvider
         }
     }
 
+    private ReceiverTimer Start(ReceiverTimer timer, TimeSpan dueTime, TimeSpan period)
+    {
+        lock (_gate)
+        {
+            _timers.Add(timer);
+        }
+
+        timer.Change(dueTime, period);
+        return timer;
+    }
+
     private ReceiverTimer? TakeDue(long now)
     {
         int thread = Environment.CurrentManagedThreadId;
@@ -116,11 +123,43 @@ internal sealed class ReceiverTimeProvider(TimeProvider beneath) : TimeProvider
         return timestamp > now ? GetElapsedTime(now, timestamp) : TimeSpan.Zero;
     }
 
+    /// <summary>Returns the last time at which the thread of a timer wakes for another, before this one is due.</summary>
+    private long? FindWakeUpBefore(ReceiverTimer timer)
+    {
+        long now = GetTimestamp();
+        long latest = now;
+        foreach (ReceiverTimer other in _timers)
+        {
+            if (other.Thread == timer.Thread && !other.MayBeEarly && other.Due <= timer.Due)
+            {
+                latest = Math.Max(latest, other.Due);
+            }
+        }
+
+        return latest > now ? latest : null;
+    }
+
+    private sealed class EarlyClock(ReceiverTimeProvider time) : TimeProvider
+    {
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override TimeZoneInfo LocalTimeZone => time.LocalTimeZone;
+
+        public override long GetTimestamp() => time.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => time.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            time.Start(new ReceiverTimer(time, callback, state) { MayBeEarly = true }, dueTime, period);
+    }
+
     /// <summary>A timer, whose state the lock of its clock guards.</summary>
     private sealed class ReceiverTimer(ReceiverTimeProvider time, TimerCallback callback, object? state) : ITimer
     {
         private ITimer? _beneath;
         private bool _isSetBeneath;
+
+        public bool MayBeEarly { get; init; }
 
         /// <summary>The receiving thread that fires the timer; 0 if none does.</summary>
         public int Thread { get; private set; }
@@ -141,6 +180,11 @@ internal sealed class ReceiverTimeProvider(TimeProvider beneath) : TimeProvider
             bool isSet = dueTime != Timeout.InfiniteTimeSpan;
             bool isOurs = isSet && time._threads.Contains(thread);
             (Thread, Due, Period) = isOurs ? (thread, time.After(time.GetTimestamp(), dueTime), period) : default;
+            if (isOurs && MayBeEarly)
+            {
+                Due = time.FindWakeUpBefore(this) ?? Due;
+            }
+
             if (_isSetBeneath || (isSet && !isOurs))
             {
                 _isSetBeneath = isSet && !isOurs;

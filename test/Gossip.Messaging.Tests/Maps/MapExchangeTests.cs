@@ -104,7 +104,7 @@ public sealed class MapExchangeTests
             exchange.Receive(peer, peer.Sent[0].Span); // it has the same map
             int before = peer.Sent.Count;
             using var stopping = new CancellationTokenSource();
-            Task compares = exchange.RunAsync(stopping.Token);
+            Task compares = exchange.RunAsync(() => time, stopping.Token);
             Task saves = exchange.SaveAsync(stopping.Token);
 
             time.Advance(MapExchange.CompareInterval);

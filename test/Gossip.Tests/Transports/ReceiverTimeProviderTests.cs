@@ -30,6 +30,23 @@ public sealed class ReceiverTimeProviderTests
         Assert.That((_fired, _time.UntilNext()), Is.EqualTo((1, (TimeSpan?)null)));
     }
 
+    [TestCase(70, 70)]
+    [TestCase(130, 100)]
+    [TestCase(0, 100)]
+    public void An_early_timer_fires_with_a_coming_timer_but_never_late(int other, int expected)
+    {
+        _time.Enter();
+        using ITimer exact = _time.CreateTimer(_ => { }, null, Milliseconds(other), Timeout.InfiniteTimeSpan);
+        using ITimer early = _time.Early.CreateTimer(_ => _fired++, null, Milliseconds(100), Timeout.InfiniteTimeSpan);
+
+        Advance(expected - 1);
+        _time.Fire();
+        Assert.That(_fired, Is.Zero);
+        Advance(1);
+        _time.Fire();
+        Assert.That(_fired, Is.EqualTo(1));
+    }
+
     [Test]
     public void A_timer_set_on_another_thread_uses_the_underlying_clock()
     {
