@@ -87,9 +87,6 @@ public sealed record MessengerOptions
     /// <summary>Whether the host runs in Development, where a lone instance does not wait to be found.</summary>
     internal bool IsDevelopment { get; init; }
 
-    /// <summary>Whether a seed that rejects this instance counts as silent. A proxy before an absent seed looks like one.</summary>
-    internal bool IgnoresRejections { get; init; }
-
     /// <summary>Whether maps use their files. They do not under a design-time tool.</summary>
     internal bool UsesFiles { get; init; } = true;
 

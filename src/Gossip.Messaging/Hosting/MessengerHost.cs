@@ -4,7 +4,6 @@ using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -113,8 +112,6 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
             Services = new HostServices(Disk.Of(_services), (map, scope) => RegistryStorage.Create(
                 _services, $"epoch of a map 1\n{(scope == MessageScope.Application ? application : "")}\n{map}", _name)),
             Registry = registry is null ? null : new HostedRegistry(registry),
-            IgnoresRejections =
-                _services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(_name).AloneStatus == HealthStatus.Healthy,
             IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true,
         });
         registry?.FindLinked = () => messenger.GetLinkedMembers().Select(member => member.Name);

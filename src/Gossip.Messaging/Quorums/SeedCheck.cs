@@ -118,8 +118,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
 
     private bool MayGiveUp()
     {
-        bool isRejected = _listed.IsRejected(peers.Age) && !context.Options.IgnoresRejections;
-        bool mayOthersRun = isRejected || context.Options.Registry?.NotReadyReason is not null;
+        bool mayOthersRun = _listed.IsRejected(peers.Age) || context.Options.Registry?.NotReadyReason is not null;
         return !mayOthersRun && !_listed.HaveAllAnswered && _listed.IsOverdue(peers.Age);
     }
 
