@@ -69,8 +69,8 @@
   - href: design/lessons-from-memberlist.md
 - name: Contributing
   items:
-  - href: contributing/contributing.md
+  - href: CONTRIBUTING.md
   - href: contributing/tests.md
   - href: contributing/exploration.md
   - href: contributing/fuzzing.md
-  - href: contributing/security-policy.md
+  - href: SECURITY.md

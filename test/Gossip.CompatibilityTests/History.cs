@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Formats.Tar;
+using System.Text.RegularExpressions;
 
 namespace Gossip.CompatibilityTests;
 
@@ -29,6 +30,11 @@ internal static class History
 
     /// <summary>Version 0.8, whose members announce their runs.</summary>
     public const string EighthRelease = "eed0e5bfcd55b9e2aadc15304754002909c013ad";
+
+    /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
+    public static IEnumerable<(Version Version, string Commit)> Releases =>
+        from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")
+        select (Version.Parse(row.Groups[1].Value), row.Groups[2].Value);
 
     /// <summary>Writes files of a commit into a folder. Skips the test if this copy of the repository does not have the commit.</summary>
     /// <param name="commit">The commit.</param>

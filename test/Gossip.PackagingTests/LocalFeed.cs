@@ -44,7 +44,7 @@ internal static class LocalFeed
     /// <param name="id">Its name.</param>
     /// <param name="extension">Of the package, or of its symbols.</param>
     public static async Task<ZipArchive> OpenAsync(string id, string extension = "nupkg") =>
-        ZipFile.OpenRead(Directory.GetFiles(await FolderAsync(), $"{id}.?.?.?.{extension}").Single());
+        ZipFile.OpenRead(Path.Combine(await FolderAsync(), $"{id}.{Version}.{extension}"));
 
     /// <summary>What a package says of itself.</summary>
     public static XElement Metadata(ZipArchive package)

@@ -8,14 +8,14 @@ namespace Gossip.PackagingTests;
 [Category("Release")]
 public sealed class NativeWebTests
 {
-    private const string Project = """
+    private static readonly string Project = $"""
         <Project Sdk="Microsoft.NET.Sdk.Web">
           <PropertyGroup>
             <TargetFramework>net10.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
             <PublishAot>true</PublishAot>
           </PropertyGroup>
-          <ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="0.9.0" /></ItemGroup>
+          <ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="{LocalFeed.Version}" /></ItemGroup>
         </Project>
         """;
 

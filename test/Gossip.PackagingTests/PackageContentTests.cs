@@ -46,6 +46,29 @@ public sealed class PackageContentTests
     }
 
     [Test]
+    public void Every_package_but_the_former_id_is_published() =>
+        Assert.That(ScratchClone.PublishedIds, Is.EquivalentTo(Packages.Except([FormerId])));
+
+    [TestCaseSource(nameof(Packages))]
+    public async Task The_release_notes_are_the_newest_section_on_upgrading(string id)
+    {
+        using ZipArchive package = await LocalFeed.OpenAsync(id);
+        string section = Repository.Read("docs/operations/upgrading.md").Split("\n## From ")[1].Trim();
+        string withoutLinks = Regex.Replace(section, @"\[([^\]]+)\]\([^)]+\)", "$1");
+
+        Assert.That(Value(LocalFeed.Metadata(package), "releaseNotes"), Is.EqualTo($"Upgrading from {withoutLinks}"));
+    }
+
+    [Test]
+    public async Task The_template_references_the_version_that_it_was_packed_with()
+    {
+        using ZipArchive package = await LocalFeed.OpenAsync(Templates);
+        using var reader = new StreamReader(package.GetEntry("content/gossip-web/GossipWeb.csproj")!.Open());
+
+        Assert.That(await reader.ReadToEndAsync(), Does.Contain($"\"Gossip.AspNetCore\" Version=\"{LocalFeed.Version}\""));
+    }
+
+    [Test]
     public void The_solution_for_packing_has_every_library() => Assert.That(
         XDocument.Parse(Repository.Read("src/Packages.slnx")).Descendants("Project").Select(project => Path.GetDirectoryName(project.Attribute("Path")!.Value)),
         Is.EquivalentTo(Directory.GetDirectories(Path.Combine(LocalFeed.Root, "src"), "Gossip*").Select(Path.GetFileName)));
@@ -179,7 +202,7 @@ public sealed class PackageContentTests
 
     private static string Project(string id) => id switch { Core => "Gossip", FormerId => "Gossip.FormerId", _ => id };
 
-    private static string PackageId(string path) => Path.GetFileName(path).Split(".0.", 2)[0];
+    private static string PackageId(string path) => Path.GetFileName(path).Split($".{LocalFeed.Version}.", 2)[0];
 
     private static string? Value(XElement metadata, string name) => metadata.Elements().SingleOrDefault(element => element.Name.LocalName == name)?.Value;
 

@@ -147,7 +147,7 @@ public sealed partial class QuickStartTests
     {
         IEnumerable<string> top = new DirectoryInfo(LocalFeed.Root).GetFiles().Select(file => file.Name).Except([".git"]);
         IEnumerable<string> sources = Repository.Files("src", "*").Concat(Repository.Files("docs/samples/Shop", "*"));
-        foreach (string file in top.Concat(sources).Concat(Repository.Files("test", "*.props")))
+        foreach (string file in top.Concat(sources).Concat(Repository.Files("test", "*.props")).Append("docs/operations/upgrading.md"))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(clone, file))!);
             File.Copy(Path.Combine(LocalFeed.Root, file), Path.Combine(clone, file));

@@ -41,7 +41,13 @@ public sealed partial class TutorialTests
         var shell = new ProcessStartInfo("timeout", [$"{Limit.TotalSeconds}", "bash", script])
         {
             WorkingDirectory = Directory.CreateDirectory(Path.Combine(workspace, "clone")).FullName,
-            Environment = { ["packages"] = await LocalFeed.FolderAsync(), ["MSBUILDDISABLENODEREUSE"] = "1", ["DOTNET_CLI_USE_MSBUILD_SERVER"] = "0" },
+            Environment =
+            {
+                ["packages"] = await LocalFeed.FolderAsync(),
+                ["package_version"] = LocalFeed.Version,
+                ["MSBUILDDISABLENODEREUSE"] = "1",
+                ["DOTNET_CLI_USE_MSBUILD_SERVER"] = "0",
+            },
         };
         (int exitCode, string output, string errors) = await ChildProcess.RunAsync(shell, Limit + Patience.Limit);
 

@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Gossip.CompatibilityTests.Api;
 
 /// <summary>
@@ -10,8 +8,7 @@ internal sealed class ShippedApiTests
     private const string Removed = "*REMOVED*";
 
     /// <summary>The commits in the manual's table of versions.</summary>
-    private static IEnumerable<string> Releases =>
-        Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"^\| [\d.]+ \| ([0-9a-f]{7,}) \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value);
+    private static IEnumerable<string> Releases => History.Releases.Select(release => release.Commit);
 
     private static IEnumerable<string> LaterReleases => Releases.Where(commit => !History.FirstRelease.StartsWith(commit, StringComparison.Ordinal));
 

@@ -2,34 +2,6 @@ using System.Diagnostics;
 
 namespace Gossip.CompatibilityTests.MixedCluster;
 
-/// <summary>The code that an instance runs.</summary>
-internal enum Code
-{
-    /// <summary>Commit 5f4fbe9.</summary>
-    Released,
-
-    /// <summary>Commit f2e1d58, the first with sessions.</summary>
-    WithSessions,
-
-    /// <summary>Commit 688ca5b7, the first whose sessions need a majority.</summary>
-    WithMajority,
-
-    /// <summary>Commit 60b15924, the first that saves sessions when a stop begins.</summary>
-    WithEarlySave,
-
-    /// <summary>Commit 58eec014, the first with a note beside the snapshot.</summary>
-    WithNote,
-
-    /// <summary>Commit 092cc9d2, the first that pushes and repairs broadcasts.</summary>
-    WithRepair,
-
-    /// <summary>Commit eed0e5bf, the release before this tree.</summary>
-    LastRelease,
-
-    /// <summary>This tree.</summary>
-    Present,
-}
-
 /// <summary>The program in the folder Instance, compiled against either code.</summary>
 internal static class InstanceProgram
 {
@@ -38,16 +10,8 @@ internal static class InstanceProgram
     /// <summary>A build includes the restore of packages, and may share the machine with other tests.</summary>
     private static readonly TimeSpan BuildLimit = 15 * Patience.Limit;
 
-    private static readonly Dictionary<Code, Lazy<Task<string>>> s_builds = new()
-    {
-        [Code.Released] = new(() => BuildReleasedAsync(History.SecondRelease)),
-        [Code.WithSessions] = new(() => BuildReleasedAsync(History.ThirdRelease)),
-        [Code.WithMajority] = new(() => BuildReleasedAsync(History.FourthRelease)),
-        [Code.WithEarlySave] = new(() => BuildReleasedAsync(History.FifthRelease)),
-        [Code.WithNote] = new(() => BuildReleasedAsync(History.SixthRelease)),
-        [Code.WithRepair] = new(() => BuildReleasedAsync(History.SeventhRelease)),
-        [Code.LastRelease] = new(() => BuildReleasedAsync(History.EighthRelease)),
-    };
+    private static readonly Dictionary<Code, Lazy<Task<string>>> s_builds =
+        Code.Since("0.2").ToDictionary(code => code, code => new Lazy<Task<string>>(() => BuildReleasedAsync(code.Commit!)));
 
     /// <summary>Call this first, so that no process starts for a test that is skipped, and none runs during a build.</summary>
     public static async Task BuildAsync(params Code[] codes)

@@ -3,12 +3,7 @@ namespace Gossip.CompatibilityTests.MixedCluster;
 /// <summary>Two processes of different versions. The first one acts, and the second one has to notice.</summary>
 [Category("Long")]
 [RequiresPeer("git")]
-[TestFixture(Code.LastRelease, Code.Present)]
-[TestFixture(Code.Present, Code.LastRelease)]
-[TestFixture(Code.WithRepair, Code.Present, Category = "Release")]
-[TestFixture(Code.Present, Code.WithRepair, Category = "Release")]
-[TestFixture(Code.Released, Code.Present, Category = "Release")]
-[TestFixture(Code.Present, Code.Released, Category = "Release")]
+[TestFixtureSource(typeof(ReleaseCases), nameof(ReleaseCases.Pairs))]
 internal sealed class MixedPairTests(Code firstCode, Code secondCode)
 {
     private InstanceCluster _cluster = null!;

@@ -16,18 +16,7 @@ internal sealed class MixedStopTests
         await _cluster.DisposeAsync();
     }
 
-    [TestCase(Code.LastRelease, Code.Present, Code.Present)]
-    [TestCase(Code.Present, Code.LastRelease, Code.Present)]
-    [TestCase(Code.LastRelease, Code.Present, Code.LastRelease)]
-    [TestCase(Code.WithRepair, Code.Present, Code.Present, Category = "Release")]
-    [TestCase(Code.Present, Code.WithRepair, Code.Present, Category = "Release")]
-    [TestCase(Code.WithRepair, Code.Present, Code.WithRepair, Category = "Release")]
-    [TestCase(Code.WithEarlySave, Code.Present, Code.Present, Category = "Release")]
-    [TestCase(Code.Present, Code.WithEarlySave, Code.Present, Category = "Release")]
-    [TestCase(Code.WithEarlySave, Code.Present, Code.WithEarlySave, Category = "Release")]
-    [TestCase(Code.WithNote, Code.Present, Code.Present, Category = "Release")]
-    [TestCase(Code.Present, Code.WithNote, Code.Present, Category = "Release")]
-    [TestCase(Code.WithNote, Code.Present, Code.WithNote, Category = "Release")]
+    [TestCaseSource(typeof(ReleaseCases), nameof(ReleaseCases.Stops))]
     public async Task A_stop_of_all_keeps_the_writes_of_both_versions(Code first, Code last, Code next)
     {
         _cluster = new InstanceCluster(

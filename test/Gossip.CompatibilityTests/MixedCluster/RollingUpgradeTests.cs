@@ -3,12 +3,7 @@ namespace Gossip.CompatibilityTests.MixedCluster;
 /// <summary>Instances of one version come and go beside an instance of the other.</summary>
 [Category("Long")]
 [RequiresPeer("git")]
-[TestFixture(Code.LastRelease, Code.Present)]
-[TestFixture(Code.Present, Code.LastRelease)]
-[TestFixture(Code.WithRepair, Code.Present, Category = "Release")]
-[TestFixture(Code.Present, Code.WithRepair, Category = "Release")]
-[TestFixture(Code.Released, Code.Present, Category = "Release")]
-[TestFixture(Code.Present, Code.Released, Category = "Release")]
+[TestFixtureSource(typeof(ReleaseCases), nameof(ReleaseCases.Pairs))]
 internal sealed class RollingUpgradeTests(Code staying, Code other)
 {
     private InstanceCluster _cluster = null!;
@@ -49,7 +44,7 @@ internal sealed class RollingUpgradeTests(Code staying, Code other)
         Assert.That(await newcomer.PostAsync<string>($"/unprotect?payload={login}"), Is.EqualTo("Zoë"));
 
         // A newcomer of 5f4fbe9 makes a key of its own if its first link takes more than a second.
-        if (other != Code.Released)
+        if (other != Code.Oldest)
         {
             Assert.That(await newcomer.GetAsync<Dictionary<Guid, bool>>("/keys"), Has.Count.EqualTo(1), "it has made no key of its own");
         }

@@ -22,12 +22,7 @@ internal sealed class SessionUpgradeTests
     }
 
     /// <summary>As in Kubernetes, the next instance starts while the last one drains.</summary>
-    [TestCase(Code.LastRelease)]
-    [TestCase(Code.WithRepair, Category = "Release")]
-    [TestCase(Code.WithSessions, Category = "Release")]
-    [TestCase(Code.WithMajority, Category = "Release")]
-    [TestCase(Code.WithEarlySave, Category = "Release")]
-    [TestCase(Code.WithNote, Category = "Release")]
+    [TestCaseSource(typeof(ReleaseCases), nameof(ReleaseCases.WithSessions))]
     public async Task A_rolling_deployment_from_a_release_with_sessions_loses_none(Code release)
     {
         _serving = [];

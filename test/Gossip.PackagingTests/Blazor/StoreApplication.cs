@@ -61,7 +61,8 @@ internal static class StoreApplication
         string workspace = await LocalFeed.CreateWorkspaceAsync("blazor");
         string source = Path.Combine(workspace, "Store"), published = Path.Combine(workspace, "published");
         await LocalFeed.DotnetAsync("new", "blazor", "--auth", "Individual", "--name", "Store", "--output", source, "--no-restore", "--no-update-check");
-        await InsertAsync(Path.Combine(source, "Store.csproj"), """<ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="0.9.0" /></ItemGroup>""", before: "</Project>");
+        string reference = $"""<ItemGroup><PackageReference Include="Gossip.AspNetCore" Version="{LocalFeed.Version}" /></ItemGroup>""";
+        await InsertAsync(Path.Combine(source, "Store.csproj"), reference, before: "</Project>");
         await InsertAsync(Path.Combine(source, "Program.cs"), Services, before: "var app = builder.Build();");
         await InsertAsync(Path.Combine(source, "Program.cs"), Pages, before: "app.MapStaticAssets();");
         await InsertAsync(

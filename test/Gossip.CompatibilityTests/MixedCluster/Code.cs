@@ -1,0 +1,21 @@
+namespace Gossip.CompatibilityTests.MixedCluster;
+
+/// <summary>The code that an instance runs: a released commit, or this tree.</summary>
+internal sealed record Code(string Name, string? Commit)
+{
+    public static Code Present { get; } = new("Present", Commit: null);
+
+    /// <summary>The oldest release that works in one cluster with this tree.</summary>
+    public static Code Oldest { get; } = Since("0.2").First();
+
+    public static Code LastRelease { get; } = Since("0.2").Last();
+
+    /// <summary>This release and all later ones.</summary>
+    public static IEnumerable<Code> Since(string version) =>
+        from release in History.Releases
+        where release.Version >= Version.Parse(version)
+        select new Code($"v{release.Version}".Replace('.', '_'), release.Commit);
+
+    /// <summary>Becomes a part of the names of tests, which their runner splits at dots.</summary>
+    public override string ToString() => Name;
+}

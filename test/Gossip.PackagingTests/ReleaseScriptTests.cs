@@ -1,0 +1,79 @@
+namespace Gossip.PackagingTests;
+
+/// <summary>The scripts .ci/tag and .ci/publish.</summary>
+[Platform("Linux", Reason = "The scripts need Bash and GNU sed.")]
+[RequiresPeer("git")]
+public sealed class ReleaseScriptTests
+{
+    private ScratchClone _clone = null!;
+
+    [SetUp]
+    public async Task CreateCloneAsync() => _clone = await ScratchClone.CreateAsync();
+
+    [Test]
+    public async Task A_release_tags_the_tested_commit_and_begins_the_next_version()
+    {
+        string commit = await _clone.RunAsync("git rev-parse HEAD");
+
+        await _clone.RunAsync(".ci/tag 1.10.0");
+
+        Assert.That(await _clone.RunAsync("git rev-parse v1.9.0^{commit}"), Is.EqualTo(commit));
+        Assert.That(await _clone.RunAsync("git status --porcelain"), Is.Empty);
+        Assert.That(_clone.Read("Directory.Build.props"), Is.EqualTo("<Version>1.10.0</Version>\n"));
+        Assert.That(_clone.Read("src/Core/PublicAPI.Shipped.txt"), Is.EqualTo("#nullable enable\nOld\nNew\n"));
+        Assert.That(_clone.Read("src/Core/PublicAPI.Unshipped.txt"), Is.EqualTo("#nullable enable\n"));
+        Assert.That(
+            _clone.Read("docs/operations/upgrading.md"),
+            Does.StartWith($"| 1.8 | 1234abcd |\n| 1.9 | {commit[..8]} |\n\n## From 1.9\n\nSteps:\n\nOther changes:\n\n## From 1.8\n"));
+    }
+
+    [TestCase("", "", "in three numbers")]
+    [TestCase("", "2.0", "in three numbers")]
+    [TestCase("", "1.9.0", "Name one above 1.9.0")]
+    [TestCase("", "1.8.5", "Name one above 1.9.0")]
+    [TestCase("touch forgotten", "2.0.0", "forgotten")]
+    [TestCase("git switch --detach", "2.0.0", "No branch")]
+    [TestCase("git tag v1.9.0", "2.0.0", "exists already")]
+    [TestCase("sed -i /New/d docs/*/*; git commit -am Empty", "2.0.0", "no release notes")]
+    public async Task A_release_that_cannot_be_made_is_refused_before_the_tests(string mistake, string next, string reason)
+    {
+        await _clone.RunAsync(mistake);
+
+        Assert.That(await _clone.FailAsync($".ci/tag {next}"), Does.Contain(reason));
+        Assert.That(_clone.Calls, Is.Empty);
+    }
+
+    [Test]
+    public async Task A_failed_check_leaves_no_tag_and_no_change([Values("NuGetAudit", "release", "Exhaustive")] string check)
+    {
+        await _clone.FailAsync($"FAIL={check} .ci/tag 2.0.0");
+
+        Assert.That(_clone.Calls[^1], Does.Contain(check));
+        Assert.That(await _clone.RunAsync("git tag; git status --porcelain; git log --format=%s"), Is.EqualTo("Begin"));
+    }
+
+    [Test]
+    public async Task The_listed_packages_are_pushed_and_the_former_id_is_not()
+    {
+        await _clone.RunAsync("git tag v1.9.0; .ci/publish check v1.9.0; NUGET_API_KEY=key .ci/publish push v1.9.0 feed");
+
+        IEnumerable<string> pushes = ScratchClone.PublishedIds.Select(
+            id => $"dotnet nuget push artifacts/packages/{id}.1.9.0.nupkg --source feed --skip-duplicate --api-key key");
+        Assert.That(_clone.Calls, Is.EqualTo(pushes).And.None.Contains("/Gossip.1.9.0"));
+    }
+
+    [TestCase("git tag v2.0.0", "check v2.0.0", "has the version 1.9.0")]
+    [TestCase("git tag v2.0.0", "push v2.0.0 feed", "has the version 1.9.0")]
+    [TestCase("git commit --allow-empty -m Later", "push v1.9.0 feed", "does not name this commit")]
+    [TestCase("echo >> Directory.Build.props", "push v1.9.0 feed", "Commit or remove")]
+    [TestCase("rm artifacts/packages/*Templates*", "push v1.9.0 feed", "Templates.1.9.0.nupkg is missing")]
+    [TestCase("touch artifacts/packages/New.1.9.0.nupkg", "push v1.9.0 feed", "New.1.9.0.nupkg is no package")]
+    [TestCase("", "push v1.9.0 ''", "NUGET_FEED")]
+    public async Task After_a_mistake_nothing_is_pushed(string mistake, string arguments, string reason)
+    {
+        await _clone.RunAsync($"git tag v1.9.0; {mistake}");
+
+        Assert.That(await _clone.FailAsync($".ci/publish {arguments}"), Does.Contain(reason));
+        Assert.That(_clone.Calls, Is.Empty);
+    }
+}
