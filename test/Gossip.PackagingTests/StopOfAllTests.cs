@@ -8,7 +8,7 @@ namespace Gossip.PackagingTests;
 [Category("Release")]
 public sealed class StopOfAllTests
 {
-    private const string Project = """
+    private static readonly string Project = $"""
         <Project Sdk="Microsoft.NET.Sdk.Web">
           <PropertyGroup>
             <TargetFramework>net10.0</TargetFramework>
@@ -16,7 +16,7 @@ public sealed class StopOfAllTests
             <ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup>
-            <PackageReference Include="Gossip.AspNetCore" Version="0.*" />
+            <PackageReference Include="Gossip.AspNetCore" Version="{LocalFeed.Version}" />
             <PackageReference Include="Npgsql" Version="10.0.3" />
           </ItemGroup>
         </Project>
