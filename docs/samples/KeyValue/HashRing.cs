@@ -4,7 +4,6 @@ using Gossip;
 
 namespace KeyValue;
 
-#region key/value: the ring
 internal sealed class HashRing
 {
     private const int PointsOfMember = 64;
@@ -30,4 +29,3 @@ internal sealed class HashRing
     // Not GetHashCode, which differs in each process.
     private static ulong Hash(string text) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text));
 }
-#endregion

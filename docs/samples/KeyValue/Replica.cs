@@ -24,7 +24,6 @@ internal sealed class Replica(Cluster cluster, Store store, Action<string> repor
     }
     #endregion
 
-    #region key/value: writing
     public async Task SetAsync(string key, string value)
     {
         string self = cluster.LocalMember.Name;
@@ -48,7 +47,6 @@ internal sealed class Replica(Cluster cluster, Store store, Action<string> repor
             }
         }));
     }
-    #endregion
 
     #region key/value: receiving
     public async Task ReceiveAsync()
@@ -67,7 +65,6 @@ internal sealed class Replica(Cluster cluster, Store store, Action<string> repor
     }
     #endregion
 
-    #region key/value: restarts
     public async Task WatchAsync()
     {
         Dictionary<string, string?> runs = [];
@@ -91,5 +88,4 @@ internal sealed class Replica(Cluster cluster, Store store, Action<string> repor
             }
         }
     }
-    #endregion
 }

@@ -4,7 +4,6 @@ using Gossip;
 
 namespace KeyValue;
 
-#region key/value: the store
 internal sealed record Entry(string Key, string Value, long Version, string Writer);
 
 internal sealed class Store : IStateExchange
@@ -42,4 +41,3 @@ internal sealed class Store : IStateExchange
     private static bool IsNewer(Entry entry, Entry old) =>
         entry.Version == old.Version ? string.CompareOrdinal(entry.Writer, old.Writer) > 0 : entry.Version > old.Version;
 }
-#endregion
