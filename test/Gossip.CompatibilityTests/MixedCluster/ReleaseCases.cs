@@ -1,3 +1,4 @@
+using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 
 namespace Gossip.CompatibilityTests.MixedCluster;
@@ -29,7 +30,7 @@ internal static class ReleaseCases
         Code.Since("0.3").Select(release => Categorize(release, new TestCaseData(release)));
 
     private static T Categorize<T>(Code release, T test)
-        where T : TestParameters
+        where T : ITestData
     {
         if (release != Code.LastRelease)
         {
