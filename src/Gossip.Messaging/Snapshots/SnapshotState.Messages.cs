@@ -1,3 +1,4 @@
+using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 
