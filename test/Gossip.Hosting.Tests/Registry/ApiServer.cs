@@ -39,6 +39,9 @@ internal sealed class ApiServer : IAsyncDisposable
     /// <summary>Each with its head and body.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
+    /// <summary>Runs between each request and its answer.</summary>
+    public Action? BeforeAnswer { get; set; }
+
     public void Answer(int status, string body = "{}", string header = "Server: test") => _answers.Enqueue((status, body, header));
 
     public void WriteFile(string name, string text) => File.WriteAllText(Path.Combine(Account.Folder, name), text);
@@ -76,6 +79,7 @@ internal sealed class ApiServer : IAsyncDisposable
                 await stream.AuthenticateAsServerAsync(options, _stopping.Token);
                 Requests.Enqueue(await ReadAsync(stream));
                 (int status, string body, string header) = _answers.TryDequeue(out var answer) ? answer : (500, "", "Server: test");
+                BeforeAnswer?.Invoke();
                 if (status == Silence)
                 {
                     await stream.CopyToAsync(Stream.Null, _stopping.Token);

@@ -130,6 +130,21 @@ public sealed class KubernetesRegistryTests : IDisposable
         Assert.That(_server.Requests, Has.Count.EqualTo(2));
     }
 
+    [TestCase(new[] { 2, 4, 6 }, 0)]
+    [TestCase(new[] { 2, 5 }, 1)]
+    [TestCase(new[] { 2, 0, 3 }, 1)]
+    public async Task A_first_attempt_gets_as_much_more_time_as_the_last_answer_took(int[] seconds, int repeats)
+    {
+        _server.Answer(200); // for a repetition
+        foreach (int delay in seconds)
+        {
+            _server.BeforeAnswer = () => _deadlines.Advance(TimeSpan.FromSeconds(delay));
+            await WriteAsync();
+        }
+
+        Assert.That(_server.Requests, Has.Count.EqualTo(seconds.Length + repeats));
+    }
+
     [TestCase(3, true)]
     [TestCase(4, false)]
     public async Task A_renewal_that_conflicts_is_repeated_a_few_times(int conflicts, bool succeeds)
