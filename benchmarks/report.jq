@@ -52,7 +52,17 @@ def each(f): [$results[] | f | values] | unique[];
 def with_akka: if any($results[]; .who == "akka") then ["akka"] else [] end;
 def cluster_versions: "memberlist \($run.memberlist)", (with_akka[] | "Akka.Cluster \($run.akka)");
 
-def source(versions): "", "`\($run.command)` at \($run.commit); \($run.machine); \([".NET SDK \($run.dotnet)", versions] | join(", ")).";
+# A section names its commit and machine only if the page's introduction names others.
+def source(versions):
+  [($run.origin | select(inside($introduction) | not)), versions] | select(length > 0) | "", "Measured with \(join(", ")).";
+
+def introduction:
+  "# Benchmarks", "",
+  "Measured with \($run.origin), unless a section names another run.",
+  "[The script](../../benchmarks/README.md) writes this page. A compared figure is the median of at least three turns. The systems alternate; beside memberlist, only joins do,",
+  "and other turns are consecutive. Times depend on the machine, so compare within a row. The 99th percentiles vary most.", "",
+  "A ratio says how many times better Gossip is: **below 1×, the peer is better**. Processor time includes that of a peer's server. A dash means \"not measured\".",
+  "Clusters that are compared with memberlist run in one process, with real sockets and the defaults for a LAN, and .NET's thread pool does not spin.";
 
 def topics: ["redis", "valkey", "garnet", "nats", "sockets"] as $peers |
   "## Messages", "",
@@ -128,19 +138,28 @@ def dashboard:
   (("closed", "open") as $who | [$who, (figure(true; $who; .core_percent), figure(true; $who; .kb_per_second) | short)] | line),
   source(empty);
 
+def hits:
+  "## Cache hits", "",
+  "One thread reads one cached string. In nanoseconds.",
+  heading(["", "without Gossip", "with it", "with `Share:MemoryCache`"]),
+  ((["memory", "IMemoryCache"], ["hybrid", "HybridCache"]) as [$cache, $name]
+    | ["`\($name)`", (("without", "with", "shared-memory") as $who | figure(.cache == $cache; $who; .nanoseconds) | short)] | line),
+  source(empty);
+
 def start:
   "## Start", "",
   "What `builder.AddGossip()` adds to the start of a lone instance with logins, a session, a hub and two caches. In milliseconds from the start of the process.",
   heading(["", "Development, without", "added", "Production, without", "added"]),
-  ($results[] as $result
+  (($results[] | select(.development)) as $result
     | ["**\(if $result.who == "packages" then "from the packages" else "without their precompiled code" end):** a page is served", "first_request_ms"],
       ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
     | .[1] as $figure | [.[0], ($result | .development, .production | .[$figure] | .without, .added | short)] | line),
-  ($results[] | select(.who == "packages") | .rest
-    | "", "The mean of three such instances from the packages, which share a registry and get no requests. Measured for 10 s, after \(.settle_s) s.",
+  (first($results[] | select(.who == "idle"))
+    | "", "The mean of three such instances from the packages, which share a registry and get no requests. Turns of \(.turn_s) s begin after \(.settle_s) s,",
+      "and the compiler's thread is not counted. Meanwhile, the dashboard, rest and single membership updates are measured.",
       heading(["at rest", "without", "added"]),
-      (["processor time, ms a second", (.millicores | .without, .added | short)] | line),
-      (["resident memory, MB", (.megabytes | .without, .added | short)] | line)),
+      ((["processor time, ms a second", "millicores"], ["resident memory, MB", "megabytes"]) as [$title, $used]
+        | [$title, (figure(true; "idle"; .without[$used]), figure(true; "idle"; .with[$used] - .without[$used]) | short)] | line)),
   source(empty);
 
 def waves: [$results[] | select(.who == "waves")] as $runs |
@@ -154,14 +173,13 @@ def waves: [$results[] | select(.who == "waves")] as $runs |
 
 def news:
   "## Membership updates", "",
-  "The time until every member knows of a change. In turn, metadata changes, a member joins, and it leaves. All nodes run in one process, with real sockets",
-  "and the defaults for a LAN. The views are checked every 4 ms, for up to 120 s.",
+  "The time until every other member has raised the event for a change, up to 120 s. In each turn, metadata changes, a member joins, and it leaves.",
   heading(["", "changes", "median, ms", "longest, ms", "over a second"]),
   (each(select(.rate == null) | .n) as $n | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == null) | .known_s * 1000]
     | ["\($n) members, \(names[$who])", (length | grouped), (median | short), (max | short), (map(select(. > 1000)) | length | grouped)] | line),
   "",
   "Under steady change, random members change their metadata all the time. A change counts as known when every member has it or a later one.",
-  "The processor time is that of the whole process, including the checks, divided by the members.",
+  "The processor time is that of the whole process, including the event handlers, divided by the members.",
   heading(["", "changes a second", "median, ms", "longest, ms", "processor time of a member, ms a second"]),
   (each(select(.rate != null) | [.n, .rate]) as [$n, $rate] | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == $rate)]
     | ["\($n) members, \(names[$who])", ($rate | grouped), (map(.known_s * 1000) | (median, max) | short), (map(.cpu_ms) | median | short)] | line),
@@ -170,26 +188,29 @@ def news:
 def broadcasts:
   def highest($who): [$results[] | select(.who == $who and .delivered >= 0.99) | .rate] | max;
   "## Broadcasts", "",
-  "Random members of \($results[0].n) broadcast 200 bytes. All run in one process, with real sockets and the defaults for a LAN; .NET's thread pool does not spin. Gossip has `RelayOnce`,",
+  "Random members of \($results[0].n) broadcast 200 bytes. Gossip has `RelayOnce`,",
   "and memberlist a delegate that relays each new message. The processor time includes the probes. A rate is steady if 99 % of its deliveries take under 2 s.",
   table(["memberlist"]),
   row(["memberlist"]; "5 a second: median until all have it, ms"; .rate == 5; .median_ms; "less"),
   (["highest steady rate of those below, a second", (highest("gossip") | short), (highest("memberlist") | cell(highest("gossip"); "more"; null))] | line),
   heading(["", "broadcasts a second", "median until all have it, ms", "reach all within 2 s, %", "processor time for a delivery, µs"]),
-  ($results[] | select(.rate != null) | [names[.who], (.rate | grouped), (if .median_ms >= 2000 then "over 2,000" else .median_ms | short end),
+  ($results | map(select(.rate != null)) | group_by([.who, .rate])[]
+    | .[0] + {median_ms: map(.median_ms) | median, cpu_us: map(.cpu_us) | median}
+    | [names[.who], (.rate | grouped), (if .median_ms >= 2000 then "over 2,000" else .median_ms | short end),
     (.complete * 1000 | floor / 10 | tostring), (.cpu_us | short)] | line),
   ($results[] | select(.reads != null)
-    | heading(["", "a sender that awaits its broadcasts tries, a second", "it reaches", "deliveries missing"]),
-      (["Gossip, one member reads \(.reads) a second", (.wanted, .reached, .missing | grouped)] | line)),
+    | "", "One member of Gossip awaits its broadcasts, ten at a time, while another reads slowly. One run of \(.seconds) s:",
+      heading(["the slow reader takes, a second", "the sender tries", "it reaches", "deliveries missing"]),
+      ([.reads, .wanted, .reached, .missing | grouped] | line)),
   source(cluster_versions);
 
 def joins: (["memberlist"] + with_akka) as $peers |
   "## Joins", "",
-  "All nodes run in one process, with real sockets and the defaults for a LAN, and join through the first at the same time. A join that fails is tried again after 100 ms.",
+  "All nodes join through the first at the same time. A join that fails is tried again after 100 ms.",
   "For .NET, the figures include compiling. Peak memory includes another 20 ms for each node, in which Gossip opens the connections that detect crashes.",
   "A cluster is given up after \($run.patience) s, and its other figures are then those of that moment.",
   table($peers),
-  (each(.n) as $n
+  (each(select(.who != "waves") | .n) as $n
     | row($peers; "**\($n | grouped) nodes:** all see each other after, s"; .n == $n;
         if .converge_after_join_s == -1 then never else .join_s + .converge_after_join_s end; "less"; $run.patience),
       row($peers; "processor time, s"; .n == $n; .cpu_until_converged_s; "less"),
@@ -200,9 +221,9 @@ def joins: (["memberlist"] + with_akka) as $peers |
   waves,
   source(cluster_versions);
 
-def rest: (["native", "memberlist"] + with_akka) as $peers | $results[0].n as $n |
+def rest: (["native", "memberlist"] + with_akka) as $peers | ([each(.n)] | max) as $n |
   "## Rest and crashes", "",
-  "\($n) nodes in one process, measured for \($run.steady) s once they are quiet; .NET first has \($run.settle) s to compile, and its thread pool does not spin. Then a twentieth of",
+  "Clusters of \($n) nodes run side by side. Turns of \($run.steady) s begin after \($run.settle) s, or half of that with Native AOT. Then, three times, a twentieth of",
   "the nodes close their sockets without a goodbye. [reliability.md](reliability.md) has crashes of whole processes and machines.",
   table($peers),
   row($peers; "processor time, ms for each node and second"; .converge_after_join_s != -1; .steady_cpu_ms_per_node_s; "less"),
@@ -240,13 +261,15 @@ def micro: ["memberlist"] as $peers |
   operation("decrypt them"; "Open"; "ns"),
   source(cluster_versions);
 
-if $part == "topics" then topics
+if $part == "introduction" then introduction
+elif $part == "topics" then topics
 elif $part == "signalr" then signalr
 elif $part == "sessions" then sessions
 elif $part == "stores" then stores
 elif $part == "rate-limits" then rate_limits
 elif $part == "maps" then maps
 elif $part == "dashboard" then dashboard
+elif $part == "hits" then hits
 elif $part == "start" then start
 elif $part == "news" then news
 elif $part == "broadcasts" then broadcasts

@@ -9,15 +9,10 @@ internal static class Comparison
     public static Task<int> RunAsync(string[] args)
     {
         var rounds = new Option<int>("--rounds") { Description = "The number of starts of each kind. The median counts.", DefaultValueFactory = _ => 15 };
-        var settle = new Option<uint>("--settle")
-        {
-            Description = "The seconds until instances count as at rest.",
-            DefaultValueFactory = _ => 60,
-        };
         var root = new RootCommand("Measures what builder.AddGossip() adds to a web application, at its start and at rest.")
         {
             rounds,
-            settle,
+            Rest.CreateCommand(),
         };
         root.SetAction(async parsed =>
         {
@@ -35,25 +30,10 @@ internal static class Comparison
                 ["rounds"] = count,
                 ["development"] = await CompareAsync(Environments.Development, count),
                 ["production"] = await CompareAsync(Environments.Production, count),
-                ["rest"] = await CompareAtRestAsync(TimeSpan.FromSeconds(parsed.GetValue(settle))),
             }.ToJsonString());
             return 0;
         });
         return root.Parse(args).InvokeAsync();
-    }
-
-    /// <summary>Both kinds run at the same time, because they leave the machine nearly idle.</summary>
-    private static async Task<JsonObject> CompareAtRestAsync(TimeSpan settling)
-    {
-        Rest[] both = await Task.WhenAll(Rest.MeasureAsync(hasLine: false, settling), Rest.MeasureAsync(hasLine: true, settling));
-        return new JsonObject
-        {
-            ["settle_s"] = settling.TotalSeconds,
-            ["millicores"] = Figure(rest => rest.Millicores),
-            ["megabytes"] = Figure(rest => rest.Megabytes),
-        };
-
-        JsonObject Figure(Func<Rest, double> used) => new() { ["without"] = used(both[0]), ["added"] = used(both[1]) - used(both[0]) };
     }
 
     private static async Task<JsonObject> CompareAsync(string environment, int rounds)

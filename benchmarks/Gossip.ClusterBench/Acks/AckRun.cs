@@ -15,25 +15,32 @@ internal static class AckRun
             ? new UdpPingSocket(IPEndPoint.Parse(address))
             : new TlsPingSocket(IPEndPoint.Parse(address), certificates);
         var load = new PingLoad(socket, window);
-        
+
         // As long again before, in which .NET compiles.
         load.Run(duration);
-
-        TimeSpan before = CpuOf(node);
-        PingResults results = load.Run(duration);
-        TimeSpan cpu = CpuOf(node) - before;
+        for (int turn = 0; turn < Figures.Turns; turn++)
+        {
+            await output.WriteLineAsync(Figures.ToJson(AckJson.Default, Measure(node, load, duration / Figures.Turns, window)));
+        }
 
         node.StandardInput.Close();
         await node.WaitForExitAsync();
-        await output.WriteLineAsync(Figures.ToJson(AckJson.Default, new AckFigures(
+        return 0;
+    }
+
+    private static AckFigures Measure(Process node, PingLoad load, TimeSpan duration, int window)
+    {
+        TimeSpan before = CpuOf(node);
+        PingResults results = load.Run(duration);
+        TimeSpan cpu = CpuOf(node) - before;
+        return new AckFigures(
             window,
             Math.Round(results.Count / results.Elapsed.TotalSeconds),
             results.Percentile(0.5),
             results.Percentile(0.99),
             results.Percentile(1),
             Figures.Round(cpu.TotalMicroseconds / results.Count, 2),
-            results.Lost)));
-        return 0;
+            results.Lost);
     }
 
     private static Process Start(string? program, AckCertificates? certificates)

@@ -19,7 +19,7 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
     public static Command Create()
     {
         var nodes = new Option<int>("--nodes") { Description = "How many nodes the cluster has.", DefaultValueFactory = _ => 20 };
-        var seconds = new Option<int>("--seconds") { Description = "How long each rate lasts.", DefaultValueFactory = _ => 10 };
+        var seconds = new Option<int>("--seconds") { Description = "How long each of a rate's turns lasts.", DefaultValueFactory = _ => 3 };
         var rates = new Option<string>("--rates")
         {
             Description = "The broadcasts of the cluster in a second, rising, with commas between them.",
@@ -60,7 +60,11 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
         {
             var trial = new Trial(i + 1, rates[i], seconds, count);
             await bench.RunAsync(trial);
-            Console.WriteLine(trial.ToJson());
+            for (int turn = 0; turn < Figures.Turns; turn++)
+            {
+                Console.WriteLine(trial.ToJson(turn));
+            }
+
             if (trial.Delivered < SteadyShare)
             {
                 break;
@@ -102,10 +106,11 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
 
     private sealed class Trial(int id, int rate, int seconds, int members)
     {
-        private readonly ProcessUsage _before = ProcessUsage.OfThis();
-        private readonly TimeSpan[] _sent = new TimeSpan[rate * seconds];
-        private readonly TimeSpan[] _took = [.. Enumerable.Repeat(Patience, rate * seconds)];
-        private readonly int[] _receivers = new int[rate * seconds];
+        private readonly int _perTurn = rate * seconds;
+        private readonly List<ProcessUsage> _usage = [ProcessUsage.OfThis()];
+        private readonly TimeSpan[] _sent = new TimeSpan[rate * seconds * Figures.Turns];
+        private readonly TimeSpan[] _took = [.. Enumerable.Repeat(Patience, rate * seconds * Figures.Turns)];
+        private readonly int[] _receivers = new int[rate * seconds * Figures.Turns];
         private readonly Stopwatch _clock = Stopwatch.StartNew();
         private int _failures;
 
@@ -129,6 +134,10 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
                 BitConverter.TryWriteBytes(message.AsSpan(sizeof(int)), i);
                 _sent[i] = _clock.Elapsed;
                 _ = nodes[random.Next(nodes.Length)].Broadcasts.Enqueue(message);
+                if ((i + 1) % _perTurn == 0)
+                {
+                    _usage.Add(ProcessUsage.OfThis());
+                }
             }
         }
 
@@ -142,10 +151,11 @@ internal sealed class BroadcastsCommand(Cluster[] nodes)
             }
         }
 
-        public string ToJson()
+        /// <summary>The times are those of the turn. The shares are those of all turns, so that a median hides no loss.</summary>
+        public string ToJson(int turn)
         {
-            double cpu = (ProcessUsage.OfThis() - _before).Cpu.TotalMicroseconds / _sent.Length / (members - 1);
-            double median = _took.Order().ElementAt(_took.Length / 2).TotalMilliseconds;
+            double cpu = (_usage[turn + 1] - _usage[turn]).Cpu.TotalMicroseconds / _perTurn / (members - 1);
+            double median = _took.Skip(turn * _perTurn).Take(_perTurn).Order().ElementAt(_perTurn / 2).TotalMilliseconds;
             double complete = _receivers.Average(count => count == members - 1 ? 1.0 : 0);
             return FormattableString.Invariant($$"""{"n":{{members}},"rate":{{rate}},"median_ms":{{median:F3}},"cpu_us":{{cpu:F1}},""")
                 + $"\"false_failures\":{_failures},"

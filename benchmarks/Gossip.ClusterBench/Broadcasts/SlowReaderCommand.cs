@@ -25,17 +25,17 @@ internal sealed class SlowReaderCommand(Cluster[] nodes)
         var nodes = new Option<int>("--nodes") { Description = "How many nodes the cluster has.", DefaultValueFactory = _ => 20 };
         var seconds = new Option<int>("--seconds") { Description = "How long the member sends.", DefaultValueFactory = _ => 10 };
         var command = new Command("slow-reader", "Prints the rate of a sender beside one slow reader.") { nodes, seconds };
-        command.SetAction((result, _) => MeasureAsync(result.GetValue(nodes), TimeSpan.FromSeconds(result.GetValue(seconds))));
+        command.SetAction((result, _) => MeasureAsync(result.GetValue(nodes), result.GetValue(seconds)));
         return command;
     }
 
-    private static async Task MeasureAsync(int count, TimeSpan duration)
+    private static async Task MeasureAsync(int count, int seconds)
     {
         Cluster[] nodes = await BroadcastsCommand.StartAsync(count);
         var bench = new SlowReaderCommand(nodes);
         Task reading = Task.WhenAll(Enumerable.Range(1, count - 1).Select(bench.ReadAsync));
         var clock = Stopwatch.StartNew();
-        int sent = await bench.SendAsync(duration);
+        int sent = await bench.SendAsync(TimeSpan.FromSeconds(seconds));
         double reached = sent / clock.Elapsed.TotalSeconds;
         await Task.Delay(TimeSpan.FromSeconds(2));
         await Task.WhenAll(nodes.Select(node => node.ShutdownAsync()));
@@ -43,7 +43,7 @@ internal sealed class SlowReaderCommand(Cluster[] nodes)
 
         int missing = (sent * (count - 1)) - bench._received.Sum();
         Console.WriteLine(FormattableString.Invariant(
-            $$"""{"n":{{count}},"wanted":{{Rate}},"reads":{{Reads}},"reached":{{reached:F0}},"missing":{{missing}}}"""));
+            $$"""{"n":{{count}},"seconds":{{seconds}},"wanted":{{Rate}},"reads":{{Reads}},"reached":{{reached:F0}},"missing":{{missing}}}"""));
     }
 
     private async Task<int> SendAsync(TimeSpan duration)

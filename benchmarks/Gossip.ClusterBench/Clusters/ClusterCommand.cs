@@ -14,6 +14,7 @@ internal static class ClusterCommand
         Option<int> settle = Number("--settle", "How many seconds it may take until all is quiet, the just-in-time compiler included.", 60);
         Option<int> patience = Number("--patience", "How many seconds it may take until all see each other, and again to detect the dead.", 120);
         Option<int> kill = Number("--kill", "How many nodes to shut down without a goodbye.", 0);
+        Option<int> turns = Number("--turns", "How often the cluster is measured at rest, and then how often nodes are shut down.", 1);
         Option<int> parallel = Number("--parallel", "How many joins may run at once; 0 for all.", 0);
         Option<int> last = Number("--last", "After how many seconds the last node joins. Without --late, the nodes join evenly until then.", 0);
         Option<int> late = Number("--late", "How many nodes join as late as the last one, while all others join at the start.", 0);
@@ -21,7 +22,7 @@ internal static class ClusterCommand
         var counters = new Option<bool>("--counters") { Description = "Also print why joins failed, and the library's own counters, at some cost in time." };
         var root = new RootCommand($"Measures a cluster of real nodes of {what} on the loopback interface, all in this process.")
         {
-            nodes, steady, settle, patience, kill, parallel, last, late, basePort, counters,
+            nodes, steady, settle, patience, kill, turns, parallel, last, late, basePort, counters,
         };
         root.SetAction((result, cancellationToken) => new ClusterRun(group, new ClusterRunOptions
         {
@@ -30,6 +31,7 @@ internal static class ClusterCommand
             Settle = TimeSpan.FromSeconds(result.GetValue(settle)),
             Patience = TimeSpan.FromSeconds(result.GetValue(patience)),
             Kill = result.GetValue(kill),
+            Turns = result.GetValue(turns),
             Parallel = result.GetValue(parallel),
             Arrivals = new Arrivals(result.GetValue(nodes), result.GetValue(late), TimeSpan.FromSeconds(result.GetValue(last))),
             BasePort = result.GetValue(basePort),
@@ -37,9 +39,14 @@ internal static class ClusterCommand
         }).RunAsync(Console.Out, cancellationToken));
         root.Validators.Add(result =>
         {
-            if (result.GetValue(nodes) < 1 || result.GetValue(kill) >= result.GetValue(nodes))
+            if (result.GetValue(nodes) < 1 || result.GetValue(kill) * result.GetValue(turns) >= result.GetValue(nodes))
             {
                 result.AddError("There must be a node, and one must stay alive.");
+            }
+
+            if (result.GetValue(turns) == 0)
+            {
+                result.AddError("--turns must be at least 1, and is 0.");
             }
         });
         return root;

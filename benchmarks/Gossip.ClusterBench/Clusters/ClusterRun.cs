@@ -5,6 +5,9 @@ namespace Gossip.ClusterBench.Clusters;
 /// <summary>One cluster's life: all nodes start, join, converge, rest, and some die.</summary>
 internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions options)
 {
+    /// <summary>Lets the cluster recover from those of the turn before.</summary>
+    private static readonly TimeSpan PauseBeforeCrashes = TimeSpan.FromSeconds(3);
+
     public async Task<int> RunAsync(TextWriter output, CancellationToken cancellationToken)
     {
         if (OpenFileLimit.FaultFor(options.Nodes) is { } fault)
@@ -21,14 +24,13 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         await StartAsync(group, figures, cancellationToken);
         bool converged = await ConvergeAsync(group, figures, cancellationToken);
         figures.CountersUntilConverged = counters?.Take();
-        if (converged)
+        ClusterFigures[] turns = converged ? await TakeTurnsAsync(group, figures, counters, cancellationToken) : [figures];
+        foreach (ClusterFigures turn in turns)
         {
-            await RestAsync(figures, counters, cancellationToken);
-            await DetectAsync(group, figures, cancellationToken);
+            turn.PeakMb = Figures.Round(ProcessUsage.PeakMegabytes(), 1);
+            await output.WriteLineAsync(Figures.ToJson(ClusterJson.Default, turn));
         }
 
-        figures.PeakMb = Figures.Round(ProcessUsage.PeakMegabytes(), 1);
-        await output.WriteLineAsync(Figures.ToJson(ClusterJson.Default, figures));
         return 0;
     }
 
@@ -61,10 +63,29 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         return converged;
     }
 
-    private async Task RestAsync(ClusterFigures figures, CounterListener? counters, CancellationToken cancellationToken)
+    private async Task<ClusterFigures[]> TakeTurnsAsync(
+        INodeGroup group, ClusterFigures joined, CounterListener? counters, CancellationToken cancellationToken)
     {
         // Nodes pass news on for a while after all have it, and the runtime still compiles the code that runs most.
         await Task.Delay(options.Settle, cancellationToken);
+        ClusterFigures[] turns = [.. Enumerable.Range(0, options.Turns).Select(_ => joined with { })];
+        foreach (ClusterFigures turn in turns)
+        {
+            await RestAsync(turn, counters, cancellationToken);
+        }
+
+        int survivors = options.Nodes;
+        foreach (ClusterFigures turn in turns)
+        {
+            survivors -= options.Kill;
+            await DetectAsync(group, survivors, turn, cancellationToken);
+        }
+
+        return turns;
+    }
+
+    private async Task RestAsync(ClusterFigures figures, CounterListener? counters, CancellationToken cancellationToken)
+    {
         counters?.Take();
         ProcessUsage before = ProcessUsage.OfThis();
         long started = Stopwatch.GetTimestamp();
@@ -81,17 +102,18 @@ internal sealed class ClusterRun(Func<INodeGroup> createGroup, ClusterRunOptions
         figures.RssMb = Figures.Round(ProcessUsage.ResidentMegabytes(), 1);
     }
 
-    private async Task DetectAsync(INodeGroup group, ClusterFigures figures, CancellationToken cancellationToken)
+    private async Task DetectAsync(INodeGroup group, int survivors, ClusterFigures figures, CancellationToken cancellationToken)
     {
         if (options.Kill == 0)
         {
             return;
         }
 
+        await Task.Delay(PauseBeforeCrashes, cancellationToken);
         long started = Stopwatch.GetTimestamp();
         await group.ShutDownLastAsync(options.Kill);
         bool detected = await InTimeAsync(
-            patience => group.WaitUntilAllSeeAsync(options.Nodes - options.Kill, patience), options.Patience, cancellationToken);
+            patience => group.WaitUntilAllSeeAsync(survivors, patience), options.Patience, cancellationToken);
         figures.DetectAllS = detected ? SecondsSince(started) : -1;
     }
 

@@ -14,6 +14,9 @@ internal sealed record ClusterRunOptions
 
     public required int Kill { get; init; }
 
+    /// <summary>How often the cluster is measured at rest, and then how often nodes are shut down.</summary>
+    public required int Turns { get; init; }
+
     /// <summary>How many joins may run at once; 0 for all.</summary>
     public required int Parallel { get; init; }
 

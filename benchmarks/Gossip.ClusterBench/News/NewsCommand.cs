@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Net;
 
 namespace Gossip.ClusterBench.News;
@@ -7,8 +6,6 @@ namespace Gossip.ClusterBench.News;
 /// <summary>Measures how long it takes until all members know of a change. In turn, metadata changes, a member joins, and it leaves.</summary>
 internal static class NewsCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
-
     public static Command Create()
     {
         var nodes = new Option<int>("--nodes") { Description = "How many nodes each cluster has.", DefaultValueFactory = _ => 6 };
@@ -21,7 +18,7 @@ internal static class NewsCommand
                 Enumerable.Range(0, result.GetValue(clusters)).Select(seed => MeasureAsync(result.GetValue(nodes), result.GetValue(rounds), seed)));
             foreach (double seconds in times.SelectMany(some => some))
             {
-                Console.WriteLine(FormattableString.Invariant($$"""{"n":{{result.GetValue(nodes)}},"known_s":{{seconds:F4}}}"""));
+                Console.WriteLine(FormattableString.Invariant($$"""{"n":{{result.GetValue(nodes)}},"known_s":{{seconds:F6}}}"""));
             }
         });
         return command;
@@ -46,6 +43,7 @@ internal static class NewsCommand
     private static async Task<List<double>> MeasureAsync(int count, int rounds, int seed)
     {
         List<Cluster> nodes = await FormAsync(count, seed);
+        var changes = new Changes(nodes);
         var random = new Random(seed);
         List<double> times = [];
         for (int round = 0; round < rounds; round++)
@@ -53,26 +51,21 @@ internal static class NewsCommand
             Cluster one = nodes[random.Next(count)];
             await using Cluster guest = await StartAsync($"guest-{seed}-{round}");
             byte[] metadata = BitConverter.GetBytes(round);
-            await TimeAsync(() => one.UpdateMetadataAsync(metadata), one, member => member?.Metadata.Span.SequenceEqual(metadata) == true);
-            await TimeAsync(() => JoinAsync(guest, one), guest, member => member is { IsLive: true });
-            await TimeAsync(() => guest.LeaveAsync(), guest, member => member is not { IsLive: true });
+            await TimeAsync(() => one.UpdateMetadataAsync(metadata), one, Changes.HasVersion(round));
+            await TimeAsync(() => JoinAsync(guest, one), guest, seen => seen is MemberJoined);
+            await TimeAsync(() => guest.LeaveAsync(), guest, seen => seen is MemberLeft or MemberFailed);
         }
 
         await Task.WhenAll(nodes.Select(node => node.ShutdownAsync()));
+        await changes.Watching;
         return times;
 
-        async Task TimeAsync(Func<Task> change, Cluster subject, Predicate<Member?> isKnown)
+        async Task TimeAsync(Func<Task> change, Cluster subject, Predicate<NodeEvent> shows)
         {
             await Task.Delay(random.Next(600, 1000));
-            var clock = Stopwatch.StartNew();
-            Task changing = change();
-            while (clock.Elapsed < Patience && !nodes.TrueForAll(node => isKnown(node.TryGetMember(subject.LocalMember.Name, out Member? member) ? member : null)))
-            {
-                await Task.Delay(4);
-            }
-
-            times.Add(clock.Elapsed.TotalSeconds);
-            await changing;
+            Task<TimeSpan> known = changes.TimeAsync(subject, shows);
+            await change();
+            times.Add((await known).TotalSeconds);
         }
     }
 

@@ -8,7 +8,7 @@ namespace Gossip.ClusterBench.News;
 /// </summary>
 internal static class SteadyCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private const int WarmUpTurns = 2;
 
     public static Command Create()
     {
@@ -20,7 +20,7 @@ internal static class SteadyCommand
         };
         var seconds = new Option<int>("--seconds")
         {
-            Description = "How long to warm up, and then to measure.",
+            Description = "How long a turn lasts. Two warm up, and three are measured.",
             DefaultValueFactory = _ => 10,
         };
         var command = new Command("steady", "Prints the seconds until all members know of each change, while changes go on.")
@@ -34,67 +34,49 @@ internal static class SteadyCommand
     private static async Task MeasureAsync(int count, int rate, int seconds)
     {
         List<Cluster> nodes = await NewsCommand.FormAsync(count, seed: 0);
+        var changes = new Changes(nodes);
         var random = new Random(0);
         int version = 0;
-        await ChangeAsync();
-        ProcessUsage before = ProcessUsage.OfThis();
-        var clock = Stopwatch.StartNew();
-        List<Change> changes = await ChangeAsync();
-        double cpu = (ProcessUsage.OfThis() - before).Cpu.TotalMilliseconds / clock.Elapsed.TotalSeconds / count;
-        while (!changes.TrueForAll(change => change.Look(nodes)))
+        List<Task> updates = [];
+        List<Turn> turns = [];
+        while (turns.Count < WarmUpTurns + Figures.Turns)
         {
-            await Task.Delay(4);
+            turns.Add(await TakeTurnAsync());
         }
 
-        foreach (Change change in changes)
+        foreach (Turn turn in turns.Skip(WarmUpTurns))
         {
-            Console.WriteLine(FormattableString.Invariant(
-                $$"""{"n":{{count}},"rate":{{rate}},"known_s":{{change.Known?.TotalSeconds:F4}},"cpu_ms":{{cpu:F3}}}"""));
+            foreach (TimeSpan known in await turn.Known)
+            {
+                Console.WriteLine(FormattableString.Invariant(
+                    $$"""{"n":{{count}},"rate":{{rate}},"known_s":{{known.TotalSeconds:F6}},"cpu_ms":{{turn.Millicores / count:F3}}}"""));
+            }
         }
 
-        await Task.WhenAll(changes.Select(change => change.Sent));
+        await Task.WhenAll(updates);
         await Task.WhenAll(nodes.Select(node => node.ShutdownAsync()));
+        await changes.Watching;
 
-        async Task<List<Change>> ChangeAsync()
+        async Task<Turn> TakeTurnAsync()
         {
-            List<Change> made = [], open = [];
-            for (var elapsed = Stopwatch.StartNew(); made.Count < rate * seconds; await Task.Delay(4))
+            List<Task<TimeSpan>> known = [];
+            ProcessUsage before = ProcessUsage.OfThis();
+            var clock = Stopwatch.StartNew();
+            while (known.Count < rate * seconds)
             {
-                while (made.Count < Math.Min(elapsed.Elapsed.TotalSeconds, seconds) * rate)
+                Cluster subject = nodes[random.Next(count)];
+                version++;
+                known.Add(changes.TimeAsync(subject, Changes.HasVersion(version)));
+                updates.Add(subject.UpdateMetadataAsync(BitConverter.GetBytes(version)));
+                if (TimeSpan.FromSeconds((double)known.Count / rate) - clock.Elapsed is { Ticks: > 0 } wait)
                 {
-                    made.Add(new Change(nodes[random.Next(count)], ++version));
-                    open.Add(made[^1]);
+                    await Task.Delay(wait);
                 }
-
-                open.RemoveAll(change => change.Look(nodes));
             }
 
-            return made;
+            return new Turn(Task.WhenAll(known), (ProcessUsage.OfThis() - before).Cpu.TotalMilliseconds / clock.Elapsed.TotalSeconds);
         }
     }
 
-    private sealed class Change(Cluster subject, int version)
-    {
-        private readonly string _name = subject.LocalMember.Name;
-        private readonly long _started = Stopwatch.GetTimestamp();
-        private int _aware;
-
-        public Task Sent { get; } = subject.UpdateMetadataAsync(BitConverter.GetBytes(version));
-
-        public TimeSpan? Known { get; private set; }
-
-        /// <summary>Returns whether all nodes have this change or a later one, or the time for that is over.</summary>
-        public bool Look(List<Cluster> nodes)
-        {
-            while (_aware < nodes.Count && nodes[_aware].TryGetMember(_name, out Member? member)
-                && !member.Metadata.IsEmpty && BitConverter.ToInt32(member.Metadata.Span) >= version)
-            {
-                _aware++;
-            }
-
-            TimeSpan elapsed = Stopwatch.GetElapsedTime(_started);
-            Known ??= _aware == nodes.Count || elapsed > Patience ? elapsed : null;
-            return Known is not null;
-        }
-    }
+    private sealed record Turn(Task<TimeSpan[]> Known, double Millicores);
 }

@@ -80,7 +80,7 @@ func (r *relay) spread(message []byte) bool {
 // broadcasts lets all members broadcast at a rising rate, until the cluster no longer keeps up.
 func broadcasts(arguments []string) {
 	count := flag.Int("nodes", 20, "how many nodes the cluster has")
-	seconds := flag.Int("seconds", 10, "how long each rate lasts")
+	seconds := flag.Int("seconds", 3, "how long each of a rate's turns lasts")
 	rates := flag.String("rates", "5,100,1000", "the broadcasts of the cluster in a second, rising, with commas between them")
 	exitOn(flag.CommandLine.Parse(arguments))
 	book := &ledger{others: *count - 1}
@@ -116,8 +116,10 @@ func broadcasts(arguments []string) {
 // measure prints the figures of one rate, and returns the share of deliveries that came in time.
 func (l *ledger) measure(nodes []*relay, rate, seconds int) float64 {
 	random, message := rand.New(rand.NewSource(int64(rate))), make([]byte, broadcastBytes)
+	perTurn := rate * seconds
+	var cpu []time.Duration
 	first, before, started := len(l.all), usageNow(), time.Now()
-	for i := 0; i < rate*seconds; i++ {
+	for i := 0; i < perTurn*loadTurns; i++ {
 		time.Sleep(time.Until(started.Add(time.Duration(i) * time.Second / time.Duration(rate))))
 		random.Read(message)
 		binary.LittleEndian.PutUint32(message, uint32(first+i))
@@ -125,8 +127,11 @@ func (l *ledger) measure(nodes []*relay, rate, seconds int) float64 {
 		l.all = append(l.all, &delivery{sent: time.Now(), took: broadcastPatience})
 		l.Unlock()
 		nodes[random.Intn(len(nodes))].spread(message)
+		if (i+1)%perTurn == 0 {
+			cpu = append(cpu, usageNow().since(before).cpu)
+			before = usageNow()
+		}
 	}
-	cpu := usageNow().since(before).cpu
 	time.Sleep(broadcastPatience)
 
 	l.Lock()
@@ -140,9 +145,14 @@ func (l *ledger) measure(nodes []*relay, rate, seconds int) float64 {
 			complete++
 		}
 	}
-	sort.Float64s(times)
 	due := float64(len(times) * l.others)
-	fmt.Printf(`{"n":%d,"rate":%d,"median_ms":%.3f,"cpu_us":%.1f,"complete":%.5f,"delivered":%.5f,"peak_mb":%.0f}`+"\n",
-		len(nodes), rate, times[len(times)/2], cpu.Seconds()*1e6/due, complete/float64(len(times)), delivered/due, peakMegabytes())
+	// The times are those of the turn. The shares are those of all turns, so that a median hides no loss.
+	for turn, used := range cpu {
+		own := times[turn*perTurn:][:perTurn]
+		sort.Float64s(own)
+		fmt.Printf(`{"n":%d,"rate":%d,"median_ms":%.3f,"cpu_us":%.1f,"complete":%.5f,"delivered":%.5f,"peak_mb":%.0f}`+"\n",
+			len(nodes), rate, own[perTurn/2], used.Seconds()*1e6/float64(perTurn*l.others),
+			complete/float64(len(times)), delivered/due, peakMegabytes())
+	}
 	return delivered / due
 }

@@ -6,9 +6,12 @@ import (
 	"time"
 )
 
+// pauseBeforeCrashes lets the cluster recover from those of the turn before.
+const pauseBeforeCrashes = 3 * time.Second
+
 type clusterOptions struct {
-	nodes, kill, parallel, basePort int
-	steady, settle                  time.Duration
+	nodes, kill, turns, parallel, basePort int
+	steady, settle                         time.Duration
 	// patience is how long it may take until all nodes see each other, and again until they detect the dead.
 	patience time.Duration
 }
@@ -30,7 +33,7 @@ type clusterFigures struct {
 }
 
 // measure lives one cluster's life: all nodes start, join at once, converge, rest, and some die.
-func measure(o clusterOptions) (*clusterFigures, error) {
+func measure(o clusterOptions) ([]clusterFigures, error) {
 	var g group
 	f := &clusterFigures{N: o.nodes, ConvergeAfterJoinS: -1, SteadyCPUMsPerNodeS: -1, DetectAllS: -1, SteadyAllocatedKBPerNodeS: -1}
 
@@ -40,12 +43,24 @@ func measure(o clusterOptions) (*clusterFigures, error) {
 	}
 	f.CreateS = secondsSince(started)
 
+	turns := make([]clusterFigures, o.turns)
 	if converge(&g, o, f) {
-		rest(o, f)
-		detect(&g, o, f)
+		// What was learnt is passed on for a while after everybody knows.
+		time.Sleep(o.settle)
+		for i := range turns {
+			turns[i] = *f
+			rest(o, &turns[i])
+		}
+		for i := range turns {
+			detect(&g, o, &turns[i])
+		}
+	} else {
+		turns = []clusterFigures{*f}
 	}
-	f.PeakMB = round(peakMegabytes())
-	return f, nil
+	for i := range turns {
+		turns[i].PeakMB = round(peakMegabytes())
+	}
+	return turns, nil
 }
 
 func converge(g *group, o clusterOptions, f *clusterFigures) bool {
@@ -68,8 +83,6 @@ func converge(g *group, o clusterOptions, f *clusterFigures) bool {
 }
 
 func rest(o clusterOptions, f *clusterFigures) {
-	// What was learnt is passed on for a while after everybody knows.
-	time.Sleep(o.settle)
 	before := usageNow()
 	started := time.Now()
 	time.Sleep(o.steady)
@@ -86,9 +99,10 @@ func detect(g *group, o clusterOptions, f *clusterFigures) {
 	if o.kill == 0 {
 		return
 	}
+	time.Sleep(pauseBeforeCrashes)
 	started := time.Now()
 	g.shutDownLast(o.kill)
-	f.DetectAllS = secondsOr(g.waitUntilAllSee(o.nodes-o.kill, time.Now().Add(o.patience)), started)
+	f.DetectAllS = secondsOr(g.waitUntilAllSee(len(g.nodes), time.Now().Add(o.patience)), started)
 }
 
 func secondsOr(inTime bool, started time.Time) float64 {

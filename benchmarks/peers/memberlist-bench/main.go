@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// loadTurns is the number of consecutive turns in which a lasting load is measured. Each is printed.
+const loadTurns = 3
+
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == "node" {
 		exitOn(beNode())
@@ -40,6 +43,7 @@ func main() {
 	settle := flag.Int("settle", 60, "how many seconds it may take until all is quiet")
 	patience := flag.Int("patience", 120, "how many seconds it may take until all see each other, and again to detect the dead")
 	kill := flag.Int("kill", 0, "how many nodes to shut down without a goodbye")
+	turns := flag.Int("turns", 1, "how often the cluster is measured at rest, and then how often nodes are shut down")
 	parallel := flag.Int("parallel", 0, "how many joins may run at once; 0 for all")
 	basePort := flag.Int("base-port", 0, "the port of the first node; 0 for free ports")
 	flag.Parse()
@@ -50,11 +54,14 @@ func main() {
 		settle:   time.Duration(*settle) * time.Second,
 		patience: time.Duration(*patience) * time.Second,
 		kill:     *kill,
+		turns:    *turns,
 		parallel: *parallel,
 		basePort: *basePort,
 	})
 	exitOn(err)
-	exitOn(json.NewEncoder(os.Stdout).Encode(figures))
+	for _, turn := range figures {
+		exitOn(json.NewEncoder(os.Stdout).Encode(turn))
+	}
 }
 
 func exitOn(err error) {

@@ -11,14 +11,12 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-const newsPatience = 120 * time.Second
-
-// observer is a node that keeps the metadata of its live members.
+// observer is a node that reports its events.
 type observer struct {
-	list  *memberlist.Memberlist
-	name  string
-	meta  atomic.Value
-	known sync.Map
+	list    *memberlist.Memberlist
+	name    string
+	meta    atomic.Value
+	changes *changes
 }
 
 func (o *observer) NodeMeta(int) []byte             { return []byte(o.meta.Load().(string)) }
@@ -26,12 +24,14 @@ func (o *observer) NotifyMsg([]byte)                {}
 func (o *observer) GetBroadcasts(int, int) [][]byte { return nil }
 func (o *observer) LocalState(bool) []byte          { return nil }
 func (o *observer) MergeRemoteState([]byte, bool)   {}
-func (o *observer) NotifyJoin(n *memberlist.Node)   { o.known.Store(n.Name, string(n.Meta)) }
+func (o *observer) NotifyJoin(n *memberlist.Node) {
+	o.changes.note(o, n.Name, event{live: true, meta: string(n.Meta)})
+}
 func (o *observer) NotifyUpdate(n *memberlist.Node) { o.NotifyJoin(n) }
-func (o *observer) NotifyLeave(n *memberlist.Node)  { o.known.Delete(n.Name) }
+func (o *observer) NotifyLeave(n *memberlist.Node)  { o.changes.note(o, n.Name, event{}) }
 
-func observe(name string) *observer {
-	o := &observer{name: name}
+func observe(name string, all *changes) *observer {
+	o := &observer{name: name, changes: all}
 	o.meta.Store("")
 	config := configure(name, 0)
 	config.Delegate, config.Events = o, o
@@ -64,9 +64,10 @@ func news(arguments []string) {
 }
 
 // form starts a cluster, and lets it come to rest.
-func form(count, seed int) (nodes []*observer) {
+func form(count, seed int) (nodes []*observer, all *changes) {
+	all = &changes{bySubject: map[string][]*change{}}
 	for i := 0; i < count; i++ {
-		nodes = append(nodes, observe(fmt.Sprintf("node-%d-%d", seed, i)))
+		nodes = append(nodes, observe(fmt.Sprintf("node-%d-%d", seed, i), all))
 	}
 	// A second join gives each node all members.
 	for turn := 0; turn < 2; turn++ {
@@ -75,32 +76,25 @@ func form(count, seed int) (nodes []*observer) {
 		}
 	}
 	time.Sleep(5 * time.Second)
-	return nodes
+	all.nodes = nodes
+	return nodes, all
 }
 
 func measureNews(count, rounds, seed int) {
-	nodes := form(count, seed)
+	nodes, all := form(count, seed)
 	random := rand.New(rand.NewSource(int64(seed)))
-	timeChange := func(change func() error, subject *observer, wanted interface{}) {
+	timeChange := func(change func() error, subject *observer, wanted event) {
 		time.Sleep(time.Duration(600+random.Intn(400)) * time.Millisecond)
-		started, done := time.Now(), make(chan error)
-		go func() { done <- change() }()
-		for i := 0; i < count && time.Since(started) < newsPatience; {
-			if meta, _ := nodes[i].known.Load(subject.name); meta == wanted {
-				i++
-			} else {
-				time.Sleep(4 * time.Millisecond)
-			}
-		}
-		fmt.Printf("{\"n\":%d,\"known_s\":%.4f}\n", count, time.Since(started).Seconds())
-		exitOn(<-done)
+		expected := all.expect(subject, func(seen event) bool { return seen == wanted })
+		exitOn(change())
+		fmt.Printf("{\"n\":%d,\"known_s\":%.6f}\n", count, expected.wait().Seconds())
 	}
 	for round := 0; round < rounds; round++ {
-		one, guest := nodes[random.Intn(count)], observe(fmt.Sprintf("guest-%d-%d", seed, round))
+		one, guest := nodes[random.Intn(count)], observe(fmt.Sprintf("guest-%d-%d", seed, round), all)
 		one.meta.Store(fmt.Sprint(round))
-		timeChange(func() error { return one.list.UpdateNode(newsPatience) }, one, fmt.Sprint(round))
-		timeChange(func() error { return guest.join(one) }, guest, "")
-		timeChange(func() error { return guest.list.Leave(newsPatience) }, guest, nil)
+		timeChange(func() error { return one.list.UpdateNode(newsPatience) }, one, event{live: true, meta: fmt.Sprint(round)})
+		timeChange(func() error { return guest.join(one) }, guest, event{live: true})
+		timeChange(func() error { return guest.list.Leave(newsPatience) }, guest, event{})
 		exitOn(guest.list.Shutdown())
 	}
 }
