@@ -39,12 +39,14 @@ internal static class ClusterCommand
         }).RunAsync(Console.Out, cancellationToken));
         root.Validators.Add(result =>
         {
-            if (result.GetValue(nodes) < 1 || result.GetValue(kill) * result.GetValue(turns) >= result.GetValue(nodes))
+            // The defaults are not applied yet.
+            int turnCount = result.GetResult(turns) is { Implicit: false } ? result.GetValue(turns) : 1;
+            if (result.GetValue(nodes) < 1 || result.GetValue(kill) * turnCount >= result.GetValue(nodes))
             {
                 result.AddError("There must be a node, and one must stay alive.");
             }
 
-            if (result.GetValue(turns) == 0)
+            if (turnCount == 0)
             {
                 result.AddError("--turns must be at least 1, and is 0.");
             }
