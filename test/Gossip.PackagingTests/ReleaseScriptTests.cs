@@ -31,6 +31,8 @@ public sealed class ReleaseScriptTests
     [TestCase("", "2.0", "in three numbers")]
     [TestCase("", "1.9.0", "Name one above 1.9.0")]
     [TestCase("", "1.8.5", "Name one above 1.9.0")]
+    [TestCase("", "1.100.0", "1.9.1 or 1.10.0 or 2.0.0")]
+    [TestCase("", "2.0.0 --dry-run", "'--dry-run' is not understood")]
     [TestCase("touch forgotten", "2.0.0", "forgotten")]
     [TestCase("git switch --detach", "2.0.0", "No branch")]
     [TestCase("git tag v1.9.0", "2.0.0", "exists already")]
