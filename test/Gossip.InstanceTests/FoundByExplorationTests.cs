@@ -366,6 +366,16 @@ internal sealed class FoundByExplorationTests
     public Task A_snapshot_can_have_the_backlog_of_one_writer_and_not_of_another() => PassesAsync(
         "own 6000316 container:abcde start:a start:b start:e ready pause:a wait:2.709 cut:a wait:2.895 kill:b heal term:e:8 term:a:5 gone");
 
+    [Test]
+    public Task The_stand_in_of_a_paused_instance_reports_the_split_brain_when_they_meet() => PassesAsync(
+        "seeds-own 8105155 busy latency:25 savetime:40 loadtime:3 start:a ready wait:1.2 cut:a wait:21 start:b after:b:link sleep:a "
+        + "wait:17.046 heal resume wait:0.517");
+
+    [Test]
+    public async Task A_newcomer_that_has_joined_during_a_cut_is_no_lone_start() => Assert.That(
+        await TraceAsync("registry 1 start:ab ready wait:0.2 cut:b start:c wait:25 heal ready wait:2"),
+        Does.Not.Contain("Error 227").And.Contain("\npassed"));
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

@@ -22,6 +22,8 @@ internal sealed class KnownFailureTests
     [TestCase("own 5001402 start:e ready start:d ready wait:1.2 term:d:0 after:abcde:save pause:e wait:21 resume wait:1.357 term:e:8 "
         + "after:abcde:save wait:0.027 kill:e wait:0.155 wait:0.936 gone start:a after:a:load pause:a start:d wait:2.971 wait:0.585 "
         + "term:d:2 wait:0.075 heal resume start:c ready start:b ready", Rule.LossIsLogged)]
+    [TestCase("folder 8100210 start:a ready wait:6 deny:a:registry cut:a start:e ready kill:e heal allow term:a:0 gone start:a ready",
+        Rule.StopKeepsSessions)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

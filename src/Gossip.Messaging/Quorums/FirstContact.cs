@@ -34,8 +34,8 @@ internal sealed class FirstContact(MessengerContext context, Peers peers, Mesh m
     /// <summary>Whether the time has run out, so that this instance has only assumed that no other serves.</summary>
     public bool HasGuessed => _stage == Stage.Over || Seeds.HasGuessed;
 
-    /// <summary>Returns whether a peer may have started so many ticks ago. The greeting that told its age can have taken a lease.</summary>
-    public bool MayHaveRunFor(Peer peer, long ticks) => context.Time.GetElapsedTime(peer.Started).Ticks + Contact.Lease > ticks;
+    /// <summary>Returns whether a peer may have started so many ticks ago. It allows a beat for the greeting that told its age.</summary>
+    public bool MayHaveRunFor(Peer peer, long ticks) => context.Time.GetElapsedTime(peer.Started).Ticks + Contact.Beat > ticks;
 
     /// <summary>Says why this instance still waits, as a sentence; <see langword="null"/> if it does not.</summary>
     /// <param name="hasSearched">Whether the first attempt to join is over.</param>

@@ -63,7 +63,7 @@ internal sealed class Reports(Site site, Observer observer, Judge judge)
     /// <summary>Returns whether an old value is from an instance that was paused for long while another took its place.</summary>
     private static bool ShowsReplacedCopy(WrongAnswer answer, Ground ground) =>
         answer.IsOld && ground.Division is { Excuse: Excuse.LoneStart } start && answer.Shown!.IsAt(start.Other)
-        && start.Other.Pauses.LongestWithin(start.Began, start.Began) > Observer.LongPause;
+        && !answer.Write.ReturnedWith(start.Other) && start.Other.Pauses.LongestWithin(start.Began, start.Began) > Observer.LongPause;
 
     private bool HasLoadedSnapshot(WrongAnswer answer, Ground ground) => observer.Folders.All.Exists(snapshot =>
         snapshot.Readers.Any(reader => reader.Value >= ground.Since && answer.Sources.Contains(reader.Key)));
