@@ -97,6 +97,9 @@ make_network() {
   ip address add "$node/32" dev node
   ip route add "$services" dev node
   ip route add blackhole "$pods"
+
+  # A connection that comes before the rules of kube-proxy would be tracked without them, and fail a later one from the same port.
+  iptables --append OUTPUT --destination "$services" --jump REJECT
 }
 
 make_credentials() {
