@@ -56,8 +56,8 @@ internal sealed class IncomingBytes(
     /// <summary>Waits until a byte arrives or the stream ends.</summary>
     /// <returns><see langword="false"/> if the stream has ended.</returns>
     /// <exception cref="TimeoutException">Neither happened in time.</exception>
-    public async ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken) =>
-        _end > _start || await TryReadMoreAsync(1, 1, "an answer", cancellationToken);
+    public async ValueTask<bool> HasMoreAsync(string what, CancellationToken cancellationToken) =>
+        _end > _start || await TryReadMoreAsync(1, 1, what, cancellationToken);
 
     /// <summary>Waits until one whole MessagePack value has arrived. Each byte is scanned once, however small the pieces are.</summary>
     /// <returns>The length of the value, in bytes.</returns>

@@ -31,7 +31,7 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
     public Allowance.Share Share(long amount) => incoming.Share(amount);
 
     /// <inheritdoc cref="IncomingBytes.HasMoreAsync"/>
-    public ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken) => incoming.HasMoreAsync(cancellationToken);
+    public ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken) => incoming.HasMoreAsync("an answer", cancellationToken);
 
     /// <summary>Reads the type of the next message. An encrypted or compressed message is read completely, and the type inside is returned.</summary>
     /// <returns>A type of the protocol, but never a layer of streams: label, encrypted or compressed.</returns>
@@ -220,6 +220,12 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
         }
 
         incoming.Take(incoming.Unread.Length - inner.Length);
+
+        // The label is written on its own, so a node that shuts down while it dials may send nothing else.
+        if (!await incoming.HasMoreAsync("the type of a message", cancellationToken))
+        {
+            throw new WireException("The stream ended within the type of a message.") { Fault = WireFault.Silence };
+        }
     }
 
     /// <summary>Refuses a message that should be encrypted but is not at its first byte, before any memory is used for it.</summary>

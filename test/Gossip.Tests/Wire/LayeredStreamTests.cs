@@ -40,6 +40,17 @@ public sealed class LayeredStreamTests
     }
 
     [Test]
+    public void A_stream_that_ends_after_the_right_label_counts_as_unused()
+    {
+        var settings = new LayerSettings { Label = "shop"u8.ToArray() };
+        using MessageStreamReader reader = Reader(LabelLayer.Encode("shop"u8), settings, StreamRole.Listener, 1000);
+
+        Assert.That(
+            async () => await reader.ReadTypeAsync(default),
+            Throws.TypeOf<WireException>().And.Matches<WireException>(exception => exception.Fault == WireFault.Silence));
+    }
+
+    [Test]
     public async Task Every_combination_of_layers_is_read_again(
         [ValueSource(nameof(KeyLengths))] int keyLength,
         [Values(0, 1)] byte version,
