@@ -24,6 +24,9 @@ internal sealed class KnownFailureTests
         + "term:d:2 wait:0.075 heal resume start:c ready start:b ready", Rule.LossIsLogged)]
     [TestCase("folder 8100210 start:a ready wait:6 deny:a:registry cut:a start:e ready kill:e heal allow term:a:0 gone start:a ready",
         Rule.StopKeepsSessions)]
+    [TestCase("own 8105905 start:a ready start:b ready wait:1.2 deny:abcde:folder wait:1.46 term:ab:0.3 gone allow gone start:a start:b "
+        + "ready check pause:a wait:1.021 kill:b gone resume wait:0.267 hang:abcde:registry wait:28 term:a:0.3 wait:0.066 allow gone "
+        + "start:d ready start:a ready", Rule.LossIsLogged)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);
