@@ -376,6 +376,12 @@ internal sealed class FoundByExplorationTests
         await TraceAsync("registry 1 start:ab ready wait:0.2 cut:b start:c wait:25 heal ready wait:2"),
         Does.Not.Contain("Error 227").And.Contain("\npassed"));
 
+    [Test]
+    public async Task A_newcomer_that_is_cut_off_waits_for_the_successor_of_its_elder(
+        [Values("a", "ad")] string newcomers, [Values("term:b", "wait:6 term:b", "kill:b")] string end) => Assert.That(
+        await ResultAsync($"registry 1 start:b ready wait:2 cut:{newcomers} start:{newcomers} wait:6 start:c wait:1 {end} wait:35 works:c"),
+        Is.EqualTo("passed"));
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

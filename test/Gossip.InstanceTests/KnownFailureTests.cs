@@ -27,6 +27,13 @@ internal sealed class KnownFailureTests
     [TestCase("own 8105905 start:a ready start:b ready wait:1.2 deny:abcde:folder wait:1.46 term:ab:0.3 gone allow gone start:a start:b "
         + "ready check pause:a wait:1.021 kill:b gone resume wait:0.267 hang:abcde:registry wait:28 term:a:0.3 wait:0.066 allow gone "
         + "start:d ready start:a ready", Rule.LossIsLogged)]
+    [TestCase("registry 8102866 slow share loadtime:1 container:abcde mesh:abcde start:a start:b ready wait:1.2 term:a:5 term:b:2 gone "
+        + "start:ab after:b:look kill:b start:b wait:2.131", Rule.StopKeepsSessions)]
+    [TestCase("seeds 8108039 slow busy late latency:3 container:abcde start:a ready start:b ready wait:6 kill:b wait:3.421 start:d "
+        + "after:abcde:file wait:0.002 pause:a wait:0.266 wait:0.715 resume:a wait:2.553 start:b after:abcde:file after:abcde:file "
+        + "after:abcde:file after:abcde:file after:abcde:file term:adb:0 gone start:a ready", Rule.StopKeepsSessions)]
+    [TestCase("registry 8106729 store container:a start:a ready start:b ready wait:1.2 start:c wait:1.065 pause:a wait:0.618 kill:b "
+        + "wait:1.321 resume:a wait:3.941", Rule.ServiceGoesOn)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

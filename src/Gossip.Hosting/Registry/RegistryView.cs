@@ -18,6 +18,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     private volatile Round? _latest;
     private volatile Renewal? _renewed;
     private volatile bool _belongs;
+    private volatile bool _wasAdmittedAlone;
     private volatile bool _abstains;
 
     /// <inheritdoc />
@@ -55,7 +56,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     public IEnumerable<string> Names => Alive.Select(other => other.Row.Entry!.Name);
 
     /// <summary>Those that this instance has to join before it is ready.</summary>
-    public IEnumerable<string> Elders => Alive.Where(other => GuardsReadiness && other.IsElder).Select(other => other.Row.Entry!.Name);
+    public IEnumerable<string> Elders => Alive.Where(other => GuardsReadiness && MustJoin(other)).Select(other => other.Row.Entry!.Name);
 
     /// <summary>Those that may have taken over data.</summary>
     public IEnumerable<string> Heirs => Alive.Where(MayBeHeir).Select(other => other.Row.Entry!.Name);
@@ -68,9 +69,8 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     private Sighting[] Alive => _latest?.Alive ?? [];
 
     /// <summary>
-    /// Returns whether the registry lets this instance be ready: it has joined the others, or none that registered before it is alive. Later ones do
-    /// not count, or a newcomer behind a firewall would make the first instance unready. Newcomers that have only joined each other have not joined
-    /// the others.
+    /// Returns whether the registry lets this instance be ready: it has joined the others, or none is alive that it
+    /// <see cref="MustJoin"/>. Newcomers that have only joined each other have not joined the others.
     /// </summary>
     public bool IsAdmitted(Cluster cluster)
     {
@@ -83,12 +83,18 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
         HashSet<string> met = [.. members.Concat(members.Departed).Select(member => member.Name).Concat(Linked).Where(name => name != cluster.LocalMember.Name)];
         if (met.Count == 0)
         {
-            return round.Incomplete is null && !round.Alive.Any(other => other.IsElder);
+            if (round.Incomplete is not null || round.Alive.Any(MustJoin))
+            {
+                return false;
+            }
+
+            _wasAdmittedAlone = true;
+            return true;
         }
 
         // An entry says only with its next renewal that its instance is admitted. So any elder that has not been met may be serving.
         ILookup<bool, Sighting> byMet = round.Alive.ToLookup(other => met.Contains(other.Row.Entry!.Name));
-        if (!byMet[false].Any(other => other.IsElder) || byMet[true].Any(other => other.Row.Entry!.IsAdmitted))
+        if (!byMet[false].Any(MustJoin) || byMet[true].Any(other => other.Row.Entry!.IsAdmitted))
         {
             _belongs = true;
         }
@@ -172,6 +178,12 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
             + $"{string.Join(' ', reasons)}{(unreached.Length > MostInstancesNamed ? $" And {unreached.Length - MostInstancesNamed} more." : "")} "
             + Advise(cluster, unreached);
     }
+
+    /// <summary>
+    /// While this instance waits for earlier ones, a later one can take their place. Once it has been ready, later ones do not count, or a
+    /// newcomer behind a firewall would make it unready.
+    /// </summary>
+    private bool MustJoin(Sighting other) => other.IsElder || (!_wasAdmittedAlone && MayBeHeir(other));
 
     /// <summary>An entry says only with its next renewal that its instance is admitted. A predecessor can stop before that.</summary>
     private bool MayBeHeir(Sighting other) => other.Row.Entry!.IsAdmitted || _latest is { RoundsInDoubt: > 0 };

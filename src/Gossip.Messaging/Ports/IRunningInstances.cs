@@ -18,7 +18,7 @@ internal interface IRunningInstances
     /// <summary>The names of the other instances whose entries are alive.</summary>
     IEnumerable<string> Names => [];
 
-    /// <summary>Those of them that were registered before this instance, unless it may be ready without the others.</summary>
+    /// <summary>Those of them that came before this instance or have succeeded those, unless it may be ready without them.</summary>
     IEnumerable<string> Elders => [];
 
     /// <summary>Those of the <see cref="Names"/> that may have got the data of others.</summary>
