@@ -5,8 +5,8 @@ using static Gossip.InstanceTests.ExplorerProcess;
 namespace Gossip.InstanceTests;
 
 /// <summary>
-/// Losses that need several faults together. docs/reference/guarantees.md names each limit. If a script passes because its cause is fixed,
-/// move it to <see cref="FoundByExplorationTests"/>, and remove the limit there.
+/// Failures that need several faults together. docs/reference/guarantees.md names each limit. If a script passes because its cause is
+/// fixed, move it to <see cref="FoundByExplorationTests"/>, and remove the limit there.
 /// </summary>
 [Category("Medium")]
 internal sealed class KnownFailureTests
@@ -39,6 +39,12 @@ internal sealed class KnownFailureTests
         + "blackout:abcde start:a ready start:e ready check fill:a:folder wait:1.165 allow wait:0.015 start:b ready wait:0.468 fill:e "
         + "wait:1.24 allow wait:0.042 term:aeb:2 gone blackout:abcde:torn start:a ready wait:1.178 blackout:abcde:torn start:e ready",
         Rule.StopKeepsSessions)]
+    [TestCase("folder 8104469 slow latency:10 savetime:40 container:abcde start:a ready start:e ready start:b ready wait:1.2 start:c "
+        + "after:c:join term:e:0 wait:3.883 term:b:5 gone term:c:0 term:a:0.3 after:abcde:file after:abcde:file pause:c wait:0.657 "
+        + "start:b ready wait:0.165 resume wait:0.039 kill:b wait:0.045 cut:c wait:0.443 heal wait:1.692 gone start:a ready",
+        Rule.StopKeepsSessions)]
+    [TestCase("registry 8109738 busy savetime:40 share loadtime:16 start:c ready wait:1.2 term:c:8 wait:0.014 start:a after:a:load "
+        + "start:b ready start:d after:d:join wait:0.074 term:abd:0 wait:0.011 gone start:a start:b ready", Rule.NoFalseAlarm)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

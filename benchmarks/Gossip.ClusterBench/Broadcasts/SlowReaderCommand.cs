@@ -43,7 +43,9 @@ internal sealed class SlowReaderCommand(Cluster[] nodes)
 
         int missing = (sent * (count - 1)) - bench._received.Sum();
         Console.WriteLine(FormattableString.Invariant(
-            $$"""{"n":{{count}},"seconds":{{seconds}},"wanted":{{Rate}},"reads":{{Reads}},"reached":{{reached:F0}},"missing":{{missing}}}"""));
+            $$"""
+            {"n":{{count}},"seconds":{{seconds}},"wanted":{{Rate}},"reads":{{Reads}},"reached":{{reached:F0}},"missing":{{missing}}}
+            """));
     }
 
     private async Task<int> SendAsync(TimeSpan duration)
