@@ -128,7 +128,9 @@ def maps:
   "## Maps", "",
   "Sliding entries with keys of 36 characters and values of 100 bytes. A newcomer in the same process loads them over an encrypted link.",
   heading(["entries", "memory, MB", "bytes beyond key and value", "a newcomer is ready after, s", "processor time of both, s"]),
-  ($results[] | [(.entries | grouped), (.heap_mb, .bytes_beyond_key_and_value, .ready_s, .processor_s | short)] | line),
+  ($results | group_by(.entries)[]
+    | [(.[0].entries | grouped), (map(.heap_mb), map(.bytes_beyond_key_and_value), map(.ready_s), map(.processor_s) | median | short)]
+    | line),
   source(empty);
 
 def dashboard:
@@ -198,8 +200,9 @@ def broadcasts:
     | .[0] + {median_ms: map(.median_ms) | median, cpu_us: map(.cpu_us) | median}
     | [names[.who], (.rate | grouped), (if .median_ms >= 2000 then "over 2,000" else .median_ms | short end),
     (.complete * 1000 | floor / 10 | tostring), (.cpu_us | short)] | line),
-  ($results[] | select(.reads != null)
-    | "", "One member of Gossip awaits its broadcasts, ten at a time, while another reads slowly. One run of \(.seconds) s:",
+  ($results | map(select(.reads != null)) | group_by(.reads)[]
+    | .[0] + {reached: map(.reached) | median | round, missing: map(.missing) | add}
+    | "", "One member of Gossip awaits its broadcasts, ten at a time, while another reads slowly. Each turn takes \(.seconds) s.",
       heading(["the slow reader takes, a second", "the sender tries", "it reaches", "deliveries missing"]),
       ([.reads, .wanted, .reached, .missing | grouped] | line)),
   source(cluster_versions);
