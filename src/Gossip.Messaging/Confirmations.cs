@@ -20,15 +20,17 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
         // A peer that is linked now must not wait for a member that is not.
         Peer[] known = [.. peers.All.Where(peer => peer.End is null)];
         Task<bool[]> first = Task.WhenAll(known.Select(peer =>
-            !isLast && peer.IsGivenUp(context.Time, context.Cluster) ? Task.FromResult(false) : ConfirmAsync(peer, cancellationToken)));
+            !isLast && peer.IsGivenUp(context.Time, context.Cluster)
+                ? Task.FromResult(false)
+                : ConfirmAsync(peer, isLast, cancellationToken)));
         await TryAsync(() => mesh.WaitForMembersAsync(cancellationToken));
         Peer[] later = [.. peers.All.Where(peer => peer.End is null).Except(known)];
-        bool[] confirmed = [.. await first, .. await Task.WhenAll(later.Select(peer => ConfirmAsync(peer, cancellationToken)))];
+        bool[] confirmed = [.. await first, .. await Task.WhenAll(later.Select(peer => ConfirmAsync(peer, isLast, cancellationToken)))];
 
         // A process that has restarted meanwhile has not got what went to the former one.
         Peer[] former = [.. known, .. later];
         Peer[] restarted = [.. peers.All.Except(former).Where(peer => peer.End is null && former.Any(other => other.Member.Name == peer.Member.Name))];
-        confirmed = [.. confirmed, .. await Task.WhenAll(restarted.Select(peer => ConfirmAsync(peer, cancellationToken)))];
+        confirmed = [.. confirmed, .. await Task.WhenAll(restarted.Select(peer => ConfirmAsync(peer, isLast, cancellationToken)))];
 
         ILookup<bool, string> asked = former.Concat(restarted).Index().ToLookup(peer => confirmed[peer.Index], peer => peer.Item.Member.Name);
         string[] missing = [.. asked[false].Union(mesh.FindUnsettled().Intersect(unsettled).Except(asked[true]))];
@@ -47,7 +49,7 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
         return context.Cluster.JoinState == JoinState.Joining && !hasMetAnother && !isOnlyOne;
     }
 
-    private async Task<bool> ConfirmAsync(Peer peer, CancellationToken cancellationToken)
+    private async Task<bool> ConfirmAsync(Peer peer, bool isLast, CancellationToken cancellationToken)
     {
         bool isConfirmed = false;
         await TryAsync(async () =>
@@ -64,6 +66,11 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
                 await requests.RoundTripAsync(connection, cancellationToken);
                 await peers.Changes.UntilAsync(() => peer.Connection != connection || peers.HasSentAll(connection), cancellationToken);
                 isConfirmed = await requests.RoundTripAsync(connection, cancellationToken);
+                if (isLast)
+                {
+                    // A newcomer fetches from one member first, so it may have asked this one only now.
+                    isConfirmed &= peers.HasSentAll(connection);
+                }
             }
         });
 

@@ -23,6 +23,15 @@ internal sealed class RestoreTests
         Assert.That(await TraceAsync(script), Does.Contain("\npassed").And.Not.Match(OldAnswer));
 
     [Test]
+    public async Task A_newcomer_gets_the_last_writes_of_each_instance_that_stops([Range(1, 30)] int timing)
+    {
+        string log = await TraceAsync(
+            $"own {timing} latency:25 start:c ready start:a ready start:b ready wait:1.2 term:cab:0 after:abcde:file start:d");
+
+        Assert.That(log, Does.EndWith("\npassed").And.Not.Match(OldAnswer));
+    }
+
+    [Test]
     public async Task Instances_without_a_quorum_load_nothing_and_report_the_loss(
         [Values("registry", "folder", "own")] string layout, [Values("c", "cd")] string cutOff) => Assert.That(
         await TraceAsync($"{layout} 1 {Saved} cut:{cutOff} start:a wait:0.001 start:{cutOff} wait:25 kill:a wait:30"),
