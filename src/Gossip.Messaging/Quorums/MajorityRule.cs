@@ -252,8 +252,13 @@ internal sealed class MajorityRule(bool goesOnAlone)
         _strangers.Clear();
         _excusedByWitness.Clear();
         bool hasVote = Vote == VoteState.Voting;
-        foreach (Voter witness in Voters.Where(voter => !voter.IsOut))
+        foreach (Voter witness in Voters)
         {
+            if (witness.IsOut)
+            {
+                continue;
+            }
+
             bool isServing = witness.Supports(now) && witness.Said.Is(OwnState.Serving);
             foreach ((ulong instance, (long birth, Regard regard)) in witness.Said.Others)
             {
@@ -330,8 +335,13 @@ internal sealed class MajorityRule(bool goesOnAlone)
     private Tally Count(long time, bool onlySteady = false)
     {
         Tally tally = StartTally();
-        foreach (Voter voter in Voters.Where(Counts))
+        foreach (Voter voter in Voters)
         {
+            if (!Counts(voter))
+            {
+                continue;
+            }
+
             if (!voter.Supports(time - 1) || (onlySteady && voter.Seen.IsUnsteady))
             {
                 tally.AddMissing(voter.Birth, voter.Instance, voter.MayKnowOfDrain);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Gossip.Messaging.Links;
 
 namespace Gossip.Messaging.Quorums;
@@ -14,29 +15,33 @@ internal sealed class Seating(MajorityRule rule, IReadOnlyDictionary<Voter, Peer
     private readonly List<Voter> _seated = [];
     private readonly Dictionary<ulong, int> _seatOf = [];
     private readonly List<int> _awaited = [];
+    private readonly List<Seat> _next = [];
+
+    /// <summary>Replaced, never changed, so verdicts share it while the seats stay the same.</summary>
+    private Seat[] _seats = [];
 
     public Verdict Describe(long now)
     {
         AssignSeats();
-        var seats = new Seat[_seated.Count];
+        _next.Clear();
         long largestCapacity = 0;
-        for (int i = 0; i < seats.Length; i++)
+        foreach (Voter voter in _seated)
         {
-            Voter voter = _seated[i];
-            seats[i] = Describe(voter, now);
+            _next.Add(Describe(voter, now));
             if (LimitCounts(voter))
             {
                 largestCapacity = Math.Max(largestCapacity, voter.Said.Capacity);
             }
         }
 
+        _seats = ToArray(_next, former: _seats);
         return new Verdict
         {
             Start = rule.StartTally(),
             HasStrangers = rule.StrangerCount > 0,
             IsAlwaysMost = goesOnAlone,
             LargestCapacity = largestCapacity,
-            Seats = seats,
+            Seats = _seats,
         };
     }
 
@@ -83,6 +88,10 @@ internal sealed class Seating(MajorityRule rule, IReadOnlyDictionary<Voter, Peer
             }
         }
 
-        return _awaited.ToArray();
+        int own = _seatOf[voter.Instance];
+        return ToArray(_awaited, former: own < _seats.Length ? _seats[own].Awaits : []);
     }
+
+    private static T[] ToArray<T>(List<T> items, T[] former)
+        where T : IEquatable<T> => CollectionsMarshal.AsSpan(items).SequenceEqual(former) ? former : items.ToArray();
 }

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Quorums;
 /// <param name="Birth">When it started, by its own time of day, which gives all members the same order.</param>
 /// <param name="Capacity">How many bytes it can hold; 0 if that does not matter.</param>
 /// <param name="Others">What it says of the others.</param>
-internal sealed record Status(OwnState State, long Birth, long Capacity, IReadOnlyDictionary<ulong, (long Birth, Regard Regard)> Others)
+internal sealed record Status(OwnState State, long Birth, long Capacity, Dictionary<ulong, (long Birth, Regard Regard)> Others)
 {
     /// <summary>Added to the birth of an instance that has left the cluster, so that it counts as the youngest.</summary>
     public const long Draining = 1L << 62;

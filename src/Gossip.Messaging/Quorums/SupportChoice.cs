@@ -11,7 +11,7 @@ internal static class SupportChoice
     /// <param name="backsAll">Whether all are backed that are eligible.</param>
     public static void Choose(List<Voter> voters, Func<Voter, bool> isEligible, bool backsAll)
     {
-        if (voters.TrueForAll(voter => voter.IsBacked == isEligible(voter) && (backsAll || !voter.IsBacked || voters.TrueForAll(other => !other.IsBacked || Agree(voter, other)))))
+        if (IsSettled(voters, isEligible, backsAll))
         {
             return;
         }
@@ -31,6 +31,34 @@ internal static class SupportChoice
         }
 
         voters.ForEach(voter => voter.Back(chosen.Contains(voter)));
+    }
+
+    /// <summary>Whether the last choice still holds, as it does at nearly every beat.</summary>
+    private static bool IsSettled(List<Voter> voters, Func<Voter, bool> isEligible, bool backsAll)
+    {
+        foreach (Voter voter in voters)
+        {
+            bool hasRival = !backsAll && voter.IsBacked && !AgreesWithBacked(voter, voters);
+            if (hasRival || voter.IsBacked != isEligible(voter))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool AgreesWithBacked(Voter voter, List<Voter> voters)
+    {
+        foreach (Voter other in voters)
+        {
+            if (other.IsBacked && !Agree(voter, other))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Two that are backed disagree only if both say so. An instance that has just been lost says nothing.</summary>

@@ -21,6 +21,17 @@ internal sealed class SnapshotPartners
 
     public SnapshotPartner Find(Peer peer)
     {
+        if (FindKnown(peer) is { } known)
+        {
+            return known;
+        }
+
+        All.Add(new SnapshotPartner(peer));
+        return All[^1];
+    }
+
+    private SnapshotPartner? FindKnown(Peer peer)
+    {
         foreach (SnapshotPartner other in All)
         {
             if (other.Peer == peer)
@@ -29,8 +40,7 @@ internal sealed class SnapshotPartners
             }
         }
 
-        All.Add(new SnapshotPartner(peer));
-        return All[^1];
+        return null;
     }
 
     /// <summary>Returns the linked instances that are worth waiting for, if they load.</summary>
@@ -64,7 +74,7 @@ internal sealed class SnapshotPartners
                 other.PassedBy = null;
             }
 
-            if (All.Find(other => other.Peer == seat.Peer) is { } known)
+            if (FindKnown(seat.Peer) is { } known)
             {
                 known.IsExcused = seat.IsExcused;
                 known.Supports = seat.Supports;
@@ -76,7 +86,7 @@ internal sealed class SnapshotPartners
     /// Returns whether a journal is confirmed by the rule for writes. A lease alone would not do: its giver may be cut off, and go on.
     /// </summary>
     public bool Heed(ulong journal, Verdict verdict) => verdict.Confirms(Array.ConvertAll(verdict.Seats, seat =>
-        All.Find(other => other.Peer == seat.Peer)?.Said is { Stage: not SnapshotStage.Unknown } said
+        FindKnown(seat.Peer)?.Said is { Stage: not SnapshotStage.Unknown } said
             ? said.Heeded == journal
             : seat.IsAwaited));
 
