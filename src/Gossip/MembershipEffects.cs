@@ -117,6 +117,11 @@ internal sealed class MembershipEffects(
     public void BecameLive(Member member)
     {
         detection.Prober.Introduce(member);
+        if (node.Table.LiveCount <= 2)
+        {
+            network.Queues.Filled.Set();
+        }
+
         if (node.Table.LiveCount is > 2 and <= NewsFlood.Few)
         {
             node.Differences.Unsettle(); // in a small cluster, gossip sends each message only a few times

@@ -82,7 +82,7 @@ internal sealed class FoundByExplorationTests
     /// <summary>The checker has once missed the exception in each of these.</summary>
     [TestCase("own 2 slow latency:25 start:a start:b ready wait:1.2 pause:b wait:3.118 hang:a wait:1.182 term:a:2 wait:4 allow gone",
         "LastCopyEnded")]
-    [TestCase("folder 18021 latency:10 start:a wait:1.2 start:b wait:0.505 pause:b hang:a start:c wait:1.616 kill:c term:ab:8 gone",
+    [TestCase("folder 18028 latency:10 start:a wait:1.2 start:b wait:0.505 pause:b hang:a start:c wait:1.616 kill:c term:ab:8 gone",
         "LastCopyEnded")]
     [TestCase("seeds-own 2 slow latency:25 start:a start:c ready wait:1.2 term:c:0.3 wait:0.046 term:a:0 gone start:a",
         "SaveElsewhere")]
@@ -116,13 +116,13 @@ internal sealed class FoundByExplorationTests
     [TestCase("folder 1708789 start:a start:e ready start:b ready cut:b term:a:2 gone heal wait:0.478 kill:e term:b:0.3",
         "NoMajorityAtStop")]
     [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", "LoneStart")]
-    [TestCase("folder 3 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
+    [TestCase("folder 9 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
     [TestCase("registry 1901505 start:a ready start:b ready wait:1.2 sever:b:NotConnected wait:3.832 heal wait:1.231 term:ab:0.3 gone "
         + "start:e ready blackout:abcde", "CrashOfAll")]
-    [TestCase("own 1901958 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:b:save cut:b kill:b wait:1.576 "
+    [TestCase("own 1901959 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:b:save cut:b kill:b wait:1.576 "
         + "start:e ready wait:1.145 term:e:2", "SaveElsewhere")]
-    [TestCase("seeds 1902689 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
+    [TestCase("seeds 1902690 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
         + "wait:21 blackout:abcde", "LoneStart NoTrace")]
     [TestCase("own 3300018 slow start:a start:b ready start:c wait:1.2 term:b:8 term:ac:0.3 reject:b wait:0.847 reject:a wait:3.522 heal "

@@ -22,6 +22,9 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
     private readonly TimeSpan _interval = node.Options.GossipInterval > TimeSpan.Zero ? node.Options.GossipInterval : IdleInterval;
     private readonly HashSet<string> _hadTurn = new(StringComparer.Ordinal);
 
+    /// <summary>A lone node keeps its own announcement queued for the first member that comes.</summary>
+    private bool AwaitsFirstMember => node.Table.Count == 1 && queues.Messages.Count == 0;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         // A timer that goes on while the process is paused: a member that runs for moments only then sends its refutations twice as soon.
@@ -30,7 +33,7 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
         {
             // Nothing to send, no ticks: most nodes are in this state most of the time.
             timer.Period = Timeout.InfiniteTimeSpan;
-            if (queues.AreEmpty)
+            if (queues.AreEmpty || AwaitsFirstMember)
             {
                 await queues.Filled.WaitAsync(cancellationToken);
             }
@@ -41,6 +44,11 @@ internal sealed class Gossiper(NodeContext node, OutgoingQueues queues, PacketSe
             while (!queues.AreEmpty)
             {
                 Tick();
+                if (AwaitsFirstMember)
+                {
+                    break;
+                }
+
                 long due = node.Time.After(node.Time.GetTimestamp(), _interval);
                 await timer.WaitForNextTickAsync(cancellationToken);
                 node.Load.NoteWait(due);

@@ -8,7 +8,7 @@ namespace Gossip.Dissemination;
 /// The messages that this node still passes on (SWIM §4.1), shared by all senders of the node. Each is sent a limited number of times, in the order
 /// of <see cref="BroadcastPlace"/>. A newer message replaces an older one with the same key.
 /// </summary>
-/// <param name="filled">Set when a message is added to an empty queue.</param>
+/// <param name="filled">Set when a message is added.</param>
 internal sealed class TransmitLimitedQueue(Signal? filled = null)
 {
     private readonly Lock _gate = new();
@@ -55,11 +55,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
 
             _inOrder.Insert(PositionOf(broadcast.Place), broadcast);
             AccusationCount += broadcast.IsAccusation ? 1 : 0;
-            if (_inOrder.Count == 1)
-            {
-                filled?.Set();
-            }
-
+            filled?.Set();
             return broadcast;
         }
     }
@@ -221,7 +217,7 @@ internal sealed class OutgoingQueues
         Messages = new TransmitLimitedQueue(Filled);
     }
 
-    /// <summary>Set when something is added to an empty queue.</summary>
+    /// <summary>Set when something is added, and when a lone node gets a member.</summary>
     public Signal Filled { get; } = new();
 
     public TransmitLimitedQueue News { get; }

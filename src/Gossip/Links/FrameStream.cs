@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -47,6 +48,7 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
     /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
     /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>
     /// <exception cref="WireException">The frame is malformed, or was changed on the way.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Frame?> ReadAsync(CancellationToken cancellationToken)
     {
         Frame frame;

@@ -186,6 +186,21 @@ public sealed class LifecycleTests
     }
 
     [Test]
+    public void A_node_that_has_been_alone_for_long_still_answers_an_update_and_a_broadcast()
+    {
+        using var cluster = new VirtualCluster(seed: 1);
+        Cluster alone = cluster.AddNode().Cluster;
+
+        cluster.Advance(TimeSpan.FromMinutes(1));
+        cluster.Run(() => alone.UpdateMetadataAsync("x"u8.ToArray()));
+        cluster.Advance(TimeSpan.FromMinutes(1));
+        BroadcastOutcome outcome = cluster.Run(() => alone.BroadcastAsync("x"u8.ToArray()));
+
+        Assert.That(outcome, Is.EqualTo(BroadcastOutcome.NoMembers));
+        Assert.That(cluster.Elapsed, Is.LessThanOrEqualTo(TimeSpan.FromSeconds(120.5)));
+    }
+
+    [Test]
     public void Metadata_above_512_bytes_or_after_leaving_is_refused()
     {
         using var cluster = new VirtualCluster(seed: 1);
