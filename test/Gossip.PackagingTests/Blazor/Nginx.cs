@@ -27,18 +27,25 @@ internal sealed class Nginx : IAsyncDisposable
               {{Recipe(instances)}}
             }
             """);
+        string[] former = _master is null ? [] : await FindWorkersAsync();
         await (_master?.SignalAsync("HUP") ?? Task.CompletedTask);
         _master ??= ChildProcess.Start("/usr/sbin/nginx", ["-p", _folder, "-c", file, "-e", "stderr"]);
         await Eventually.Async(async () => _master.HasExited ? throw new AssertionException(_master.Transcript) : await GenerationAsync() == $"{_generation}");
+
+        // The former workers go on for a moment beside the new one, and give requests to the former instances.
+        foreach (string id in former)
+        {
+            await Eventually.Async(() => HasStoppedAcceptingAsync(id));
+        }
     }
 
     /// <summary>Breaks all connections, by killing the workers. New connections wait for the next worker.</summary>
     public async Task CutAsync()
     {
-        string workers = await File.ReadAllTextAsync($"/proc/{_master!.Id}/task/{_master.Id}/children");
+        string[] workers = await FindWorkersAsync();
 
         // The newest first. It would otherwise take a client's next connection, and cut that one too.
-        foreach (string id in workers.Split(' ', StringSplitOptions.RemoveEmptyEntries).AsEnumerable().Reverse())
+        foreach (string id in workers.AsEnumerable().Reverse())
         {
             try
             {
@@ -62,6 +69,25 @@ internal sealed class Nginx : IAsyncDisposable
         }
 
         await (_master?.DisposeAsync() ?? default);
+    }
+
+    private static async Task<bool> HasStoppedAcceptingAsync(string worker)
+    {
+        try
+        {
+            string title = await File.ReadAllTextAsync($"/proc/{worker}/cmdline");
+            return title.Contains("shutting down", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return true; // it has ended
+        }
+    }
+
+    private async Task<string[]> FindWorkersAsync()
+    {
+        string children = await File.ReadAllTextAsync($"/proc/{_master!.Id}/task/{_master.Id}/children");
+        return children.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
     private string Recipe(IEnumerable<WebInstance> instances) => string.Join('\n', new DocumentationPage("docs/operations/deploy.md").Blocks
