@@ -203,7 +203,7 @@ def broadcasts:
   ($results | map(select(.reads != null)) | group_by(.reads)[]
     | .[0] + {reached: map(.reached) | median | round, missing: map(.missing) | add}
     | "", "One member of Gossip awaits its broadcasts, ten at a time, while another reads slowly. Each turn takes \(.seconds) s.",
-      heading(["the slow reader takes, a second", "the sender tries", "it reaches", "deliveries missing"]),
+      heading(["the slow reader takes, a second", "the sender tries", "it reaches", "deliveries missing in all turns"]),
       ([.reads, .wanted, .reached, .missing | grouped] | line)),
   source(cluster_versions);
 

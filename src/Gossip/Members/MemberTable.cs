@@ -30,7 +30,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     /// <summary>The number of live members, including this node. Only for the writer.</summary>
     public int LiveCount { get; private set; }
 
-    /// <summary>The number of known members in any state. Only for the writer.</summary>
+    /// <summary>The number of known members in any state. Only for the node's loops.</summary>
     public int Count => _order.Count;
 
     public bool IsFull => Count >= capacity || !HasRoomFor(PushPullNode.MaximumLength(WireLimits.MaximumNameLength, WireLimits.MaximumMetadataLength));
