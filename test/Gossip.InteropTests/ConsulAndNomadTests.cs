@@ -43,6 +43,9 @@ internal sealed class ConsulAndNomadTests : ClusterTest
             await KeepDownAsync(client, TimeSpan.FromSeconds(2.5));
             client = StartConsul(1);
             await PrintsAsync(@"net1 .*alive", "consul", "members", "-http-addr=127.0.0.1:8501");
+
+            // A suspicion lasts 4 s. An agent that is killed again before it has refuted one has a single long outage.
+            await Task.Delay(TimeSpan.FromSeconds(5), TimeProvider.System);
         }
 
         AssertNoFailure(server, nodes);
