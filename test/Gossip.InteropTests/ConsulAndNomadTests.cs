@@ -94,7 +94,8 @@ internal sealed class ConsulAndNomadTests : ClusterTest
         ports { server = 83{{number}}0, serf_lan = 83{{number}}1, serf_wan = 83{{number}}2, http = {{8500 + number}}, dns = -1 }
         """);
 
-    private PlainPeer StartNomad(int number) => Start("nomad", number, "-config", ["-server", "-bootstrap-expect=2"], $$"""
+    /// <summary>The servers wait for a third, and elect no leader. One would log errors of its own when it loses its quorum.</summary>
+    private PlainPeer StartNomad(int number) => Start("nomad", number, "-config", ["-server", "-bootstrap-expect=3"], $$"""
         ports { rpc = 83{{number}}0, serf = 83{{number}}1, http = {{4646 + number}} }
         consul { auto_advertise = false, server_auto_join = false, client_auto_join = false }
         """);
