@@ -36,6 +36,7 @@ internal sealed class ConsulAndNomadTests : ClusterTest
         await PrintsAsync(@"go1 .*alive", "consul", "members");
         GossipAgent[] nodes = await JoinAsync("lan", "go1");
         await PrintsAsync(@"net1 .*alive", "consul", "members");
+        await PrintsAsync("passing", "curl", "-s", "--noproxy", "*", "http://127.0.0.1:8500/v1/health/node/go1");
         await PrintsAsync("\"ID\"", "curl", "-s", "--noproxy", "*", "-X", "PUT", "-d", """{"Node":"go1"}""", $"{Sessions}/create");
 
         for (int restart = 0; restart < 3; restart++)
