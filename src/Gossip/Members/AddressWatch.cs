@@ -19,6 +19,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
     private int _accusations;
     private bool _isResolving;
     private Task? _adopting;
+    private Task _moving = Task.CompletedTask;
 
     /// <summary>
     /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the start is a
@@ -37,6 +38,13 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         }
 
         return _adopting ?? Task.CompletedTask;
+    }
+
+    /// <summary>Like <see cref="Look"/>, and waits until the member table has the address.</summary>
+    public Task LookAsync(IPEndPoint other)
+    {
+        Look(other);
+        return _moving;
     }
 
     /// <summary>Advertises the current address if the advertised one is no longer this node's. A configured address stays.</summary>
@@ -58,7 +66,9 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
                 isDoubted);
             if (!present.Equals(before))
             {
-                mailbox.Post(new MembershipCommand.Move(present));
+                TaskCompletionSource done = Completions.New();
+                _moving = done.Task;
+                mailbox.Post(new MembershipCommand.Move(present, done));
             }
 
             if (isAccused && !_isResolving && node.Options.ResolveAdvertised is { } resolve)

@@ -18,7 +18,7 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     /// <summary>Changes this node's metadata. Completes when it has been sent to others.</summary>
     public sealed record UpdateMetadata(byte[] Metadata, TaskCompletionSource Sent) : MembershipCommand(() => Sent.TrySetCanceled());
 
-    public sealed record Move(IPEndPoint EndPoint) : MembershipCommand;
+    public sealed record Move(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
 
     /// <summary>Replaces this node's address before another node knows it.</summary>
     public sealed record Adopt(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());

@@ -66,10 +66,16 @@ internal sealed class MembershipRules
                 _node.Local.Metadata = update.Metadata;
                 Alive.ApplyOwn(update.Sent);
                 break;
-            case MembershipCommand.Move move when !_node.Local.IsLeaving && !_node.Local.EndPoint.Equals(move.EndPoint):
-                _node.Effects.Moved(_node.Local.EndPoint, move.EndPoint);
-                _node.Local.EndPoint = move.EndPoint;
-                Alive.ApplyOwn();
+            case MembershipCommand.Move move:
+                if (!_node.Local.IsLeaving && !_node.Local.EndPoint.Equals(move.EndPoint))
+                {
+                    _node.Effects.Moved(_node.Local.EndPoint, move.EndPoint);
+                    _node.Local.EndPoint = move.EndPoint;
+                    Alive.ApplyOwn();
+                    _node.Table.Publish();
+                }
+
+                move.Done.TrySetResult();
                 break;
             case MembershipCommand.Adopt adopt:
                 if (!_node.Local.IsLeaving && !_node.Local.EndPoint.Equals(adopt.EndPoint))

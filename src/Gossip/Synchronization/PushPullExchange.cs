@@ -88,7 +88,14 @@ internal sealed class PushPullExchange(
             join = state.Header.Join;
             activity.SetTag("gossip.join", join).SetTag("gossip.members.received", state.Header.NodeCount);
             await members.ThrowIfVetoedAsync(state, join);
-            await (state.Header.NodeCount > 0 ? addressWatch.MeetAsync(connection.Stream) : Task.CompletedTask);
+            if (state.Header.NodeCount > 0)
+            {
+                await addressWatch.MeetAsync(connection.Stream);
+
+                // A lone node pings nobody, so nothing else shows it that its address has changed.
+                await addressWatch.LookAsync(connection.Source);
+            }
+
             await AnswerCoreAsync(connection, reader, state, cancellationToken);
             NoteJoin(join, started);
             node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Responder, join, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
@@ -120,7 +127,7 @@ internal sealed class PushPullExchange(
 
     private async Task DialCoreAsync(NodeAddress destination, bool join, GuardedActivity activity, CancellationToken cancellationToken)
     {
-        addressWatch.Look(destination.EndPoint);
+        await addressWatch.LookAsync(destination.EndPoint);
         if (join && (destination.Name.Length > 0 || node.Options.MergePolicy is not null))
         {
             await LookAsync(destination, cancellationToken);

@@ -94,6 +94,22 @@ public sealed class ChangedAddressTests
     }
 
     [Test]
+    public void A_lone_node_whose_address_has_changed_tells_the_new_one_in_a_join([Values] bool isSeed)
+    {
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode moved = cluster.AddNode();
+        moved.MoveTo();
+        VirtualNode other = cluster.AddNode();
+
+        cluster.Run(() => isSeed ? other.JoinAsync(moved) : moved.JoinAsync(other));
+        cluster.Advance(Enough);
+
+        Assert.That(
+            other.Events.Where(change => change.Member.Name == moved.Name).Select(change => change.Member.EndPoint),
+            Is.EqualTo(new[] { moved.EndPoint }));
+    }
+
+    [Test]
     public void An_address_that_was_configured_stays()
     {
         using var cluster = new VirtualCluster(seed: 1);

@@ -55,6 +55,12 @@ public sealed class FoundByExplorationTests
     public void A_hundred_changes_a_second_stay_within_the_budget_of_packets() =>
         Run($"{PlanGenerator.Draw(73001902, new ExplorationSettings { LongestLife = 10_000 }) with { Key = false }}");
 
+    [Test]
+    public void Messages_of_a_lone_node_with_a_new_address_reach_a_newcomer([Values(8300326, 8301368)] int seed) => Run($"""
+        seed {seed}, nodes 1, starters 1, seconds 30, key True, restarts True
+        at 20 readdress 0
+        """);
+
     private static void Run(string plan)
     {
         ExplorationOutcome outcome = ExplorationRun.Execute(ExplorationPlan.Parse(plan));

@@ -42,8 +42,8 @@ public sealed class MembershipCommandTests
     {
         var node = new RuleFixture();
 
-        node.Do(new MembershipCommand.Move(At("z")));
-        node.Do(new MembershipCommand.Move(At("z")));
+        node.Do(new MembershipCommand.Move(At("z"), new TaskCompletionSource()));
+        node.Do(new MembershipCommand.Move(At("z"), new TaskCompletionSource()));
 
         Assert.That((node["a"].EndPoint, node.Local.EndPoint), Is.EqualTo((At("z"), At("z"))));
         Assert.That(node.Happened(), Is.EqualTo([$"moved from {At("a")} to {At("z")}", "tell alive a 2", "MemberUpdated a"]));
