@@ -100,6 +100,9 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
     /// <summary>Whether one of them also reported that its own link with the node has just broken.</summary>
     public bool IsWitnessed { get; private set; }
 
+    /// <summary>The address that the latest nack came from, if any.</summary>
+    public IPEndPoint? NackedBy { get; private set; }
+
     /// <summary>Whether all relays, and the stream if it counts, have failed to get an answer. Read under the lock.</summary>
     private bool IsRefused => _relays > 0 && _nacks >= _relays && (_streamFailed || !_streamMustFail);
 
@@ -114,6 +117,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
             _acknowledged = false;
             _nacks = 0;
             IsWitnessed = false;
+            NackedBy = null;
             _streamFailed = false;
         }
     }
@@ -194,7 +198,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
         _source.SetResult(true);
     }
 
-    public void Nack(uint sequenceNumber, bool isWitness = false)
+    public void Nack(uint sequenceNumber, bool isWitness = false, IPEndPoint? source = null)
     {
         lock (_gate)
         {
@@ -205,6 +209,7 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
 
             _nacks++;
             IsWitnessed |= isWitness;
+            NackedBy = source;
             if (!IsRefused || !TryEndWait())
             {
                 return;

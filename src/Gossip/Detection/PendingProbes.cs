@@ -81,10 +81,10 @@ internal sealed class PendingProbes(Random? random = null, Func<IPEndPoint, stri
     }
 
     /// <returns>Whether a ping was waiting for it.</returns>
-    public bool TryNack(uint sequenceNumber, bool isWitness = false)
+    public bool TryNack(uint sequenceNumber, bool isWitness = false, IPEndPoint? source = null)
     {
         PendingProbe? probe = Find(sequenceNumber);
-        probe?.Nack(sequenceNumber, isWitness);
+        probe?.Nack(sequenceNumber, isWitness, source);
         return probe is not null;
     }
 

@@ -144,6 +144,7 @@ internal sealed class Prober(
             case ProbeVerdict.Suspect:
                 results.Fail(target, further.ExpectedNacks, probe.Nacks);
                 membership.Post(new MembershipCommand.SuspectUnresponsive(target.Name, target.Incarnation, SuspicionReason.NoAnswer));
+                CompareWithRelay(probe);
                 if (further.Stream.IsRefused)
                 {
                     Watches.CheckSilent(target);
@@ -162,6 +163,23 @@ internal sealed class Prober(
         if (node.Differences.Differs(probe.Digest) || results.Pause?.HasDoubts == true)
         {
             Repair.Ask(attempt.Target.Address);
+        }
+    }
+
+    /// <summary>
+    /// A failed probe brings no digest, and updates that were pushed through the silent member are lost. When many members have ended,
+    /// most probes fail. So a relay that has answered takes the member's place in the comparison of views.
+    /// </summary>
+    private void CompareWithRelay(PendingProbe probe)
+    {
+        if (node.Flood.IsCollecting || probe.NackedBy is not { } source)
+        {
+            return;
+        }
+
+        if (node.Table.FindAt(new NodeAddress("", source)) is { } relay)
+        {
+            Repair.Ask(relay.Address);
         }
     }
 

@@ -89,7 +89,7 @@ internal sealed class PacketReceiver(
             MessageType.Ping => pings.OnPing(body, _source, _heardGoodbye, _isDatagram),
             MessageType.IndirectPing => pings.OnIndirectPing(body, _source),
             MessageType.Ack => pings.OnAck(body, _source, _receivedTimestamp),
-            MessageType.Nack => pings.OnNack(body),
+            MessageType.Nack => pings.OnNack(body, _source),
             MessageType.Alive => news.OnAlive(body),
             MessageType.Suspect => news.OnSuspect(body),
             MessageType.Dead => news.OnDead(body, ref _heardGoodbye),

@@ -130,14 +130,14 @@ internal sealed class PingHandler(
         return now;
     }
 
-    public DropReason? OnNack(ReadOnlyMemory<byte> body)
+    public DropReason? OnNack(ReadOnlyMemory<byte> body, IPEndPoint source)
     {
         if (!AckMessage.TryRead(body, out AckMessage nack))
         {
             return DropReason.Malformed;
         }
 
-        pendingProbes.TryNack(nack.SequenceNumber, nack.IsWitness);
+        pendingProbes.TryNack(nack.SequenceNumber, nack.IsWitness, source);
         return null;
     }
 

@@ -56,6 +56,11 @@ public sealed class FoundByExplorationTests
         Run($"{PlanGenerator.Draw(73001902, new ExplorationSettings { LongestLife = 10_000 }) with { Key = false }}");
 
     [Test]
+    [Category("Long")]
+    public void An_update_arrives_although_half_of_the_members_have_just_ended_unnoticed() =>
+        Run($"{PlanGenerator.Draw(9100484, new ExplorationSettings { LongestLife = 10_000 })}");
+
+    [Test]
     public void Messages_of_a_lone_node_with_a_new_address_reach_a_newcomer([Values(8300326, 8301368)] int seed) => Run($"""
         seed {seed}, nodes 1, starters 1, seconds 30, key True, restarts True
         at 20 readdress 0
