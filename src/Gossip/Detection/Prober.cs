@@ -179,7 +179,7 @@ internal sealed class Prober(
 
         if (node.Table.FindAt(new NodeAddress("", source)) is { } relay)
         {
-            Repair.Ask(relay.Address);
+            Repair.Suggest(relay.Address);
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
     private Task? _adopting;
     private Task _moving = Task.CompletedTask;
 
+    /// <summary>Whether this node has nobody to ping, so that only an exchange of state shows it a change.</summary>
+    public bool IsAlone => node.Table.Snapshot.Count <= 1;
+
     /// <summary>
     /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the start is a
     /// guess, and no other node knows it yet. A configured address stays.
@@ -55,7 +58,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         try
         {
             IPEndPoint before = node.Local.EndPoint;
-            bool isAccused = node.Local.Accusations != _accusations, isDoubted = isAccused || getsNoPackets;
+            bool isAccused = node.Local.Accusations != _accusations, isDoubted = !IsAlone && (isAccused || getsNoPackets);
             _accusations = node.Local.Accusations;
             IPEndPoint present = AdvertiseAddress.Renew(
                 before,

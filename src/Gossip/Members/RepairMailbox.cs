@@ -28,6 +28,15 @@ internal sealed class RepairMailbox
         }
     }
 
+    /// <summary>Posts a node whose view is not known to differ. It replaces no other request.</summary>
+    public void Suggest(NodeAddress partner)
+    {
+        if (_next is null)
+        {
+            Ask(partner);
+        }
+    }
+
     /// <summary>Makes the loop look whether a batch is to be offered.</summary>
     public void Wake() => _filled.Set();
 

@@ -88,14 +88,7 @@ internal sealed class PushPullExchange(
             join = state.Header.Join;
             activity.SetTag("gossip.join", join).SetTag("gossip.members.received", state.Header.NodeCount);
             await members.ThrowIfVetoedAsync(state, join);
-            if (state.Header.NodeCount > 0)
-            {
-                await addressWatch.MeetAsync(connection.Stream);
-
-                // A lone node pings nobody, so nothing else shows it that its address has changed.
-                await addressWatch.LookAsync(connection.Source);
-            }
-
+            await (state.Header.NodeCount > 0 ? addressWatch.MeetAsync(connection.Stream) : Task.CompletedTask);
             await AnswerCoreAsync(connection, reader, state, cancellationToken);
             NoteJoin(join, started);
             node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Responder, join, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
@@ -173,6 +166,13 @@ internal sealed class PushPullExchange(
         var before = new OutgoingState(members.ToTell(), [], localState, Join: false);
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
         List<RemoteMember> received = members.Read(state);
+        if (addressWatch.IsAlone && received.Count > 0)
+        {
+            // Not towards the connection's source, which may be a proxy on loopback.
+            await addressWatch.LookAsync(received[0].News.EndPoint);
+            before = before with { Members = members.ToTell() };
+        }
+
         before = before with { Goodbyes = members.FindGoodbyes(received) };
         await FirstMerge.TrackAsync(received, () => MergeAndAnswerAsync(connection, state, received, before, cancellationToken));
     }

@@ -82,6 +82,24 @@ internal sealed class RestartTests : ChaosTest
         Measured($"all had it at its new address after {took.TotalSeconds:0.0} s");
     }
 
+    [Test]
+    [Category("Release")]
+    public async Task A_node_that_was_left_alone_tells_its_new_address_to_a_newcomer()
+    {
+        VirtualNetwork network = await CreateNetworkAsync(3);
+        AgentNode former = await StartAgentAsync(network.Hosts[0]);
+        AgentNode lone = await StartAgentAsync(network.Hosts[1] with { Address = IPAddress.Any }, "--join", former.Address);
+        await AgreeAsync([former, lone], Preset.For(2).Spread, "both know each other");
+        await StopAsync(former, "leave");
+        await lone.WaitForAsync("left", former.Name, Preset.For(2).EveryoneNotices);
+
+        Host moved = await network.ReaddressAsync(network.Hosts[1], 100);
+        AgentNode newcomer = await StartAgentAsync(network.Hosts[2], "--join", $"{moved.EndPoint}");
+
+        AgentEvent joined = await newcomer.WaitForAsync("joined", lone.Name, Preset.For(2).EveryoneNotices);
+        Assert.That(joined.Address, Is.EqualTo($"{moved.EndPoint}"));
+    }
+
     /// <summary>
     /// A machine that boots: the node starts when there is only the bridge of a container runtime, and advertises that. Its lease comes later. Others
     /// cannot reach it at the bridge. Its first probe shows that, and it advertises the address that leads to them before their suspicion ends.

@@ -47,6 +47,23 @@ public sealed class ViewRepairTests
     }
 
     [Test]
+    public void A_missed_change_is_fetched_from_the_relay_of_a_failed_probe([Range(1, 5)] int seed)
+    {
+        using var cluster = VirtualCluster.Start(12, seed, s_probesOnly with { IndirectChecks = 10, RetransmitMultiplier = 1 });
+        cluster.Advance(10.Seconds());
+        VirtualNode changed = cluster.Nodes[0], unaware = cluster.Nodes[1];
+        cluster.Nodes.Skip(2).ToList().ForEach(node => node.Crash());
+        cluster.Network.Divide([changed.Transport]);
+        cluster.Simulator.Start(() => changed.Cluster.UpdateMetadataAsync(new byte[] { 1 }));
+        cluster.Advance(TimeSpan.FromSeconds(0.4));
+
+        cluster.Network.Heal();
+        cluster.Advance(2.Seconds());
+
+        Assert.That(unaware.Cluster.Members.Single(member => member.Name == changed.Name).Metadata.ToArray(), Is.EqualTo(new byte[] { 1 }));
+    }
+
+    [Test]
     public void A_filtered_member_causes_no_endless_fetches_while_others_change()
     {
         using VirtualCluster cluster = Agreeing(6, seed: 1);
