@@ -169,7 +169,8 @@ internal sealed class PushPullExchange(
         if (addressWatch.IsAlone && received.Count > 0)
         {
             // Not towards the connection's source, which may be a proxy on loopback.
-            await addressWatch.LookAsync(received[0].News.EndPoint);
+            NodeAddress? dialler = ExchangedMembers.FindDialler(state.Header, received, connection.Source.Address);
+            await addressWatch.LookAsync(dialler?.EndPoint ?? received[0].News.EndPoint);
             before = before with { Members = members.ToTell() };
         }
 
