@@ -6,7 +6,8 @@ namespace Gossip.Members;
 
 /// <summary>
 /// Finds this node's address in its first connection with another node. Then notices that the address has changed while it runs: with a new lease, in another network, or on another host. It looks when a ping was
-/// not answered and before each exchange of state, which costs a node in a healthy cluster almost nothing. If other members suspect this node,
+/// not answered, before it starts a push/pull, and before a lone node answers one.
+/// That costs a node in a healthy cluster almost nothing. If other members suspect this node,
 /// or answer it only over streams, its address is compared with the one from which this machine reaches them: of several addresses, the one chosen
 /// first may be unreachable. After a suspicion, a name that this node advertises is also resolved again.
 /// </summary>
@@ -21,7 +22,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
     private Task? _adopting;
     private Task _moving = Task.CompletedTask;
 
-    /// <summary>Whether this node has nobody to ping, so that only an exchange of state shows it a change.</summary>
+    /// <summary>Whether there is no other live member. Then no ping can fail, so only a push/pull checks the address.</summary>
     public bool IsAlone => node.Table.Snapshot.Count <= 1;
 
     /// <summary>

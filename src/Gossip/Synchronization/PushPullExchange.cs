@@ -168,7 +168,7 @@ internal sealed class PushPullExchange(
         List<RemoteMember> received = members.Read(state);
         if (addressWatch.IsAlone && received.Count > 0)
         {
-            // Not towards the connection's source, which may be a proxy on loopback.
+            // Use the dialler's advertised address, because the connection may come from a proxy on loopback.
             NodeAddress? dialler = ExchangedMembers.FindDialler(state.Header, received, connection.Source.Address);
             await addressWatch.LookAsync(dialler?.EndPoint ?? received[0].News.EndPoint);
             before = before with { Members = members.ToTell() };
