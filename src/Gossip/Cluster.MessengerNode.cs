@@ -50,7 +50,11 @@ public sealed partial class Cluster
             Member guest = member.Versions.IsPlausible ? member : new Member(member.Name, member.EndPoint, [], cluster._node.Local.Versions, member.Incarnation, member.State);
             return cluster.KeepLinkAsync(
                 member.Name,
-                new LinkUse(link => use(link.Member, link), foundForeign, ShortestPause, LongestPause) { IntroducesNode = true, Guest = guest },
+                new LinkUse(link => use(link.Member, link), foundForeign, ShortestPause, LongestPause)
+                {
+                    Declined = cluster._node.Network.Links.Introduce,
+                    Guest = guest,
+                },
                 cancellationToken);
         }
 

@@ -26,7 +26,7 @@ internal sealed class MembershipEffects(
 
     public bool Withholds(string name, int together)
     {
-        bool withholds = node.Flood.Add(together);
+        bool withholds = node.Load.NoteArrival(together);
         if (withholds)
         {
             announcements.Forget(name);
@@ -36,7 +36,8 @@ internal sealed class MembershipEffects(
         return withholds;
     }
 
-    public void BroadcastAccused(in Accusation accusation, bool dead) => announcements.Accused(accusation, dead);
+    public void BroadcastAccused(in Accusation accusation, bool dead) =>
+        announcements.Accused(accusation, dead, mayPush: !IsForeignGoodbye(accusation));
 
     public void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint) => announcements.TellAccused(accusation, dead, endPoint);
 
@@ -128,12 +129,10 @@ internal sealed class MembershipEffects(
         }
     }
 
-    public void ForgetFormerRun(Member member)
+    public void Reconnect(Member member)
     {
         (network.Transport as ICertifiedTransport)?.ForgetConnections(member.EndPoint);
-        network.Links.ForgetFormerRun(member);
-        detection.Watches.ForgetFormerRun(member);
-        detection.Crashes.ForgetFormerRun(member);
+        network.Links.Reconnect(member);
     }
 
     public void Raise(NodeEvent change)
@@ -190,4 +189,15 @@ internal sealed class MembershipEffects(
     public void Forgotten(string name) => announcements.Forget(name);
 
     public void Refused(string name, RefusalReason reason) => node.Refuse(name, reason);
+
+    /// <summary>
+    /// A program such as Serf gossips its own goodbye before that of memberlist. A push would overtake it, and look like a failure.
+    /// </summary>
+    private bool IsForeignGoodbye(in Accusation accusation)
+    {
+        bool isGoodbyeOfAnother = accusation.Accuser == accusation.Name && !node.Local.Is(accusation.Name);
+        return isGoodbyeOfAnother
+            && node.Table.TryFind(accusation.Name, out MemberRecord? record)
+            && !network.Links.IsGossip(record.Current);
+    }
 }

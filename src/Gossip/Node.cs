@@ -51,10 +51,11 @@ internal sealed class Node
         Membership = new MembershipParts(Context, Network, Detection, Mailboxes, _errands, ExpectsMembers);
         Joining = new JoiningParts(Context, Network, Detection, Membership, Mailboxes, _errands);
         Messages = new MessageParts(Context, Network, Membership.Events, _errands);
-        Messages.Receiver.BroadcastMissed += new StateCatchUp(Context, Joining.PushPull, _errands).Request;
+        Messages.Receiver.BroadcastMissed += new StateCatchUp(Context, Joining.PushPull, Network.Work, _errands).Request;
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages, Mailboxes.Repair);
         Detection.Crashes.Restarted += member => Mailboxes.Syncer.ExchangeWith(member.Address);
-        Network.Detours.Blocked += member => Mailboxes.Syncer.ExchangeWith(member.Address);
+        Network.Detours.Opened += member => Mailboxes.Repair.Ask(member.Address);
+        Network.Detours.Declined += member => Mailboxes.Syncer.ExchangeWith(member.Address);
         Messages.Pusher.ExpectsMembers = ExpectsMembers;
         Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
 
@@ -109,6 +110,7 @@ internal sealed class Node
         host.Start("reader watch", new ReaderWatch(Context, Messages.Inbox).RunAsync);
         host.Start("push/pull syncer", Joining.Syncer.RunAsync);
         host.Start("view repair", Joining.Repair.RunAsync);
+        host.Start("work queue", Network.Work.RunAsync);
         host.Start("member finder", Joining.Finder.RunAsync);
         host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
         Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", Network.Transport.LocalEndPoints), Local.EndPoint);
@@ -291,6 +293,8 @@ internal sealed class Node
             Reachability = () => Detection.Answers.Reachability,
             JoinState = () => Joining.Status.State,
             HealthScore = () => Context.Health.Score,
+            WorkBudget = () => Context.Load.Budget.Share,
+            StateSizes = Context.Diagnostics.StateSizes.Measure,
             InboxAge = () => Messages.Inbox.OldestAge.TotalSeconds,
             Pings = () => Network.Pinger.Pending.Count - Detection.IndirectPinger.Count,
             IndirectPings = () => Detection.IndirectPinger.Count,
@@ -312,6 +316,7 @@ internal sealed class Node
                 new("ping_observations", () => Detection.Observations.WaitingCount, PingObservations.Capacity),
                 new("newcomers", () => Detection.Prober.NewcomerCount, ProbeOrder.MaximumNewcomers),
                 new("push_pulls", () => _reception.PushPullTurns.WaitingCount),
+                new("work", () => Network.Work.Count),
                 new("packets", () => CountOf(Network.Transport.Packets)),
                 new("connections", () => CountOf(Network.Transport.Connections)),
             ],

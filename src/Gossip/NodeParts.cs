@@ -19,6 +19,7 @@ internal sealed class NetworkParts
 {
     public readonly ITransport Transport;
     public readonly OutgoingQueues Queues = new();
+    public readonly WorkQueue Work;
     public readonly LongPause Pause;
     public readonly LiveAddresses Addresses;
     public readonly AddressWatch AddressWatch;
@@ -38,6 +39,7 @@ internal sealed class NetworkParts
             options.RandomSeed is { } seed ? new Random(seed) : null,
             endPoint => node.Table.Snapshot.TryFind(endPoint, out Member? member) ? member.Name : null);
         Transport = transport;
+        Work = new WorkQueue(node);
         Pause = new LongPause(node.Table, node.Local, mailboxes.Syncer.Returned, options);
         Addresses = new LiveAddresses(node.Table, node.Time);
         AddressWatch = new AddressWatch(node, transport, mailboxes.Membership, errands);
@@ -78,12 +80,12 @@ internal sealed class DetectionParts
             // Nodes that were cut off together confirm each other's suspicions when they return, just before the refutations arrive.
             Grace = () => node.Options.Rules.YieldWhenLate && node.Health is { IsWorst: true, Score: > 0 } ? node.Options.ProbeInterval : TimeSpan.Zero,
         };
-        Suspects = new SuspectCheck(node, network.Pinger, errands);
+        Suspects = new SuspectCheck(node, network.Pinger, network.Work, errands);
         Claims = new ClaimVerifier(node, mailboxes.Membership, network.Pinger, errands);
-        Returns = new ReturnCheck(node, mailboxes.Membership, mailboxes.Repair, network.Pinger, errands);
-        Crashes = new CrashCheck(node, mailboxes.Membership, network.Pinger, network.Links, errands);
+        Returns = new ReturnCheck(node, mailboxes.Membership, mailboxes.Repair, network.Pinger, network.Work, errands);
+        Crashes = new CrashCheck(node, mailboxes.Membership, network.Pinger, network.Links, network.Work, errands);
         network.Links.Broken += Crashes.CheckBroken;
-        Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, errands);
+        Watches = new MemberWatches(node, network.Links, network.Pinger.Streams, Crashes, network.Work, errands);
         IndirectPinger = new IndirectPinger(node, network.Pinger, network.Sender, roundTrips, errands) { HasLostLink = Crashes.HasLostLink };
         var results = new ProbeResults(node, roundTrips, Observations, Answers) { Pause = network.Pause };
         var fallback = new ProbeFallback(node, network.Pinger, results, network.AddressWatch) { Detours = network.Detours };
@@ -161,14 +163,18 @@ internal sealed class JoiningParts
             Acceptance = new AcceptanceCheck(node, network.Transport, network.Codec, errands),
         };
         membership.Events.Changed += PushPull.FirstMerge.MembersChanged;
-        var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailboxes.Membership);
+        var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailboxes.Membership, network.Work, errands);
         Pull = new MemberPull(node, network.Transport, network.Codec, members, detection.Returns);
-        Syncer = new PushPullSyncer(node, mailboxes.Syncer, PushPull, mailboxes.Repair, node.NewRandom());
+        Syncer = new PushPullSyncer(node, mailboxes.Syncer, PushPull, mailboxes.Repair, network.Work, node.NewRandom());
         Joiner = new Joiner(node, PushPull, seeds, new OwnAddresses(node.Local, () => network.Transport.LocalEndPoints), network.Pinger);
         LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, network.Links, node.NewRandom());
         PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
         Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
-        Repair = new ViewRepair(node, mailboxes.Repair, network.Pinger, membership.Neighbours, Pull, doubted) { Syncer = mailboxes.Syncer };
+        Repair = new ViewRepair(node, mailboxes.Repair, network.Pinger, membership.Neighbours, Pull, doubted)
+        {
+            Syncer = mailboxes.Syncer,
+            Work = network.Work,
+        };
     }
 }
 

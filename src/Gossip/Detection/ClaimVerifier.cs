@@ -24,7 +24,7 @@ internal sealed class ClaimVerifier(NodeContext node, MembershipMailbox mailbox,
     {
         node.Flood.Add(together: _open); // members that restart together are a flood before the first of them has moved
 
-        // After a mass restart there is a claim to every name. Beyond its checks, a late node spends one ping on new ones, and none on stale ones.
+        // A claim cannot wait, because it is the refutation of a member that has moved. Without budget, a new one gets a single ping.
         bool thoroughly = node.Local.Is(holder.Name) || node.Load.TryCheckClaim();
         if (_open == Maximum || (!thoroughly && claimant.Incarnation <= holder.Incarnation))
         {

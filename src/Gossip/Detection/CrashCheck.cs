@@ -9,7 +9,8 @@ namespace Gossip.Detection;
 /// refuses a connection, no process listens there any more, and there is nothing to wait for. A container takes its address with it and refuses
 /// nothing. There the evidence is that its links broke before the silence began (protocol section 10).
 /// </summary>
-internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pinger pinger, MemberLinks links, Errands errands)
+internal sealed class CrashCheck(
+    NodeContext node, MembershipMailbox mailbox, Pinger pinger, MemberLinks links, WorkQueue work, Errands errands)
 {
     /// <summary>The maximum number of concurrent checks. The members beyond this are found by the usual suspicion.</summary>
     private const int Maximum = 256;
@@ -27,9 +28,6 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// After a failed probe, a member is checked at most once in this time. If it is still there afterwards, its refusals come from a firewall.
     /// </summary>
     private static readonly TimeSpan Distrust = TimeSpan.FromMinutes(10);
-
-    /// <summary>When members were last checked after a failed probe, the oldest first.</summary>
-    private readonly OrderedDictionary<NodeAddress, long> _checked = [];
 
     /// <summary>The members being checked, and how long they get to answer: no time if another node has declared them failed.</summary>
     private readonly HashSet<(string Member, TimeSpan? Patience)> _underWay = [];
@@ -50,30 +48,24 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     /// </param>
     public void Check(Member member, bool isPatient)
     {
-        while (_checked.Count > 0 && (_checked.Count == Maximum || node.Time.GetElapsedTime(_checked.GetAt(0).Value) > Distrust))
+        if (isPatient)
         {
-            _checked.RemoveAt(0);
-        }
+            RunFindings findings = node.Table.KeepFindings(member);
+            long now = node.Time.GetTimestamp();
+            if (now < findings.DistrustedUntil)
+            {
+                return;
+            }
 
-        if (isPatient && !_checked.TryAdd(member.Address, node.Time.GetTimestamp()))
-        {
-            return;
+            findings.DistrustedUntil = node.Time.After(now, Distrust);
         }
 
         TimeSpan restart = node.Options.Limits.RestartTime, pause = 2 * node.Options.ProbeInterval;
         Start(member, isPatient && pause > restart ? pause : restart);
     }
 
-    public void ForgetFormerRun(Member member) => _checked.Remove(member.Address);
-
     /// <summary>Checks a member that another node has declared failed, and believes that if its machine refuses this node too.</summary>
-    public void Confirm(Member member)
-    {
-        if (node.DetectsCrashes && !_underWay.Contains((member.Name, null)) && node.Load.TryCheck())
-        {
-            Start(member, patience: null);
-        }
-    }
+    public void Confirm(Member member) => Start(member, patience: null);
 
     /// <summary>Checks whether the address of a member is gone, unless the link that broke is soon replaced.</summary>
     public void CheckBroken(MemberLink link)
@@ -114,7 +106,9 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
     {
         try
         {
-            if (await pinger.Streams.MayPingAsync(member))
+            // Every node hears of every verdict. Its own evidence comes only from its few links and its probes, and needs no budget.
+            bool mayStart = patience is not null || await work.WaitAsync(WorkKind.VerdictCheck, () => IsSuspect(member), cancellationToken);
+            if (mayStart && await pinger.Streams.MayPingAsync(member))
             {
                 await (patience is { } time ? CheckAsync(member, time, cancellationToken) : ConfirmAsync(member, cancellationToken));
             }
@@ -130,6 +124,8 @@ internal sealed class CrashCheck(NodeContext node, MembershipMailbox mailbox, Pi
             _underWay.Remove((member.Name, patience));
         }
     }
+
+    private bool IsSuspect(Member member) => node.Table.Find(member.Address) is { State: MemberState.Suspect };
 
     private async Task CheckAsync(Member member, TimeSpan patience, CancellationToken cancellationToken)
     {

@@ -9,7 +9,8 @@ namespace Gossip.Detection;
 /// immediately. To share the work evenly, the members stand in four rings, in an order that follows from their names, and each watches the next
 /// one in every ring.
 /// </summary>
-internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamPinger pinger, CrashCheck crashes, Errands errands)
+internal sealed class MemberWatches(
+    NodeContext node, MemberLinks links, StreamPinger pinger, CrashCheck crashes, WorkQueue work, Errands errands)
 {
     /// <summary>The first pause between two attempts to open a link. The member may not know this node yet.</summary>
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(0.5);
@@ -26,9 +27,8 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     /// <summary>The chosen members, and what ends the watch of each.</summary>
     private readonly Dictionary<NodeAddress, CancellationTokenSource> _watches = [];
 
-    /// <summary>The members that <see cref="GossipOptions.AllowStreamPing"/> has excluded. It is asked again after an hour.</summary>
-    private readonly HashSet<string> _excluded = new(StringComparer.Ordinal);
-    private long _excludedSince;
+    /// <summary>When <see cref="GossipOptions.AllowStreamPing"/> is asked again about the members that it has excluded.</summary>
+    private long? _exclusionsEnd;
     private MemberSnapshot? _seen;
     private bool _isLookPlanned;
 
@@ -48,8 +48,6 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         }
     }
 
-    public void ForgetFormerRun(Member member) => _excluded.Remove(member.Name);
-
     /// <summary>
     /// Chooses the members to watch soon after the membership has changed. While many join, the cost of looking at all members is shared by many
     /// changes.
@@ -66,9 +64,9 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     /// <summary>Chooses the members to watch, unless that is planned. Costs nothing if the membership has not changed.</summary>
     public void Update()
     {
-        if (_excluded.Count > 0 && node.Time.GetElapsedTime(_excludedSince) > TimeSpan.FromHours(1))
+        if (node.Time.GetTimestamp() > _exclusionsEnd)
         {
-            _excluded.Clear();
+            _exclusionsEnd = null;
             _seen = null;
         }
 
@@ -85,6 +83,7 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
         while (Due(changed) is var due && node.Time.GetTimestamp() < due)
         {
             await node.Time.DelayUntilAsync(due, cancellationToken);
+            node.Load.NoteWait(due);
         }
 
         _isLookPlanned = false;
@@ -95,12 +94,19 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     private long Due(long changed)
     {
         int size = Math.Min(node.Table.Snapshot.Count, 1000);
-        long settled = node.Flood.LastChange is { } last ? node.Time.After(node.Flood.Seed is null ? last : node.Time.GetTimestamp(), size * DelayInWave) : changed;
+        long settled = changed;
+        if (node.Flood.LastChange is { } last)
+        {
+            settled = node.Time.After(node.Flood.Seed is null ? last : node.Time.GetTimestamp(), node.Health.Stretch(size * DelayInWave));
+        }
+
         return Math.Clamp(settled, node.Time.After(changed, TimeSpan.FromMilliseconds(50 + size)), node.Time.After(changed, LongestWave));
     }
 
     private Member[] Choose(MemberSnapshot snapshot) => WatchRings.NextAfter(
-        node.Local.Name, snapshot.Where(member => !node.Local.IsHere(member) && !links.IsForeign(member) && !_excluded.Contains(member.Name)));
+        node.Local.Name, snapshot.Where(member => !node.Local.IsHere(member) && !links.IsForeign(member) && !IsExcluded(member)));
+
+    private bool IsExcluded(Member member) => _exclusionsEnd is { } end && node.Table.FindingsOf(member)?.ExcludedUntil == end;
 
     private void Watch(Member[] chosen)
     {
@@ -122,14 +128,17 @@ internal sealed class MemberWatches(NodeContext node, MemberLinks links, StreamP
     {
         if (!await pinger.MayPingAsync(member))
         {
-            _excludedSince = _excluded.Count == 0 ? node.Time.GetTimestamp() : _excludedSince;
-            _excluded.Add(member.Name);
+            _exclusionsEnd ??= node.Time.After(node.Time.GetTimestamp(), TimeSpan.FromHours(1));
+            node.Table.KeepFindings(member).ExcludedUntil = _exclusionsEnd.Value;
             _seen = null;
             return;
         }
 
         using var either = CancellationTokenSource.CreateLinkedTokenSource(end, stopping);
-        var use = new LinkUse(link => WatchAsync(link, either.Token), FoundForeign: () => _seen = null, ShortestPause, LongestPause);
+        var use = new LinkUse(link => WatchAsync(link, either.Token), FoundForeign: () => _seen = null, ShortestPause, LongestPause)
+        {
+            Work = work,
+        };
         await links.KeepAsync(member.Name, use, either.Token);
     }
 

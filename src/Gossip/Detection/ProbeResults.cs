@@ -39,7 +39,7 @@ internal sealed class ProbeResults(NodeContext node, RoundTrips roundTrips, Ping
     {
         if (outcome != ProbeOutcome.PacketsBlocked)
         {
-            node.Health.Add(-1);
+            node.Health.Add(Math.Sign(node.Load.LowestHealthScore - node.Health.Score));
         }
 
         Pause?.Heard(target, started);

@@ -48,6 +48,7 @@ internal sealed class Prober(
         while (true)
         {
             long started = node.Time.GetTimestamp();
+            results.Pause?.Notice(); // this loop needs no thread of the pool, so a busy pool is not taken for a pause
             Watches.Update();
             try
             {

@@ -9,14 +9,12 @@ namespace Gossip.Detection;
 /// Keeps dead members from coming back out of an old table. If news comes of a member that has failed and is forgotten, the member
 /// itself is asked. It joins if it answers. Otherwise the node that lists it is told. The membership loop does not wait for the result.
 /// </summary>
-internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, RepairMailbox repair, Pinger pinger, Errands errands)
+internal sealed class ReturnCheck(
+    NodeContext node, MembershipMailbox mailbox, RepairMailbox repair, Pinger pinger, WorkQueue work, Errands errands)
 {
-    private const int AskedConcurrently = 256;
-
     /// <summary>One check for each name and address. Only absent members are checked.</summary>
     private readonly Dictionary<NodeAddress, Check> _open = [];
-    private readonly Queue<Check> _waiting = [];
-    private int _askers;
+    private readonly Signal _ended = new();
 
     /// <summary>Starts to check a member. If it answers, a <see cref="MembershipCommand.Return"/> is posted.</summary>
     public void Start(in AliveNews news, in NewsOrigin origin)
@@ -46,46 +44,40 @@ internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, R
 
         var check = new Check(address) { News = news, Origin = origin };
         _open.Add(address, check);
-        _waiting.Enqueue(check);
-        if (_askers < AskedConcurrently)
-        {
-            _askers++;
-            errands.Start("asking a forgotten member", AskAllAsync);
-        }
+        errands.Start("asking a forgotten member", stopping => RunAsync(check, stopping));
     }
 
-    /// <summary>Waits until the members of a state have joined or stayed silent, as far as they are being checked.</summary>
+    /// <summary>
+    /// Waits until the members of a state have joined or stayed silent, as far as they are being checked. Checks that the budget delays
+    /// beyond the time of a stream go on afterwards.
+    /// </summary>
     public async Task WaitAsync(List<RemoteMember> state, CancellationToken cancellationToken)
     {
+        long end = node.Time.After(node.Time.GetTimestamp(), node.Options.StreamTimeout);
         foreach (RemoteMember member in state)
         {
-            if (_open.TryGetValue(new NodeAddress(member.News.Name, member.News.EndPoint), out Check? check))
+            var address = new NodeAddress(member.News.Name, member.News.EndPoint);
+            while (_open.ContainsKey(address) && node.Time.GetTimestamp() < end)
             {
-                await check.Ended.AwaitAsync(cancellationToken);
+                await _ended.WaitAsync(cancellationToken);
             }
         }
     }
 
-    private async Task AskAllAsync(CancellationToken cancellationToken)
+    private async Task RunAsync(Check check, CancellationToken cancellationToken)
     {
         try
         {
-            while (_waiting.TryDequeue(out Check? check))
+            // A member that has joined meanwhile needs no check. If this news was newer, a comparison of views brings it again.
+            if (await work.WaitAsync(WorkKind.ReturnCheck, () => node.Table.Find(check.Address) is not { IsLive: true }, cancellationToken))
             {
-                try
-                {
-                    await AskAsync(check, cancellationToken);
-                }
-                finally
-                {
-                    _open.Remove(check.Address);
-                    check.Ended.TrySetResult();
-                }
+                await AskAsync(check, cancellationToken);
             }
         }
         finally
         {
-            _askers--;
+            _open.Remove(check.Address);
+            _ended.Set();
         }
     }
 
@@ -122,7 +114,5 @@ internal sealed class ReturnCheck(NodeContext node, MembershipMailbox mailbox, R
         public required AliveNews News { get; set; }
 
         public required NewsOrigin Origin { get; set; }
-
-        public TaskCompletionSource Ended { get; } = Completions.New();
     }
 }

@@ -150,6 +150,13 @@ internal sealed partial class GossipLog(ILogger logger)
             + "read. Take the timestamps from the TimeProvider of the node's options{LeftOut}")]
     public partial void TimestampsAreWrong(LeftOut leftOut);
 
+    [LoggerMessage(
+        37,
+        LogLevel.Warning,
+        "The state {Owner} has {Size} bytes, of which {ApplicationSize} are the application's. Above {Limit} bytes, a push/pull leaves "
+            + "the application's state out. Make the state of the StateExchange smaller{LeftOut}")]
+    public partial void StateNearsLimit(string owner, long size, int applicationSize, int limit, LeftOut leftOut);
+
     [LoggerMessage(70, LogLevel.Information, "No other node answers so far; retrying in {Wait}. The first failure: {Reason}{LeftOut}")]
     public partial void NoAnswerYet(RoundedTime wait, string reason, LeftOut leftOut);
 

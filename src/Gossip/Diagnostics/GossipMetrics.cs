@@ -28,6 +28,7 @@ internal sealed class GossipMetrics : IDisposable
     private static readonly EnumTags<ExchangeOutcome> ExchangeOutcomes = new("gossip.outcome");
     private static readonly EnumTags<ExchangeRole> ExchangeRoles = new("gossip.role");
     private static readonly EnumTags<FalseAlarm> FalseAlarms = new("gossip.alarm");
+    private static readonly EnumTags<WorkKind> WorkKinds = new("gossip.work");
 
     /// <summary>The kinds that are dropped for each reason. For any other reason, a packet is dropped before it is read.</summary>
     private static readonly Dictionary<DropReason, TrafficKind[]> DroppedKinds = new()
@@ -38,6 +39,7 @@ internal sealed class GossipMetrics : IDisposable
             [TrafficKind.Ping, TrafficKind.IndirectPing, TrafficKind.Suspect, TrafficKind.Alive, TrafficKind.Dead, TrafficKind.User],
         [DropReason.WrongNode] = [TrafficKind.Ping, TrafficKind.Ack, TrafficKind.User],
         [DropReason.Repeated] = [TrafficKind.User],
+        [DropReason.Unanswered] = [TrafficKind.User],
         [DropReason.InboxFull] = [TrafficKind.User],
         [DropReason.TooLongToRelay] = [TrafficKind.User],
         [DropReason.ForbiddenNetwork] = [TrafficKind.Unread, TrafficKind.Stream],
@@ -63,6 +65,7 @@ internal sealed class GossipMetrics : IDisposable
     private readonly GuardedCounter _falseAlarms;
     private readonly GuardedCounter _streamFailures;
     private readonly GuardedCounter _linkEnds;
+    private readonly GuardedCounter _delayedWork;
     private readonly GuardedCounter _healTries;
     private readonly GuardedCounter _joins;
     private readonly GuardedHistogram _joinDuration;
@@ -98,6 +101,7 @@ internal sealed class GossipMetrics : IDisposable
         _falseAlarms = Counter("gossip.false_alarms", "{alarm}", "Suspects that refuted, and failed members that came back.");
         _streamFailures = Counter("gossip.stream.failures", "{stream}", "Inbound connections that were refused or failed.");
         _linkEnds = Counter("gossip.link.ends", "{link}", "Links with other members that have ended.");
+        _delayedWork = Counter("gossip.work.delayed", "{task}", "Checks, exchanges and links that had to wait for the work budget.");
         _healTries = Counter("gossip.heal.tries", "{try}", "Attempts to reconnect to lost members and seeds.");
         _joins = Counter("gossip.joins", "{join}", "Joins through seeds.");
         _joinDuration = Histogram("gossip.join.duration", "Duration of joins.", ExchangeBounds);
@@ -160,6 +164,8 @@ internal sealed class GossipMetrics : IDisposable
 
     public void StreamFailed() => _streamFailures.Add(1, MetricTags.StreamFailed);
 
+    public void WorkDelayed(WorkKind kind) => _delayedWork.Add(1, WorkKinds[(int)kind]);
+
     public void HealTried(bool answered) => _healTries.Add(1, MetricTags.IsAnswered(answered));
 
     public void JoinTried(JoinState state) => _joinTries.Add(1, JoinStates[(int)state]);
@@ -194,6 +200,11 @@ internal sealed class GossipMetrics : IDisposable
         _falseAlarms.Add(0, FalseAlarms[(int)FalseAlarm.Failure]);
         _broadcastsMissed.Add(0);
         _broadcastWaits.Add(TimeSpan.Zero);
+        foreach (WorkKind kind in Enum.GetValues<WorkKind>())
+        {
+            _delayedWork.Add(0, WorkKinds[(int)kind]);
+        }
+
         foreach (DropReason reason in Enum.GetValues<DropReason>())
         {
             foreach (TrafficKind kind in DroppedKinds.GetValueOrDefault(reason, [TrafficKind.Unread]))

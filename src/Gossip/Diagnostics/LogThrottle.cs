@@ -158,6 +158,7 @@ internal enum LogCause
     JoinNotAccepted,
     JoinNotListed,
     TimestampsAreWrong,
+    StateNearsLimit,
     NoAnswerYet,
     IsAlone,
     SeedsNotTold,
@@ -207,7 +208,7 @@ internal sealed record LogKind(LogCause Cause, string Name, LogLevel Level, Repe
         LogCause.BroadcastsNeedRelay => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Once)],
         LogCause.SlowedByMember or LogCause.ReaderSlowsSenders => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.ReaderIsBehind or LogCause.SlowedByReceiver => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
-        LogCause.BroadcastBacklog => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
+        LogCause.BroadcastBacklog or LogCause.StateNearsLimit => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.PolicyFailed or LogCause.PartFailed => [new(cause, $"{cause}", LogLevel.Error)],
         _ => [new(cause, $"{cause}", LogLevel.Warning)],
     };

@@ -15,6 +15,8 @@ internal sealed class NodeDiagnostics(GossipOptions options)
 
     public BroadcastDiagnostics Broadcasts => field ??= new(_logger, Throttle, Metrics);
 
+    public StateSizes StateSizes => field ??= new(this);
+
     public LogThrottle Throttle { get; } = new(options.Limits.LogInterval, options.TimeProvider);
 
     public GossipMetrics Metrics { get; } = new(options.NodeName, options.MetricTags);

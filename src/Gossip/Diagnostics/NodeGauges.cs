@@ -22,6 +22,8 @@ internal sealed class NodeGauges
     public required Func<JoinState> JoinState { get; init; }
     public required Func<int> HealthScore { get; init; }
     public required IReadOnlyList<QueueGauge> Queues { get; init; }
+    public required Func<double> WorkBudget { get; init; }
+    public required Func<IEnumerable<Measurement<long>>> StateSizes { get; init; }
     public required Func<double> InboxAge { get; init; }
     public required Func<int> Pings { get; init; }
     public required Func<int> IndirectPings { get; init; }
@@ -50,6 +52,8 @@ internal sealed class NodeGauges
         meter.CreateObservableGauge("gossip.reachability", () => OneOf(Reachabilities, Reachability()), "1", "Whether packets reach other members: 1 for the current state, 0 for the others.");
         meter.CreateObservableGauge("gossip.join.state", () => OneOf(JoinStates, JoinState()), "1", "Whether this node has joined others: 1 for the current state, 0 for the others.");
         meter.CreateObservableGauge("gossip.health.score", HealthScore, "{point}", "The local health score; 0 is healthy.");
+        meter.CreateObservableGauge("gossip.work.budget", WorkBudget, "1", "The part of the work budget that overload has left.");
+        meter.CreateObservableGauge("gossip.state.size", StateSizes, "By", "Size of the states in the latest push/pull.");
         meter.CreateObservableUpDownCounter("gossip.queue.length", LengthOfQueues, "{item}", "Items waiting in each queue.");
         meter.CreateObservableUpDownCounter("gossip.queue.capacity", CapacityOfQueues, "{item}", "Maximum length of each queue that has one.");
         meter.CreateObservableGauge("gossip.inbox.age", InboxAge, "s", "How long the oldest unread message has waited.");

@@ -33,12 +33,13 @@ internal sealed class Announcements(NodeContext node, TransmitLimitedQueue queue
         Announce(member.Name, Write(member), pushes: !isRepeated && node.Options.GossipInterval > TimeSpan.Zero, sent);
     }
 
-    public void Accused(in Accusation accusation, bool dead)
+    public void Accused(in Accusation accusation, bool dead, bool mayPush)
     {
         node.Load.NoteAccusations(queue.AccusationCount);
         if (node.Load.RelaysAccusations || node.Local.Is(accusation.Accuser))
         {
-            Announce(accusation.Name, Write(accusation, dead), pushes: dead || accusation.Reason == SuspicionReason.ProcessEnded);
+            bool isUrgent = dead || accusation.Reason == SuspicionReason.ProcessEnded;
+            Announce(accusation.Name, Write(accusation, dead), pushes: mayPush && isUrgent);
         }
     }
 

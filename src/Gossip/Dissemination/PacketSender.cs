@@ -70,13 +70,18 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     public void Piggyback(bool countsMessages = true)
     {
         int limit = ClusterScale.RetransmitLimit(node.Options.RetransmitMultiplier, node.Table.Snapshot.Count);
+        int own = _writer.MessageCount;
         FillWithMessagesFirst(limit, countsMessages);
+        int messages = _writer.MessageCount - own;
         if (queues.News.Count > 0 && Pause?.HasJustEnded() == true)
         {
             queues.News.RemoveAllBut(node.Options.NodeName);
         }
 
         queues.News.Fill(_writer, limit);
+
+        // memberlist handles the last message of a packet first, and Serf must read its own goodbye before that of memberlist.
+        _writer.MoveToEnd(own, messages);
         queues.Messages.Fill(_writer, limit, counts: countsMessages);
     }
 

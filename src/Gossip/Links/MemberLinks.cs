@@ -57,26 +57,29 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     }
 
     /// <summary>Whether a member is known to be of another implementation. With a new incarnation, it may be another program.</summary>
-    public bool IsForeign(Member member) => _partners.GetValueOrDefault(member.Name) is { ForeignIncarnation: { } foreign } partner
-        && (foreign == member.Incarnation || node.Time.GetTimestamp() < partner.ForeignUntil);
+    public bool IsForeign(Member member) => node.Table.FindingsOf(member)?.IsForeign(member.Incarnation, node.Time.GetTimestamp()) == true;
 
     /// <summary>Whether a member is known to run this library, by its announcement or by its answer to a request for a link.</summary>
     public bool IsGossip(Member member)
     {
         bool hasAnnouncedIt = member.Run.IsKnown || member.AnswersOffers;
-        bool hasAnswered = _partners.GetValueOrDefault(member.Name) is { HasAnsweredAsGossip: true };
+
+        // Without announced runs, only a node that keeps asking would notice that another program has taken the name.
+        bool hasAnswered = _partners.ContainsKey(member.Name) && node.Table.FindingsOf(member) is { HasAnsweredAsGossip: true };
         return (hasAnnouncedIt || hasAnswered) && !IsForeign(member);
     }
 
     /// <summary>Asks a new run for a link without the pause that the answers of its predecessor have caused.</summary>
-    public void ForgetFormerRun(Member member)
+    public void Reconnect(Member member)
     {
         if (_partners.GetValueOrDefault(member.Name) is { Link: null, Dialled: null } partner)
         {
-            partner.ForeignIncarnation = null;
             partner.Interrupt();
         }
     }
+
+    /// <summary>Tells a member of this node. Gossip can miss a member, which then declines links until the next push/pull.</summary>
+    public void Introduce(Member member) => mailbox.Post(new MembershipCommand.Introduce(member));
 
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
     public async Task KeepAsync(string name, LinkUse use, CancellationToken cancellationToken)
@@ -196,31 +199,22 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private async Task DialAsync(string name, Partner partner, LinkUse use, CancellationToken cancellationToken)
     {
-        if (partner is not { Link: null, Dialled: null } || (node.Local.IsLeaving && use.Guest is null) || Linkable(name) is not { } member || IsForeign(member))
+        using var needed = CancellationTokenSource.CreateLinkedTokenSource(partner.Changed, cancellationToken);
+        if (use.Work is { } work && !await work.WaitAsync(WorkKind.Watch, () => FindToDial(name, partner, use) is not null, needed.Token))
         {
             return;
         }
 
-        using var needed = CancellationTokenSource.CreateLinkedTokenSource(partner.Changed, cancellationToken);
+        if (FindToDial(name, partner, use) is not { } member)
+        {
+            return;
+        }
+
         partner.Dialled = member;
         try
         {
-            (FrameStream? frames, ulong? instance) = await handshake.AskAsync(member, LinkKind.Link, needed.Token);
-            bool isStillForeign = instance is Instances.None && partner.ForeignIncarnation is not null;
-            partner.ForeignUntil = isStillForeign ? node.Time.After(node.Time.GetTimestamp(), ForeignPause) : long.MinValue;
-            partner.ForeignIncarnation = instance is Instances.None ? member.Incarnation : null;
-            if (instance is not null)
+            if (await AskAsync(member, use, needed.Token) is not { } frames)
             {
-                partner.HasAnsweredAsGossip = instance != Instances.None;
-            }
-
-            if (frames is null)
-            {
-                if (use.IntroducesNode && instance is not (null or Instances.None))
-                {
-                    mailbox.Post(new MembershipCommand.Introduce(member));
-                }
-
                 return;
             }
 
@@ -238,6 +232,43 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             (partner.Dialled, partner.HasGreeted) = (null, false);
         }
+    }
+
+    private Member? FindToDial(string name, Partner partner, LinkUse use)
+    {
+        if (partner is not { Link: null, Dialled: null } || (node.Local.IsLeaving && use.Guest is null))
+        {
+            return null;
+        }
+
+        return Linkable(name) is { } member && !IsForeign(member) ? member : null;
+    }
+
+    /// <returns>The stream, if the member agrees to a link.</returns>
+    private async Task<FrameStream?> AskAsync(Member member, LinkUse use, CancellationToken cancellationToken)
+    {
+        RunFindings findings = node.Table.KeepFindings(member);
+        long asked = node.Time.GetTimestamp();
+        (FrameStream? frames, ulong? instance) = await handshake.AskAsync(member, LinkKind.Link, cancellationToken);
+        if (use.Work is not null)
+        {
+            node.Load.Budget.NoteExchange(member.EndPoint, node.Time.GetElapsedTime(asked));
+        }
+
+        if (instance is Instances.None)
+        {
+            findings.AnsweredAsForeign(member.Incarnation, repeatedUntil: node.Time.After(node.Time.GetTimestamp(), ForeignPause));
+        }
+        else if (instance is not null)
+        {
+            findings.AnsweredAsGossip();
+            if (frames is null)
+            {
+                use.Declined?.Invoke(member);
+            }
+        }
+
+        return frames;
     }
 
     /// <summary>Waits until a former link has ended that cannot simply be aborted.</summary>
@@ -281,8 +312,8 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     {
         Partner partner = PartnerOf(link.Member.Name);
         MemberLink? former = partner.Link;
-        (partner.Link, partner.ForeignIncarnation) = (link, null);
-        partner.HasAnsweredAsGossip = true;
+        partner.Link = link;
+        node.Table.KeepFindings(link.Member).AnsweredAsGossip();
         former?.Abort();
         if (node.Local.IsLeaving && !node.Local.HasNamesake)
         {
@@ -391,7 +422,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         {
             partner.Interrupt();
         }
-        else if (partner.Users == 0 && !(isLive && IsForeign(member!)) && _partners.GetValueOrDefault(name) == partner)
+        else if (partner.Users == 0 && _partners.GetValueOrDefault(name) == partner)
         {
             _partners.Remove(name);
         }
@@ -428,7 +459,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private Partner PartnerOf(string name) => _partners.TryGetValue(name, out Partner? partner) ? partner : _partners[name] = new Partner();
 
-    /// <summary>A member that has a link, should have one, or cannot have one.</summary>
+    /// <summary>A member that has a link, or should have one.</summary>
     private sealed class Partner
     {
         public MemberLink? Link { get; set; }
@@ -448,15 +479,6 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         /// <summary>Whether this node has sent its greeting, and waits for the answer.</summary>
         public bool HasGreeted { get; set; }
 
-        /// <summary>Whether the member's last answer was that of a node of this library.</summary>
-        public bool HasAnsweredAsGossip { get; set; }
-
-        /// <summary>The incarnation with which the member answered as a node of another implementation.</summary>
-        public uint? ForeignIncarnation { get; set; }
-
-        /// <summary>Until when a newer incarnation is no reason to ask it again.</summary>
-        public long ForeignUntil { get; set; }
-
         /// <summary>Cancelled when there is a new link or a new address, which ends attempts and pauses.</summary>
         public CancellationToken Changed => Change.Token;
 
@@ -469,20 +491,4 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             former.Cancel();
         }
     }
-}
-
-/// <summary>What a part of the node needs a link for.</summary>
-/// <param name="RunAsync">Uses a link until it ends.</param>
-/// <param name="FoundForeign">Called when the member is of another implementation, which has no links.</param>
-/// <param name="ShortestPause">The first pause between two attempts. It doubles each time.</param>
-/// <param name="LongestPause">The longest pause.</param>
-internal sealed record LinkUse(Func<MemberLink, Task> RunAsync, Action FoundForeign, TimeSpan ShortestPause, TimeSpan LongestPause)
-{
-    /// <summary>Whether a member that declines is told of this node. Gossip can miss a member, which then waits for the next push/pull.</summary>
-    public bool IntroducesNode { get; init; }
-
-    /// <summary>The member, if it gets links also when it or this node has left, or when the table does not list it.</summary>
-    public Member? Guest { get; init; }
-
-    public TimeSpan After(TimeSpan pause) => pause < ShortestPause ? ShortestPause : pause < LongestPause / 2 ? 2 * pause : LongestPause;
 }

@@ -19,8 +19,11 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
     private readonly Dictionary<NodeAddress, long> _underWay = [];
     private bool _hasLogged;
 
-    /// <summary>Raised for a member that datagrams do not reach. News has been lost on the way, possibly that of this node itself.</summary>
-    public event Action<Member>? Blocked;
+    /// <summary>Raised when packets begin to reach a member over its link. Membership updates have been lost until then.</summary>
+    public event Action<Member>? Opened;
+
+    /// <summary>Raised for a member that gets no datagrams, and does not know this node. Only a push/pull can tell it.</summary>
+    public event Action<Member>? Declined;
 
     /// <summary>
     /// Looks into a direct ping without an answer, if packets already use a link. Relays then answer for the member, and would hide that it gets no
@@ -71,7 +74,6 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
         {
             if (await pinger.Streams.MayPingAsync(member) && await IsBlockedAsync(member, stopping))
             {
-                Blocked?.Invoke(member);
                 await KeepWhileBlockedAsync(member, stopping);
             }
         }
@@ -88,7 +90,16 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
     {
         TimeSpan interval = ProbesBetweenTests * node.Options.ProbeInterval;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var use = new LinkUse(link => CarryAsync(link, end.Token), FoundForeign: () => { }, node.Options.ProbeTimeout / 2, interval);
+        Action<Member>? declined = Declined;
+        var use = new LinkUse(link => CarryAsync(link, end.Token), FoundForeign: () => { }, node.Options.ProbeTimeout / 2, interval)
+        {
+            // Once, because a member whose filter refuses this node declines for ever.
+            Declined = stranger =>
+            {
+                declined?.Invoke(stranger);
+                declined = null;
+            },
+        };
         Task keeping = links.KeepAsync(member.Name, use, end.Token);
         try
         {
@@ -112,7 +123,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
     {
         if (link.AskForPackets(true))
         {
-            Blocked?.Invoke(link.Member);
+            Opened?.Invoke(link.Member);
             if (!_hasLogged)
             {
                 _hasLogged = true;

@@ -37,8 +37,9 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         {
             TaskCompletionSource done = Completions.New();
             _adopting = done.Task;
-            mailbox.Post(new MembershipCommand.Adopt(
-                AdvertiseAddress.Adopt(node.Local.EndPoint, local, transport.LocalEndPoints, node.Options.AddressFamilyPreference), done));
+            IPEndPoint seen = AdvertiseAddress.Adopt(
+                node.Local.EndPoint, local, transport.LocalEndPoints, node.Options.AddressFamilyPreference);
+            mailbox.Post(new MembershipCommand.Move(seen, done, IsFormerKnown: false));
         }
 
         return _adopting ?? Task.CompletedTask;

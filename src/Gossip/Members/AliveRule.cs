@@ -179,13 +179,15 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
         if (!before.EndPoint.Equals(after.EndPoint))
         {
             record.RoundTrip.Forget();
+            record.EndRun();
         }
 
         bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
         bool hasNewRun = after.Run.IsKnown && after.Run.Id != before.Run.Id;
         if (hasNewRun && before.Incarnation > 0)
         {
-            node.Effects.ForgetFormerRun(after);
+            record.EndRun();
+            node.Effects.Reconnect(after);
         }
 
         if (node.Local.Is(after.Name) || !news.IsArrival(before) || !node.Effects.Withholds(after.Name, together))

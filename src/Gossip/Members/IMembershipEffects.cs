@@ -82,7 +82,7 @@ internal interface IMembershipEffects
     void BecameLive(Member member);
 
     /// <summary>Called when a known member announces a new run, before watchers learn of it.</summary>
-    void ForgetFormerRun(Member member);
+    void Reconnect(Member member);
 
     /// <summary>Reports a change to the watchers.</summary>
     void Raise(NodeEvent change);

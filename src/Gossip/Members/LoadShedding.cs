@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Members;
 
 /// <summary>
@@ -12,13 +14,22 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     /// <summary>This many of a node's few links can break together without a sign that hundreds of members have ended.</summary>
     private const int FewLinks = 2;
 
-    private readonly RecentLateness _lateness = new(options);
+    /// <summary>
+    /// In probe intervals: how long lateness counts. A node that is short of processor time is often on time for a whole probe, so its
+    /// health score recovers long before its machine does.
+    /// </summary>
+    private const int IntervalsLate = 30;
+
+    /// <summary>Probes are most of a node's work at rest. This score leaves three quarters of their time to its streams.</summary>
+    private const int StrainedHealthScore = 3;
+
+    private long _lateUntil = long.MinValue;
+
+    /// <summary>Limits the work that is delayed instead of left out.</summary>
+    public WorkBudget Budget { get; } = new(options, table);
 
     /// <summary>Whether this node may have missed an answer itself. The silence of a member then proves little.</summary>
     public bool MayMissAnswers => IsLate;
-
-    /// <summary>Whether this node asks only a few suspects at a time, since each has a timer.</summary>
-    public bool AsksFewSuspects => IsLate;
 
     /// <summary>Whether this node relays the accusations of others. It always announces its own.</summary>
     public bool RelaysAccusations => !IsOverloaded;
@@ -28,14 +39,31 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     /// </summary>
     public bool InsistsOnName => !flood.IsOn;
 
-    private bool IsLate => _lateness.IsRecent;
+    /// <summary>Whether this node asks its seed how far a wave of joins is. All nodes of the wave ask the same one.</summary>
+    public bool AsksSeed => !IsStrained;
+
+    /// <summary>
+    /// The health score that answered probes lead to. They run on the receiving thread, and are on time even while all streams are stuck.
+    /// </summary>
+    public int LowestHealthScore => IsStrained ? StrainedHealthScore : 0;
+
+    private bool IsStrained => IsLargeCluster && Budget.IsStrained;
+
+    private bool IsLate => options.TimeProvider.GetTimestamp() < _lateUntil;
 
     private bool IsOverloaded => IsLate && flood.IsOn;
 
     private bool IsLargeCluster => table.Count > NewsFlood.Few;
 
     /// <summary>Notes how long after its time a wait of the prober has ended.</summary>
-    public void NoteLateness(TimeSpan lateness) => _lateness.Add(lateness);
+    public void NoteLateness(TimeSpan lateness)
+    {
+        Budget.NoteLateness(lateness);
+        if (options.Rules.YieldWhenLate && lateness > options.ProbeTimeout / 2)
+        {
+            _lateUntil = options.TimeProvider.After(options.TimeProvider.GetTimestamp(), IntervalsLate * options.ProbeInterval);
+        }
+    }
 
     /// <summary>
     /// Notes the end of a wait on the thread pool. The work of a large cluster can keep the pool busy, which the prober's timers do not
@@ -45,9 +73,15 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     {
         if (IsLargeCluster)
         {
-            _lateness.Add(options.TimeProvider.GetElapsedTime(due));
+            NoteLateness(options.TimeProvider.GetElapsedTime(due));
         }
     }
+
+    /// <summary>
+    /// Counts a member that joins, returns or moves. A strained node handles a wave so slowly that it would not notice the flood.
+    /// </summary>
+    /// <returns>Whether the update is left to a batch.</returns>
+    public bool NoteArrival(int together) => flood.Add(IsStrained ? NewsFlood.Few + 1 : together);
 
     /// <summary>Counts the queued accusations towards a flood, if they are a burden to this node.</summary>
     public void NoteAccusations(int queued)
@@ -77,9 +111,8 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     /// </summary>
     public bool LeavesUpdatesToGossip(int queuedAccusations) => queuedAccusations > NewsFlood.Few && flood.IsOn;
 
-    /// <inheritdoc cref="RecentLateness.TryCheck"/>
-    public bool TryCheck() => _lateness.TryCheck();
-
-    /// <summary>Like <see cref="TryCheck"/>, for a claim to a name. After a mass restart, there is one to every name.</summary>
-    public bool TryCheckClaim() => !IsOverloaded && TryCheck();
+    /// <summary>
+    /// Pays for the thorough check of a claim to a name, if that is possible now. After a mass restart, there is a claim to every name.
+    /// </summary>
+    public bool TryCheckClaim() => !IsOverloaded && Budget.TrySpend(WorkBudget.CostOfCheck);
 }

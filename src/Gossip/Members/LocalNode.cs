@@ -19,18 +19,13 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
 
     private readonly TimeProvider _time = timeProvider ?? TimeProvider.System;
     private readonly byte[] _utf8Name = Encoding.UTF8.GetBytes(name);
-    private IPEndPoint _endPoint = endPoint;
     private long _met;
     private bool _hasNamesake;
     private bool _hasMoved;
 
     public string Name { get; } = name;
 
-    public IPEndPoint EndPoint
-    {
-        get => _endPoint;
-        set => (_endPoint, _hasMoved) = (value, true);
-    }
+    public IPEndPoint EndPoint { get; private set; } = endPoint;
 
     public MemberVersions Versions { get; } = versions;
 
@@ -64,8 +59,12 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
     /// </summary>
     public int Accusations { get; set; }
 
-    /// <summary>Replaces an address that no other node knows, so this node has not moved for any of them.</summary>
-    public void Adopt(IPEndPoint endPoint) => _endPoint = endPoint;
+    /// <inheritdoc cref="MembershipCommand.Move"/>
+    public void MoveTo(IPEndPoint endPoint, bool isFormerKnown)
+    {
+        EndPoint = endPoint;
+        _hasMoved |= isFormerKnown;
+    }
 
     public void Meet() => _met = _met == 0 ? _time.GetTimestamp() : _met;
 

@@ -30,11 +30,11 @@ internal sealed class LongPause(MemberTable table, LocalNode local, Action retur
     private long _ended;
 
     /// <summary>Whether any member <see cref="IsInDoubt"/>.</summary>
-    public bool HasDoubts => _ended != 0 && ToTell().Count < table.Snapshot.Count;
+    public bool HasDoubts => _ended != 0 && table.Snapshot.Any(IsInDoubt);
 
     /// <summary>
     /// Checks the clock. Must be called before this node tells others about members. Timestamps stop while a machine is suspended, the time of
-    /// day does not. A clock that was set looks like a pause too, which costs a ping to each member.
+    /// day does not. A clock that was set looks like a pause too.
     /// </summary>
     public void Notice()
     {

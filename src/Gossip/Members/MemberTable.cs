@@ -64,6 +64,12 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
             && _byName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..length], out record);
     }
 
+    /// <summary>Returns what has been found out about the present run of a member, if anything. Only for the node's loops.</summary>
+    public RunFindings? FindingsOf(Member member) => TryFind(member.Name, out MemberRecord? record) ? record.Findings : null;
+
+    /// <summary>Like <see cref="FindingsOf"/>, for adding to them. Those of a node that is not listed are not kept.</summary>
+    public RunFindings KeepFindings(Member member) => TryFind(member.Name, out MemberRecord? record) ? record.Findings ??= new() : new();
+
     /// <summary>The known member at a position of the order. Only for the writer.</summary>
     public Member this[int position] => _order[position];
 
@@ -199,11 +205,17 @@ internal sealed class MemberRecord(Member member)
     /// <summary>The timestamp at which the member was last told what is believed of it.</summary>
     public long ToldTimestamp { get => _doubts?.Told ?? 0; set => (_doubts ??= new()).Told = value; }
 
+    /// <inheritdoc cref="RunFindings"/>
+    public RunFindings? Findings { get => _doubts?.Findings; set => (_doubts ??= new()).Findings = value; }
+
+    public void EndRun() => _doubts?.Findings = null;
+
     /// <summary>Few members ever need these fields, and a node has thousands of records.</summary>
     private sealed class Doubts
     {
         public Suspicion? Suspicion;
         public NameClaim? Claim;
+        public RunFindings? Findings;
         public long Told;
     }
 }

@@ -18,10 +18,9 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     /// <summary>Changes this node's metadata. Completes when it has been sent to others.</summary>
     public sealed record UpdateMetadata(byte[] Metadata, TaskCompletionSource Sent) : MembershipCommand(() => Sent.TrySetCanceled());
 
-    public sealed record Move(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
-
-    /// <summary>Replaces this node's address before another node knows it.</summary>
-    public sealed record Adopt(IPEndPoint EndPoint, TaskCompletionSource Done) : MembershipCommand(() => Done.TrySetResult());
+    /// <summary>Replaces this node's address. If no other node knows the former one, this node has not moved for any of them.</summary>
+    public sealed record Move(IPEndPoint EndPoint, TaskCompletionSource Done, bool IsFormerKnown = true)
+        : MembershipCommand(() => Done.TrySetResult());
 
     /// <summary>Merges another node's state. Completes with the reason why it was refused, or <see langword="null"/>.</summary>
     public sealed record Merge(

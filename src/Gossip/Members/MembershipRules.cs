@@ -70,23 +70,12 @@ internal sealed class MembershipRules
                 if (!_node.Local.IsLeaving && !_node.Local.EndPoint.Equals(move.EndPoint))
                 {
                     _node.Effects.Moved(_node.Local.EndPoint, move.EndPoint);
-                    _node.Local.EndPoint = move.EndPoint;
+                    _node.Local.MoveTo(move.EndPoint, move.IsFormerKnown);
                     Alive.ApplyOwn();
                     _node.Table.Publish();
                 }
 
                 move.Done.TrySetResult();
-                break;
-            case MembershipCommand.Adopt adopt:
-                if (!_node.Local.IsLeaving && !_node.Local.EndPoint.Equals(adopt.EndPoint))
-                {
-                    _node.Effects.Moved(_node.Local.EndPoint, adopt.EndPoint);
-                    _node.Local.Adopt(adopt.EndPoint);
-                    Alive.ApplyOwn();
-                    _node.Table.Publish();
-                }
-
-                adopt.Done.TrySetResult();
                 break;
             case MembershipCommand.Merge merge:
                 string? fault = Merge.Apply(CollectionsMarshal.AsSpan(merge.Remote), merge.Sender, merge.IsFetched);

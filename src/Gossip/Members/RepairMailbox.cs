@@ -17,6 +17,8 @@ internal sealed class RepairMailbox
 
     private (NodeAddress Partner, uint? Batch)? _next;
 
+    public bool HasRequest => _next is not null;
+
     /// <summary>Posts a node to ask, and the batch that it offers, if any.</summary>
     public void Ask(NodeAddress partner, uint? batch = null)
     {

@@ -84,8 +84,7 @@ internal sealed class PacketMessages(NodeContext node, PacketSender sender, Inst
         if (await pinger.AskInstanceAsync(destination, overStream: false, stopping) is not { } instance)
         {
             messages.ForEach(message => message.IsAccepted.TrySetResult(true));
-            messages.RemoveRange(0, node.Table.FindAt(destination) is { IsLive: true } ? 0 : earlier);
-            Limit(messages);
+            Limit(messages, givenUp: node.Table.FindAt(destination) is { IsLive: true } ? 0 : earlier);
             return;
         }
 
@@ -99,9 +98,15 @@ internal sealed class PacketMessages(NodeContext node, PacketSender sender, Inst
         messages.RemoveRange(0, answered);
     }
 
-    private void Limit(List<Waiting> messages)
+    private void Limit(List<Waiting> messages, int givenUp)
     {
-        messages.RemoveAll(message => node.Time.GetElapsedTime(message.Queued) >= node.Options.StreamTimeout);
+        messages.RemoveRange(0, givenUp);
+        int expired = messages.RemoveAll(message => node.Time.GetElapsedTime(message.Queued) >= node.Options.StreamTimeout);
+        if (givenUp + expired > 0)
+        {
+            node.Diagnostics.Metrics.Dropped(DropReason.Unanswered, TrafficKind.User, givenUp + expired);
+        }
+
         if (messages.Count - MostKept is > 0 and int surplus)
         {
             messages.RemoveRange(MostKept, surplus);

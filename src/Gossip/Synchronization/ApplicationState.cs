@@ -1,11 +1,12 @@
 using Gossip.Diagnostics;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Wire;
 
 namespace Gossip.Synchronization;
 
 /// <summary>Gets the application's state, and passes the state of others to the application. A failure there does not affect the members.</summary>
-internal sealed class ApplicationState(GossipOptions options, NodeDiagnostics diagnostics)
+internal sealed class ApplicationState(GossipOptions options, NodeDiagnostics diagnostics, MemberTable table)
 {
     private readonly ApplicationCalls _calls = new(options.TimeProvider, mostOverdue: 16);
 
@@ -14,11 +15,13 @@ internal sealed class ApplicationState(GossipOptions options, NodeDiagnostics di
     {
         if (options.StateExchange is not { } exchange)
         {
+            diagnostics.StateSizes.NoteSent(table.Snapshot.EncodedLength, application: 0);
             return default;
         }
 
         // Less than the other side waits, so that the members are exchanged in any case.
         ReadOnlyMemory<byte> state = await RunAsync(token => exchange.GetLocalStateAsync(join, token), options.StreamTimeout / 2, cancellationToken);
+        diagnostics.StateSizes.NoteSent(table.Snapshot.EncodedLength, state.Length);
         if (state.Length <= WireLimits.MaximumUserState)
         {
             return state;

@@ -1,43 +1,72 @@
 using Gossip.Detection;
 using Gossip.Members;
+using Gossip.Scheduling;
 
 namespace Gossip.Synchronization;
 
-/// <summary>Asks the members that this node has not heard of since a long pause of its own, and suspects those that are silent.</summary>
-internal sealed class DoubtedMembers(NodeContext node, LongPause pause, Pinger pinger, MembershipMailbox mailbox)
+/// <summary>
+/// Asks the members that this node has not heard of since a long pause of its own, and suspects those that are silent. In a large cluster,
+/// it asks only those for which other nodes cannot vouch: after a common pause, every node would ask every member.
+/// </summary>
+internal sealed class DoubtedMembers(
+    NodeContext node, LongPause pause, Pinger pinger, MembershipMailbox mailbox, WorkQueue work, Errands errands)
 {
-    private const int AskedConcurrently = 64;
+    private readonly HashSet<string> _underWay = new(StringComparer.Ordinal);
 
-    public async Task AskAfterPauseAsync(CancellationToken cancellationToken)
+    public int Count => pause.HasDoubts ? node.Table.Snapshot.Count(pause.IsInDoubt) : 0;
+
+    /// <summary>Whether to fetch the members that another node has heard of, before any is asked.</summary>
+    public bool NeedsFetch => IsLargeCluster && pause.HasDoubts;
+
+    private bool IsLargeCluster => node.Table.LiveCount > NewsFlood.Few;
+
+    /// <summary>Asks some of the members after a comparison of views, unless other nodes are still removing the doubts.</summary>
+    /// <param name="before">The <see cref="Count"/> before the comparison.</param>
+    public void AskRemaining(int before)
     {
-        foreach (Member silent in await FindSilentAsync(pause.HasDoubts ? [.. node.Table.Snapshot.Where(pause.IsInDoubt)] : [], cancellationToken))
+        if (!pause.HasDoubts || _underWay.Count > 0 || (IsLargeCluster && Count < before))
         {
-            mailbox.Post(new MembershipCommand.SuspectUnresponsive(silent.Name, silent.Incarnation, SuspicionReason.NoAnswer));
+            return;
+        }
+
+        // Each node begins at its own place in a ring, so that their answers add up.
+        UInt128 own = WatchRings.PlacesOf(node.Local.Name);
+        IEnumerable<Member> doubted = node.Table.Snapshot.Where(pause.IsInDoubt)
+            .OrderBy(member => WatchRings.Distance(own, WatchRings.PlacesOf(member.Name), ring: 0));
+        foreach (Member member in doubted.Take(NewsFlood.Few))
+        {
+            _underWay.Add(member.Name);
+            errands.Start("asking a member after a pause", stopping => AskAsync(member, stopping));
         }
     }
 
-    private async Task<List<Member>> FindSilentAsync(Member[] members, CancellationToken cancellationToken)
+    private async Task AskAsync(Member member, CancellationToken cancellationToken)
     {
-        List<Member> silent = [];
-        foreach (Member[] some in members.Chunk(AskedConcurrently))
+        try
         {
-            await Task.WhenAll(some.Select(AskAsync));
-            cancellationToken.ThrowIfCancellationRequested();
-        }
+            if (!await work.WaitAsync(WorkKind.DoubtCheck, () => IsStillInDoubt(member), cancellationToken))
+            {
+                return;
+            }
 
-        return silent;
-
-        async Task AskAsync(Member member)
-        {
             long asked = node.Time.GetTimestamp();
-            if (await pinger.AnswersAsync(member, thoroughly: true, cancellationToken))
+            bool answers = await pinger.AnswersAsync(member, thoroughly: true, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            bool wasPausedAgain = node.Time.GetElapsedTime(asked) >= 3 * node.Options.ProbeTimeout;
+            if (answers)
             {
                 pause.Heard(member, asked);
             }
-            else if (node.Time.GetElapsedTime(asked) < 3 * node.Options.ProbeTimeout || !pause.IsInDoubt(member))
+            else if (!wasPausedAgain)
             {
-                silent.Add(member); // a wait that took longer shows that this node was paused again
+                mailbox.Post(new MembershipCommand.SuspectUnresponsive(member.Name, member.Incarnation, SuspicionReason.NoAnswer));
             }
         }
+        finally
+        {
+            _underWay.Remove(member.Name);
+        }
     }
+
+    private bool IsStillInDoubt(Member member) => node.Table.Find(member.Address) is { } current && pause.IsInDoubt(current);
 }

@@ -23,6 +23,9 @@ internal sealed class ExchangedMembers(
     /// <inheritdoc cref="LongPause.ToTell"/>
     public MemberSnapshot ToTell() => pause.ToTell();
 
+    /// <summary>Ends the doubts about the members that another node has answered with.</summary>
+    public void NoteHeard(PushPullState answer, long asked) => pause.Heard(answer.Nodes, asked);
+
     /// <summary>Reads the members of the other side's state. Malformed ones are counted and left out.</summary>
     public List<RemoteMember> Read(PushPullState state)
     {
@@ -174,7 +177,7 @@ internal sealed class ExchangedMembers(
         PushPullState state, List<RemoteMember> members, NodeAddress destination, long asked, CancellationToken cancellationToken)
     {
         ThrowIfRefused(await TryMergeAsync(members, FindListener(state.Header, members, destination), isFetched: false, cancellationToken));
-        pause.Heard(state.Nodes, asked);
+        NoteHeard(state, asked);
     }
 
     /// <summary>Merges members of a state. Those that are not admitted are counted, and removed from the list.</summary>

@@ -27,12 +27,15 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
                 received.FindAll(member => member.News.Name == suspect.Name), suspect, isFetched: false, cancellationToken),
             cancellationToken);
 
-    /// <summary>Gets the members that another node knows differently. That node must have sent a digest.</summary>
+    /// <summary>
+    /// Gets the members that another node knows differently, and those in doubt that it has heard of. That node must have sent a digest.
+    /// </summary>
     /// <returns>Whether it answered.</returns>
     public async Task<bool> AskForDifferenceAsync(NodeAddress partner, uint salt, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
-        bool isAnswered = await TryPullAsync(partner, request => KnownHashes.Write(request, node.Table.Snapshot.All, salt), MergeAsync, cancellationToken);
+        bool isAnswered = await TryPullAsync(
+            partner, request => KnownHashes.Write(request, members.ToTell().All, salt), MergeAsync, cancellationToken);
         node.Diagnostics.Metrics.PushPullEnded(
             ExchangeRole.Initiator, join: false, isAnswered ? ExchangeOutcome.Completed : ExchangeOutcome.Failed, node.Time.GetElapsedTime(started));
         return isAnswered;
@@ -77,10 +80,7 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
     {
         try
         {
-            await using Stream stream = await transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
-            using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
-            List<RemoteMember> received = members.Read(await AskAsync(stream, reader, codec, writeRequest, cancellationToken));
-            members.ThrowIfRefused(await mergeAsync(received));
+            members.ThrowIfRefused(await mergeAsync(await PullAsync(destination, writeRequest, cancellationToken)));
             return true;
         }
         catch (Exception exception)
@@ -88,6 +88,24 @@ internal sealed class MemberPull(NodeContext node, ITransport transport, StreamC
             cancellationToken.ThrowIfCancellationRequested();
             node.Diagnostics.PushPullFailed(destination, exception);
             return false;
+        }
+    }
+
+    private async Task<List<RemoteMember>> PullAsync(
+        NodeAddress destination, Action<IBufferWriter<byte>> writeRequest, CancellationToken cancellationToken)
+    {
+        long asked = node.Time.GetTimestamp();
+        try
+        {
+            await using Stream stream = await transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
+            using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
+            PushPullState state = await AskAsync(stream, reader, codec, writeRequest, cancellationToken);
+            members.NoteHeard(state, asked);
+            return members.Read(state);
+        }
+        finally
+        {
+            node.Load.Budget.NoteExchange(destination.EndPoint, node.Time.GetElapsedTime(asked));
         }
     }
 }

@@ -13,7 +13,7 @@ namespace Gossip.Synchronization;
 internal sealed class PushPullExchange(
     NodeContext node, ITransport transport, StreamCodec codec, AddressWatch addressWatch, Introductions introductions, ExchangedMembers members)
 {
-    private readonly ApplicationState _application = new(node.Options, node.Diagnostics);
+    private readonly ApplicationState _application = new(node.Options, node.Diagnostics, node.Table);
     private readonly JoinAnswers _joinAnswers = new(node.Options.EnableCompression);
 
     public required SeedWait SeedWait { get; init; }
@@ -139,6 +139,7 @@ internal sealed class PushPullExchange(
             writer => writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken));
         PushPullState state = await ReadAnswerAsync(reader, cancellationToken);
         activity.SetTag("gossip.members.received", state.Header.NodeCount);
+        node.Diagnostics.StateSizes.NoteReceived(state);
         List<RemoteMember> received = members.Read(state);
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
@@ -150,6 +151,7 @@ internal sealed class PushPullExchange(
             members.NoteIfDraining(received, destination);
             if (join)
             {
+                node.Load.Budget.NoteExchange(destination.EndPoint, node.Time.GetElapsedTime(asked));
                 Acceptance.Answered(destination, state);
             }
 
@@ -162,7 +164,14 @@ internal sealed class PushPullExchange(
     private async Task AnswerCoreAsync(StreamConnection connection, MessageStreamReader reader, PushPullState state, CancellationToken cancellationToken)
     {
         bool join = state.Header.Join;
-        ReadOnlyMemory<byte> localState = await _application.GetLocalStateAsync(join, cancellationToken);
+        ReadOnlyMemory<byte> localState = default;
+        bool asksOnlyForMembers = !join && state.Header.NodeCount == 0 && state.UserState.IsEmpty;
+        if (!asksOnlyForMembers)
+        {
+            node.Diagnostics.StateSizes.NoteReceived(state);
+            localState = await _application.GetLocalStateAsync(join, cancellationToken);
+        }
+
         var before = new OutgoingState(members.ToTell(), [], localState, Join: false);
         await reader.ReserveAnswerAsync(MemoryFor(state, before), cancellationToken);
         List<RemoteMember> received = members.Read(state);

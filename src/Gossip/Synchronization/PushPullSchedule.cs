@@ -41,6 +41,9 @@ internal sealed class PushPullSchedule
         _earliestExtra = started;
     }
 
+    /// <summary>When the next periodic exchange is due. Unlike an extra one, it never waits for the budget.</summary>
+    public long NextPeriodic => _nextPeriodic;
+
     /// <summary>Returns when the next exchange is due.</summary>
     /// <param name="claimsName">Whether this node wants to tell the others that the name is its own.</param>
     public long NextDue(bool claimsName)

@@ -8,8 +8,11 @@ namespace Gossip.Synchronization;
 /// and repairs the views of nodes that send no digest (protocol section 10). Three others make their own push/pulls: the joiner for a join
 /// or to heal, <see cref="StateCatchUp"/> after missed broadcasts, and <see cref="FirstMerge"/>.
 /// </summary>
-internal sealed class PushPullSyncer(NodeContext node, SyncMailbox mailbox, PushPullExchange exchange, RepairMailbox repair, Random random)
+internal sealed class PushPullSyncer(
+    NodeContext node, SyncMailbox mailbox, PushPullExchange exchange, RepairMailbox repair, WorkQueue work, Random random)
 {
+    private readonly WorkPermit _extra = new(work, WorkKind.PushPull, mailbox.Wake);
+
     /// <summary>Whether the others have yet to hear that this node is back.</summary>
     private bool _hasReturned;
 
@@ -28,12 +31,12 @@ internal sealed class PushPullSyncer(NodeContext node, SyncMailbox mailbox, Push
         using var timer = new DeadlineTimer(node.Time, mailbox.Wake);
         while (true)
         {
-            timer.Set(schedule.NextDue(ClaimsName));
+            timer.Set(_extra.IsAwaited ? schedule.NextPeriodic : schedule.NextDue(ClaimsName));
             await mailbox.WaitAsync(cancellationToken);
             Follow(mailbox.Take(), schedule);
 
             long began = Now;
-            if (began >= schedule.NextDue(ClaimsName))
+            if (began >= schedule.NextPeriodic || TryBeginExtra(schedule))
             {
                 if ((schedule.TakeRequested() ?? ChooseAtRandom()) is { } partner)
                 {
@@ -43,6 +46,17 @@ internal sealed class PushPullSyncer(NodeContext node, SyncMailbox mailbox, Push
                 schedule.Exchanged(began, Now, node.Table.Snapshot.Count, node.Local.HasNamesake);
             }
         }
+    }
+
+    private bool TryBeginExtra(PushPullSchedule schedule)
+    {
+        if (Now < schedule.NextDue(ClaimsName) || !_extra.TryHold())
+        {
+            return false;
+        }
+
+        _extra.Use();
+        return true;
     }
 
     private void Follow(SyncRequests requests, PushPullSchedule schedule)

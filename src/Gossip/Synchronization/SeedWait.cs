@@ -12,8 +12,8 @@ namespace Gossip.Synchronization;
 internal sealed class SeedWait(
     NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, RepairMailbox repair, Errands errands)
 {
-    /// <summary>The wait ends after this many questions in any case: after about 30 s on a local network.</summary>
-    private const int MostQuestions = 20;
+    /// <summary>The wait ends after this many stream timeouts in any case: after 30 s on a local network.</summary>
+    private const int MostTimeouts = 3;
 
     /// <summary>Begins to wait if this node is alone, and the answer to its join has many members. Must be called before they are merged.</summary>
     public void Begin(NodeAddress destination, List<RemoteMember> answer)
@@ -31,7 +31,8 @@ internal sealed class SeedWait(
     {
         try
         {
-            for (int question = 0; question < MostQuestions && await IsCollectingAsync(seed, cancellationToken); question++)
+            long end = node.Time.After(node.Time.GetTimestamp(), MostTimeouts * node.Options.StreamTimeout);
+            while (node.Time.GetTimestamp() < end && await IsCollectingAsync(seed, cancellationToken))
             {
                 if (node.Local.Incarnation > 1)
                 {
@@ -47,10 +48,18 @@ internal sealed class SeedWait(
 
     private async Task<bool> IsCollectingAsync(Member seed, CancellationToken cancellationToken)
     {
-        await node.Time.DelayAsync(0.15 * node.Options.StreamTimeout, cancellationToken);
+        long due = node.Time.After(node.Time.GetTimestamp(), node.Health.Stretch(0.15 * node.Options.StreamTimeout));
+        await node.Time.DelayUntilAsync(due, cancellationToken);
+        node.Load.NoteWait(due);
         if (node.Flood.Seed is null || node.Table.Find(seed.Address) is not { State: MemberState.Alive })
         {
             return false;
+        }
+
+        // A question that is left out is neither an answer nor silence.
+        if (!node.Load.AsksSeed)
+        {
+            return true;
         }
 
         // A seed that is busy may be silent once.

@@ -5,7 +5,7 @@ using Gossip.Scheduling;
 namespace Gossip.Synchronization;
 
 /// <summary>Exchanges the application's state after this node has missed broadcasts.</summary>
-internal sealed class StateCatchUp(NodeContext node, PushPullExchange exchange, Errands errands)
+internal sealed class StateCatchUp(NodeContext node, PushPullExchange exchange, WorkQueue work, Errands errands)
 {
     /// <summary>An application that reads no messages misses them all the time, and its state may be large.</summary>
     private readonly Pace _pace = new(node.Time, 10 * node.Options.ProbeTimeout, burst: 2);
@@ -44,7 +44,8 @@ internal sealed class StateCatchUp(NodeContext node, PushPullExchange exchange, 
                 return;
             }
 
-            if (!node.Local.IsLeaving && ChoosePartner(source) is { } partner && _pace.TryTake())
+            bool mayStart = await work.WaitAsync(WorkKind.PushPull, () => !node.Local.IsLeaving, cancellationToken);
+            if (mayStart && ChoosePartner(source) is { } partner && _pace.TryTake())
             {
                 await exchange.TryDialAsync(partner, join: false, cancellationToken);
             }

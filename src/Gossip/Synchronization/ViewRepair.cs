@@ -19,6 +19,12 @@ internal sealed class ViewRepair(
     /// <summary>Gets the nodes that can only exchange everything.</summary>
     public required SyncMailbox Syncer { get; init; }
 
+    public required WorkQueue Work { get; init; }
+
+    private WorkPermit NextComparison => field ??= new(Work, WorkKind.Comparison, mailbox.Wake);
+
+    private WorkPermit NextFetch => field ??= new(Work, WorkKind.Fetch, mailbox.Wake);
+
     private NewsFlood Flood => node.Flood;
 
     private ViewDifferences Differences => node.Differences;
@@ -34,9 +40,12 @@ internal sealed class ViewRepair(
                 Offer(node.Table.Digest);
             }
 
-            if (mailbox.Take() is var (partner, batch))
+            if (mailbox.HasRequest && TryHoldBudget() && mailbox.Take() is var (partner, batch))
             {
                 await (batch is { } offered ? FetchBatchAsync(partner, offered, cancellationToken) : CompareAsync(partner, cancellationToken));
+
+                // Otherwise new links could take the budget first, although they depend on the view.
+                NextFetch.TryHold();
             }
 
             if (Flood.OfferDue != long.MaxValue)
@@ -46,27 +55,38 @@ internal sealed class ViewRepair(
         }
     }
 
+    /// <summary>A comparison is of no use until a fetch can follow. Meanwhile, newer requests replace the one that waits.</summary>
+    private bool TryHoldBudget() => NextComparison.TryHold() && NextFetch.TryHold();
+
     private async Task CompareAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
+        NextComparison.Use();
+
         // In a quiet cluster, news that is under way arrives meanwhile. The ping then brings a current digest.
         long started = node.Time.GetTimestamp();
-        await node.Time.DelayAsync(Flood.Step, cancellationToken);
+        await WaitStepAsync(cancellationToken);
         if (await pinger.CompareAsync(partner, cancellationToken) is not { } comparison)
         {
             return;
         }
 
+        int doubts = doubted.Count;
         bool isInconclusive = false;
         if (comparison.Digest is null)
         {
             await ExchangeAsync(partner, cancellationToken);
+        }
+        else if (doubted.NeedsFetch)
+        {
+            // Equal digests prove nothing, because the other node may have been paused too. Its answer has only those it has heard of.
+            await FetchAsync(partner, isBatch: false, cancellationToken);
         }
         else if (Differences.Differs(comparison.Digest))
         {
             isInconclusive = !await TryRepairAsync(partner, comparison, cancellationToken);
         }
 
-        await doubted.AskAfterPauseAsync(cancellationToken);
+        doubted.AskRemaining(before: doubts);
         if (isInconclusive)
         {
             // The news that was under way has then arrived, or is lost.
@@ -79,6 +99,7 @@ internal sealed class ViewRepair(
     {
         if (node.Table.Find(partner) is not { IsLive: true })
         {
+            NextFetch.Use();
             await pull.AskAboutItselfAsync(partner, cancellationToken);
         }
         else if (Differences.NeedsExchange(partner) && Differences.TryGuess())
@@ -141,12 +162,20 @@ internal sealed class ViewRepair(
             }
         }
 
+        await WaitStepAsync(cancellationToken);
+    }
+
+    private async Task WaitStepAsync(CancellationToken cancellationToken)
+    {
+        long due = node.Time.After(node.Time.GetTimestamp(), Flood.Step);
         await node.Time.DelayAsync(Flood.Step, cancellationToken);
+        node.Load.NoteWait(due);
     }
 
     private async Task<bool> FetchAsync(NodeAddress partner, bool isBatch, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
+        NextFetch.Use();
         Flood.IsFetching = isBatch;
         bool isAnswered = await pull.AskForDifferenceAsync(partner, salt: ++_requests, cancellationToken);
 

@@ -221,4 +221,7 @@ internal enum DropReason
     /// <summary>An application message to be relayed that is too long for a packet of this node.</summary>
     TooLongToRelay,
     ForbiddenNetwork,
+
+    /// <summary>An application message that was not sent, because its receiver did not tell its instance.</summary>
+    Unanswered,
 }

@@ -110,6 +110,34 @@ internal sealed class PacketWriter
         return true;
     }
 
+    /// <summary>Moves some consecutive messages behind all others.</summary>
+    public void MoveToEnd(int first, int count)
+    {
+        if (count > 0 && first + count < MessageCount)
+        {
+            Rotate(_messages.AsSpan(MessagesStart, _messageBytes)[LengthOf(0, first)..], LengthOf(first, count));
+            Rotate(_lengths.AsSpan(first..MessageCount), count);
+        }
+    }
+
+    private int LengthOf(int first, int count)
+    {
+        int sum = 0;
+        foreach (ushort length in _lengths.AsSpan(first, count))
+        {
+            sum += length;
+        }
+
+        return sum;
+    }
+
+    private static void Rotate<T>(Span<T> items, int count)
+    {
+        items[..count].Reverse();
+        items[count..].Reverse();
+        items.Reverse();
+    }
+
     /// <summary>Completes the packet, which needs at least one message.</summary>
     /// <returns>The bytes to send. Valid until the next <see cref="Begin"/>.</returns>
     public ReadOnlySpan<byte> Finish(PacketLayers layers)

@@ -160,6 +160,27 @@ public sealed class LongPauseTests
         Assert.That(cluster.AllAgree(), $"seed {seed}");
     }
 
+    /// <summary>The paused nodes have equal views. The newcomer has never heard of the ended members, so it would believe them.</summary>
+    [Test]
+    public void Paused_nodes_of_a_large_cluster_do_not_vouch_for_ended_members([Values(2, 30)] int paused)
+    {
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode[] nodes = [.. cluster.AddAcquainted([.. Enumerable.Range(0, 44).Select(i => $"node-{i}")])];
+        VirtualNode[] sleepers = nodes[..paused], ended = nodes[^4..];
+        cluster.Advance(TimeSpan.FromSeconds(5));
+        Array.ForEach(sleepers, node => node.Pause());
+        Array.ForEach(ended, node => node.Crash());
+        cluster.Advance(TimeSpan.FromSeconds(120));
+        VirtualNode newcomer = cluster.AddNode("newcomer");
+        cluster.Run(() => newcomer.JoinAsync(nodes[paused]));
+
+        Array.ForEach(sleepers, node => node.Resume());
+        cluster.Advance(TimeSpan.FromSeconds(45));
+
+        Assert.That(newcomer.Events.Select(change => change.Member.Name).Intersect(ended.Select(node => node.Name)), Is.Empty);
+        Assert.That(cluster.AllAgree());
+    }
+
     [Test]
     public void A_pause_of_two_seconds_changes_nothing()
     {

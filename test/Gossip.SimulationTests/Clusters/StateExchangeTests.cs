@@ -1,5 +1,6 @@
 using Gossip.Security;
 using Gossip.Simulation;
+using Gossip.Simulation.Network;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 
 namespace Gossip.SimulationTests.Clusters;
@@ -22,6 +23,47 @@ public sealed class StateExchangeTests
         Assert.That(Told(states[0]).Distinct(), Is.EqualTo(["of 1 True", "of 1 False"]));
         Assert.That(Told(states[1]).Distinct(), Is.EqualTo(["of 0 True", "of 0 False"]));
         Assert.That(states.Select(state => string.Join(' ', state.Asked.Distinct())), Is.All.EqualTo("True False"));
+    }
+
+    [Test]
+    [Category("Medium")]
+    public void Lost_datagrams_do_not_multiply_the_exchanges_of_the_state()
+    {
+        var state = new StateExchange(Bytes("x"));
+        using VirtualCluster cluster = Joined(20, options => options with { StateExchange = state });
+        cluster.Advance(TimeSpan.FromSeconds(10));
+        int before = state.Asked.Count;
+
+        cluster.Network.Conditions = new LinkConditions { PacketLoss = 0.5 };
+        cluster.Advance(TimeSpan.FromMinutes(1));
+
+        const int Periodic = 20 * 2 * 2;
+        Assert.That(state.Asked.Count - before, Is.InRange(0.9 * Periodic, 1.1 * Periodic));
+    }
+
+    [TestCase(15 << 20, 0)]
+    [TestCase(17 << 20, 1)]
+    [Category("Medium")]
+    public void Both_sides_measure_a_state_and_warn_once_if_it_nears_the_limit(int length, int warnings)
+    {
+        using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { EnableCompression = false });
+        RecordedLog[] logs = [new(), new()];
+        VirtualNode owner = cluster.AddNode($"owner-of-{length}", options => options with
+        {
+            StateExchange = new StateExchange(new byte[length]),
+            LoggerFactory = logs[0],
+        });
+        VirtualNode other = cluster.AddNode($"reader-of-{length}", options => options with { LoggerFactory = logs[1] });
+
+        cluster.Run(() => other.JoinAsync(owner));
+        cluster.Run(() => owner.JoinAsync(other));
+
+        Assert.That(logs.Select(log => log.Entries.Count(entry => entry.Id == 37)), Has.All.EqualTo(warnings));
+        foreach (VirtualNode node in cluster.Nodes)
+        {
+            using var size = MetricRecorder.OfNode(node.Name, "gossip.state.size");
+            Assert.That(size.Total, Is.InRange(length + 1, length + 1000));
+        }
     }
 
     [Test]

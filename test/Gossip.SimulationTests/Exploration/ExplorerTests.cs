@@ -27,6 +27,14 @@ public sealed class ExplorerTests
             Enumerable.Range(1, seeds),
             new ExplorationSettings { FewestNodes = 36, MostNodes = 48, Seconds = 90, MostFaults = 8, LoadShare = 1 });
 
+    /// <summary>Only in clusters of more than 32 do paused nodes vouch for members.</summary>
+    [TestCase(3, Category = "Long,Release")]
+    [TestCase(40, Category = "Exhaustive")]
+    public void Common_pauses_in_clusters_of_about_fifty_break_nothing(int seeds) =>
+        Explore(
+            Enumerable.Range(1, seeds),
+            new() { FewestNodes = 44, MostNodes = 56, Seconds = 120, MostFaults = 3, LoadShare = 0, CommonPauseShare = 1 });
+
     /// <summary>GOSSIP_EXPLORE_SEEDS=first..last says which; the first 3,000 without it.</summary>
     [Test]
     [Category("Exhaustive")]
@@ -79,7 +87,7 @@ public sealed class ExplorerTests
 
     private static ExplorationSettings SettingsOfTheEnvironment() => Environment.GetEnvironmentVariable("GOSSIP_EXPLORE_REJOIN") == "no"
         ? new ExplorationSettings { Rejoin = false, LongestPartition = 2.5, LongestStall = 2.5 }
-        : new ExplorationSettings { LongestLife = 10_000 };
+        : new ExplorationSettings { LongestLife = 10_000, CommonPauseShare = 0.25 };
 
     private static void WriteSummary(IReadOnlyList<ExplorationOutcome> outcomes, TimeSpan took)
     {

@@ -98,6 +98,25 @@ public sealed class RestartedReceiverTests
         Assert.That(received.Select(message => message.Text()), Is.EqualTo(texts[..kept]));
     }
 
+    [Test]
+    public void Messages_that_a_silent_member_never_gets_are_counted([Values] bool staysListed)
+    {
+        using VirtualCluster cluster = Joined(2, options => Keyed(options) with
+        {
+            NodeName = $"unanswered-{staysListed}-{options.NodeName}",
+            SuspicionMultiplier = staysListed ? 60 : 2,
+        });
+        VirtualNode sender = cluster.Nodes[0], silent = cluster.Nodes[1];
+        using var metrics = MetricRecorder.OfNode(sender.Name);
+
+        silent.Pause();
+        cluster.Run(() => sender.Cluster.SendAsync(silent.Cluster.LocalMember, Bytes("lost")));
+        cluster.Advance(12.Seconds());
+
+        Assert.That(sender.Sees(silent), Is.EqualTo(staysListed));
+        Assert.That(metrics.Sum("gossip.messages.dropped", "unanswered"), Is.EqualTo(1));
+    }
+
     private static GossipOptions Keyed(GossipOptions options) => options with { Keyring = new Keyring(new byte[32]) };
 
     private static void End(VirtualNode node, CrashKind? crash)

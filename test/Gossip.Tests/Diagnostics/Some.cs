@@ -22,6 +22,8 @@ internal static class Some
             HealthScore = () => 3,
             Queues = [new QueueGauge("bounded", () => 4, Capacity: 10), new QueueGauge("unbounded", () => 5)],
             InboxAge = () => 12,
+            WorkBudget = () => 1,
+            StateSizes = () => [new(13, MetricTags.Sent), new(14, MetricTags.Received)],
             Pings = () => 6,
             IndirectPings = () => 7,
             Streams = () => 8,

@@ -58,6 +58,23 @@ public sealed class PacketSenderTests : IDisposable
     }
 
     [Test]
+    public void Messages_of_the_application_come_last_in_a_packet_as_with_memberlist()
+    {
+        byte[] ping = Message('p', 5), news = Message('n', 7), longer = Message('a', 11), shorter = Message('b', 9);
+        _queues.Messages.Enqueue(null, longer);
+        _queues.Messages.Enqueue(null, shorter);
+        _queues.News.Enqueue("member", news);
+
+        _sender.Begin();
+        _sender.Add(ping);
+        _sender.Piggyback();
+        _sender.Send(_anyNode, 2);
+
+        byte[] expected = [(byte)MessageType.Compound, 4, 0, 5, 0, 7, 0, 11, 0, 9, .. ping, .. news, .. longer, .. shorter];
+        Assert.That(_transport.Last, Is.EqualTo(expected));
+    }
+
+    [Test]
     public void A_long_message_is_not_starved_by_short_ones()
     {
         for (int i = 0; i < 1_000; i++)
@@ -165,6 +182,8 @@ public sealed class PacketSenderTests : IDisposable
 
         public bool IsDeaf { get; set; }
 
+        public byte[] Last { get; private set; } = [];
+
         public IReadOnlyList<IPEndPoint> LocalEndPoints => [];
 
         public ChannelReader<Packet> Packets => throw new NotSupportedException();
@@ -182,6 +201,7 @@ public sealed class PacketSenderTests : IDisposable
                 throw new AssertionException($"A packet of {payload.Length} bytes.");
             }
 
+            Last = IsDeaf ? [] : payload.ToArray();
             foreach (byte each in IsDeaf ? default : payload)
             {
                 _bytes[each]++;

@@ -24,6 +24,7 @@ public sealed partial class OneHomeTests
     public void Pages_for_users_name_no_tests() => Assert.That(Find(NameOfTests(), ForUsers), Is.Empty);
 
     [TestCase("Instances of 0.3 cannot", true)]
+    [TestCase("Instances of 0.10 cannot", true)]
     [TestCase("versions before 0.5.", true)]
     [TestCase("Gossip is at version 0.5, and", false)]
     [TestCase("--version 0.5.0", false)]
@@ -42,7 +43,7 @@ public sealed partial class OneHomeTests
     private static partial Regex HeadingOfPromises();
 
     /// <summary>A number such as 0.4, unless it is the present version, a time, or a part of a longer number.</summary>
-    [GeneratedRegex(@"(?<!is at version |[\d.])0\.[1-9](?!\.?\d|\s(?:s|ms|seconds)\b)")]
+    [GeneratedRegex(@"(?<!is at version |[\d.])0\.(?:[1-9]|1\d)(?!\.?\d|\s(?:s|ms|seconds)\b)")]
     private static partial Regex Version();
 
     [GeneratedRegex(@"`\w+Tests(?:\.\w+)?`")]

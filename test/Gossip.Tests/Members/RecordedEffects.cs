@@ -94,7 +94,7 @@ internal sealed class RecordedEffects : IMembershipEffects
 
     public void BecameLive(Member member) => _lines.Add($"{member.Name} to be probed");
 
-    public void ForgetFormerRun(Member member)
+    public void Reconnect(Member member)
     {
     }
 

@@ -52,6 +52,8 @@ internal sealed class RestingNode : IAsyncDisposable
         var pinger = new Pinger(node, PendingProbes, pings, new ProbeRelays(node, pings, new Random(number)), new StreamPinger(node, Transport, codec));
         var links = new MemberLinks(node, new LinkHandshake(node, pinger, codec, instances), _mailbox);
         _gossiper = new Gossiper(node, queues, NewSender(), expectsMembers: () => false, new Random(number));
+        var work = new WorkQueue(node);
+        var crashes = new CrashCheck(node, _mailbox, pinger, links, work, errands);
         var repair = new RepairMailbox();
         var results = new ProbeResults(node, roundTrips, new PingObservations(options, _diagnostics), new ProbeAnswers(_table));
         _prober = new Prober(
@@ -63,7 +65,7 @@ internal sealed class RestingNode : IAsyncDisposable
             _mailbox)
         {
             Repair = repair,
-            Watches = new MemberWatches(node, links, pinger.Streams, new CrashCheck(node, _mailbox, pinger, links, errands), errands),
+            Watches = new MemberWatches(node, links, pinger.Streams, crashes, work, errands),
         };
         var relays = new IndirectPinger(node, pinger, NewSender(), roundTrips, errands);
         var outbox = new Broadcasting.Outbox(options, queues.Messages);

@@ -21,6 +21,9 @@ internal sealed record ExplorationSettings
     /// <summary>The share of the plans that have a load, from 0 to 1.</summary>
     public double LoadShare { get; init; } = 0.25;
 
+    /// <summary>The share of the plans that also pause several nodes, while others end and are forgotten; from 0 to 1.</summary>
+    public double CommonPauseShare { get; init; }
+
     /// <summary>The maximum number of faults.</summary>
     public int MostFaults { get; init; } = 40;
 

@@ -32,7 +32,7 @@ internal static class PlanGenerator
             PacketSize = random.Next(2) == 0 ? 1400 : 1200,
             QueueDepth = random.Next(3) == 0 ? 16 : 1024,
             Rejoin = settings.Rejoin,
-            Faults = DrawFaults(random, nodes, settings),
+            Faults = [.. DrawFaults(random, nodes, settings).Concat(DrawCommonPause(seed, nodes, settings)).OrderBy(fault => fault.At)],
             Load = random.NextDouble() < settings.LoadShare ? PlannedLoad.Draw(random) : PlannedLoad.None,
             Restarts = true,
             Key = random.Next(4) == 0,
@@ -70,7 +70,34 @@ internal static class PlanGenerator
             faults.Add(DrawFault(random, at, nodes, settings));
         }
 
-        return [.. faults.OrderBy(fault => fault.At)];
+        return faults;
+    }
+
+    /// <summary>
+    /// Pauses several nodes until others have ended and are forgotten. The paused nodes then agree with each other on an old view. This has
+    /// its own random numbers, so that the rest of a seed's plan does not depend on it.
+    /// </summary>
+    private static IEnumerable<Fault> DrawCommonPause(int seed, int nodes, ExplorationSettings settings)
+    {
+        var random = new SeededRandom(SeededRandom.DeriveSeed(seed, SeededRandom.HashName("common pause")));
+        if (nodes < 4 || random.NextDouble() >= settings.CommonPauseShare)
+        {
+            yield break;
+        }
+
+        int[] all = [.. Enumerable.Range(0, nodes)];
+        random.Shuffle(all);
+        int paused = random.Next(2, nodes - 1);
+        int ended = random.Next(1, 1 + ((nodes - paused) / 2));
+        double duration = Math.Min(settings.Seconds, random.Next(65, 85));
+        double at = Math.Floor(random.NextDouble() * (settings.Seconds - duration));
+        yield return new Fault(FaultKind.Pause, at, duration, [.. all.Take(paused).Order()], [], 0);
+
+        FaultKind[] ends = [FaultKind.Crash, FaultKind.Kill, FaultKind.Leave];
+        foreach (int node in all.TakeLast(ended))
+        {
+            yield return new Fault(ends[random.Next(ends.Length)], Round(at + (random.NextDouble() * duration / 10)), 0, [node], [], 0);
+        }
     }
 
     private static Fault DrawFault(SeededRandom random, double at, int nodes, ExplorationSettings settings)
