@@ -20,11 +20,13 @@ internal sealed class DoubtedMembers(
 
     private bool IsLargeCluster => node.Table.LiveCount > NewsFlood.Few;
 
-    /// <summary>Asks some of the members after a comparison of views, unless other nodes are still removing the doubts.</summary>
+    /// <summary>Asks some of the members after a comparison of views, unless other nodes can still remove the doubts.</summary>
     /// <param name="before">The <see cref="Count"/> before the comparison.</param>
-    public void AskRemaining(int before)
+    /// <param name="viewsAgree">Whether the other node lists them too. If it has not vouched for them, it has the same doubts.</param>
+    public void AskRemaining(int before, bool viewsAgree)
     {
-        if (!pause.HasDoubts || _underWay.Count > 0 || (IsLargeCluster && Count < before))
+        bool leavesToOthers = IsLargeCluster && (viewsAgree || Count < before);
+        if (leavesToOthers || !pause.HasDoubts || _underWay.Count > 0)
         {
             return;
         }

@@ -86,7 +86,7 @@ internal sealed class ViewRepair(
             isInconclusive = !await TryRepairAsync(partner, comparison, cancellationToken);
         }
 
-        doubted.AskRemaining(before: doubts);
+        doubted.AskRemaining(before: doubts, viewsAgree: comparison.Digest == node.Table.Digest);
         if (isInconclusive)
         {
             // The news that was under way has then arrived, or is lost.
