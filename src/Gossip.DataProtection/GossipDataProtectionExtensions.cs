@@ -81,9 +81,16 @@ public static class GossipDataProtectionExtensions
             services[services.IndexOf(ring)] = ServiceDescriptor.Singleton<IKeyRingProvider>(provider =>
             {
                 IKeyManager keys = provider.GetRequiredService<IKeyManager>();
-                return isInUse(provider) ? new CurrentKeyRing(provider.GetRequiredService<KeyRepository>(), keys, Create) : Create(keys);
+                if (!isInUse(provider))
+                {
+                    return Create(keys);
+                }
 
-                IKeyRingProvider Create(IKeyManager manager) => (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, manager);
+                var resolver = new UsableKeyResolver(provider.GetRequiredService<IDefaultKeyResolver>());
+                return new CurrentKeyRing(provider.GetRequiredService<KeyRepository>(), keys, manager => Create(manager, resolver));
+
+                IKeyRingProvider Create(params object[] parts) =>
+                    (IKeyRingProvider)ActivatorUtilities.CreateInstance(provider, ring.ImplementationType!, parts);
             });
         }
     }

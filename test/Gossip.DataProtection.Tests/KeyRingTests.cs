@@ -95,6 +95,17 @@ internal sealed class KeyRingTests : InstanceTest
         Assert.That(host.Keys(), Has.Length.EqualTo(1));
     }
 
+    [Test]
+    public async Task A_revoked_key_that_is_about_to_become_active_causes_no_new_keys()
+    {
+        IHost host = await StartOldAsync("a");
+
+        host.Manager().RevokeKey(host.Manager().CreateNewKey(DateTimeOffset.UtcNow.AddMinutes(4), DateTimeOffset.UtcNow.AddDays(90)).KeyId);
+
+        Assert.That(host.Read(host.Protect("Ada")), Is.EqualTo("Ada"));
+        Assert.That(host.Keys(), Has.Length.EqualTo(2));
+    }
+
     private static Guid KeyOf(string cookie) => new(Base64Url.DecodeFromChars(cookie).AsSpan(4, 16));
 
     /// <summary>For two minutes, the framework reads the keys again when it meets an unknown one, if its own provider is the service. This ends them.</summary>
