@@ -48,7 +48,10 @@ internal sealed record CacheFile(Disk Disk, string FullName, Keyring? Keyring, s
                 Disk.Move(FullName, $"{FullName}.unused");
                 Disk.Delete($"{FullName}.note"); // it announces the save
                 Disk.FlushFolder(Path.GetDirectoryName(FullName)!);
-                log.SaveNotUsed(FullName, "Its name now ends with .unused. To load it, stop all instances, rename it back, and start without that setting.");
+                log.SaveNotUsed(
+                    FullName,
+                    "Its name now ends with .unused. To load it before any request is served, stop all instances, rename it back, and "
+                    + "start without that setting. Once a request was served, delete it instead: loading it would undo logouts.");
             }
         }
         catch (FileNotFoundException)

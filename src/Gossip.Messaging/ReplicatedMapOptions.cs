@@ -83,7 +83,8 @@ public sealed class ReplicatedMapOptions
 
     /// <summary>
     /// The keys for the <see cref="File"/>. The primary one encrypts it. Default: none. A file that none of them opens is set aside as a damaged one is, and so
-    /// is one that has got another name.
+    /// is one that has got another name. A file that is not encrypted is never loaded, and is renamed to end in <c>.unread</c>. So set this
+    /// on one member at a time, while another has the entries.
     /// </summary>
     public Keyring? FileKeyring { get; set; }
 

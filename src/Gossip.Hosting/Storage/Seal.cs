@@ -33,6 +33,9 @@ internal sealed class Seal : IDisposable
     /// <summary>Ends in the version of the format.</summary>
     private static ReadOnlySpan<byte> Header => "Gossip sealed 1\n"u8;
 
+    /// <summary>Returns whether data begins as encrypted data does.</summary>
+    public static bool HasHeader(ReadOnlySpan<byte> data) => data.StartsWith(Header);
+
     /// <summary>Encrypts data with the primary key.</summary>
     public static void Write(Stream output, IEnumerable<ReadOnlyMemory<byte>> parts, Keyring keys, string purpose)
     {
@@ -69,7 +72,7 @@ internal sealed class Seal : IDisposable
     public static bool Read(Stream input, Keyring keys, string purpose, Action<ReadOnlySpan<byte>> take)
     {
         byte[] head = new byte[Header.Length + SaltLength];
-        if (input.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) < head.Length || !head.AsSpan().StartsWith(Header))
+        if (input.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) < head.Length || !HasHeader(head))
         {
             throw new InvalidDataException(OfLaterVersion);
         }

@@ -41,6 +41,8 @@ internal sealed class HostedDisk(Disk disk) : IMapDisk
 
     public bool Replace(string path, string draft, bool isPrivate, Func<Stream, bool> write) => disk.Replace(path, draft, isPrivate, write);
 
+    public bool IsSealed(ReadOnlySpan<byte> head) => Seal.HasHeader(head);
+
     public void WriteSealed(Stream output, IEnumerable<ReadOnlyMemory<byte>> parts, Keyring keys, string purpose) =>
         Seal.Write(output, parts, keys, purpose);
 

@@ -35,21 +35,8 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
 
     private MapFormat Format => new(disk, map, clock, keys, Path.GetFileName(_path));
 
-    /// <summary>Renames a file that cannot be used.</summary>
-    /// <returns>Sentences that say so.</returns>
-    public static string SetAside(IMapDisk disk, string path, string reason, bool isEncrypted, string ending = "corrupt")
-    {
-        HashSet<string> taken = [.. disk.List(Path.GetDirectoryName(path)!, $"*.{ending}")];
-        string aside = Enumerable.Range(1, int.MaxValue - 1)
-            .Select(number => number == 1 ? $"{path}.{ending}" : $"{path}.{number}.{ending}")
-            .First(name => !taken.Contains(name));
-        disk.Move(path, aside);
-        string cure = isEncrypted ? " To use the file with the right key, stop all instances and give it its former name." : "";
-        return $"'{path}' was set aside as '{aside}': {reason}{cure}";
-    }
-
     /// <returns>The content, or <see langword="null"/> if there is no file, or it was read before.</returns>
-    /// <exception cref="InvalidDataException">The content is damaged, or of another map. The file was set aside.</exception>
+    /// <exception cref="InvalidDataException">The content cannot be used. The file was set aside.</exception>
     public MapImage? Read()
     {
         if (!disk.Exists(_path))
@@ -76,7 +63,7 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
         }
         catch (Exception exception) when (exception is WireException or InvalidDataException)
         {
-            throw new InvalidDataException(SetAside(disk, _path, exception.Message, isEncrypted: keys is not null), exception);
+            throw new InvalidDataException(FaultOf(exception.Message).SetAside(disk, _path, MapFileKind.OfOneMember), exception);
         }
     }
 
@@ -124,6 +111,13 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
             return true;
         });
         _saved = image.Hash;
+    }
+
+    private FileFault FaultOf(string damage)
+    {
+        using Stream file = disk.Open(_path, MapFileUse.Read);
+        bool hasKeys = keys is not null;
+        return Format.HasOtherEncryption(file) ? FileFault.OtherEncryption(hasKeys) : FileFault.Damaged(damage, mayNeedKey: hasKeys);
     }
 
     private void DeleteAbandoned(DateTime before)

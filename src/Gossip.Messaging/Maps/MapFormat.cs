@@ -26,6 +26,9 @@ internal sealed class MapFormat(IMapDisk disk, string map, MapClock clock, Keyri
     /// <summary>In bytes. Entries are written in parts of about this length.</summary>
     private const int PartLength = 1 << 20;
 
+    /// <summary>In bytes. Enough for the name of any format, plain or encrypted.</summary>
+    private const int HeadLength = 32;
+
     private string Purpose => $"{map}\n{fileName}";
 
     /// <summary>Turns the time of a save into a <see cref="MapClock.Age"/>. Only the time of day tells how long the map was down.</summary>
@@ -55,6 +58,16 @@ internal sealed class MapFormat(IMapDisk disk, string map, MapClock clock, Keyri
         }
 
         return parser.Finish();
+    }
+
+    /// <summary>Returns whether the rest of a file is plain although there are keys, or encrypted although there are none.</summary>
+    public bool HasOtherEncryption(Stream file)
+    {
+        byte[] head = new byte[HeadLength];
+        file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
+
+        // The name of a plain format follows its length.
+        return keys is null ? disk.IsSealed(head) : head.AsSpan(sizeof(int)).StartsWith("Gossip map "u8);
     }
 
     /// <summary>Writes the entries, and asks before each part whether to go on.</summary>

@@ -42,6 +42,9 @@ internal interface IMapDisk
     /// </summary>
     bool Replace(string path, string draft, bool isPrivate, Func<Stream, bool> write);
 
+    /// <summary>Returns whether bytes begin as those of <see cref="WriteSealed"/> do.</summary>
+    bool IsSealed(ReadOnlySpan<byte> head);
+
     /// <summary>Encrypts parts, so that they open only for the same purpose.</summary>
     void WriteSealed(Stream output, IEnumerable<ReadOnlyMemory<byte>> parts, Keyring keys, string purpose);
 

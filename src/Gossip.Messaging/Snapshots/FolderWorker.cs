@@ -93,7 +93,6 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Sn
 
     private void SetAside(string path, FolderWork.SetAside work)
     {
-        const string Fix = "To use it, stop all instances, give the file its former name, and start them with more memory.";
         if (!folder.Disk.Exists(path))
         {
             return;
@@ -101,9 +100,7 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Sn
 
         try
         {
-            string moved = work.Reason == SnapshotReader.LacksMemory
-                ? MapFile.SetAside(folder.Disk, path, $"{work.Reason} {Fix}", isEncrypted: false, ending: "unread")
-                : MapFile.SetAside(folder.Disk, path, work.Reason, work.IsDamaged && replica.Options.FileKeyring is not null);
+            string moved = FaultOf(path, work).SetAside(folder.Disk, path, reader.Kind);
             log.Maps.FileNotRead(replica.Name, moved);
             work.HasMoved = true;
         }
@@ -111,6 +108,17 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Sn
         {
             return; // an instance that shares the folder has just done that, and has logged it
         }
+    }
+
+    private FileFault FaultOf(string path, FolderWork.SetAside work)
+    {
+        bool hasKeys = replica.Options.FileKeyring is not null;
+        return work switch
+        {
+            { Reason: SnapshotReader.LacksMemory } => FileFault.TooLarge(work.Reason),
+            { IsDamaged: true } when folder.HasOtherEncryption(path) => FileFault.OtherEncryption(hasKeys),
+            _ => FileFault.Damaged(work.Reason, mayNeedKey: work.IsDamaged && hasKeys),
+        };
     }
 
     private void ListFiles(FolderWork.ListFiles list)

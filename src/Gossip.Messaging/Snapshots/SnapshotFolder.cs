@@ -79,6 +79,20 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
         }
     }
 
+    /// <summary>See <see cref="MapFormat.HasOtherEncryption"/>.</summary>
+    public bool HasOtherEncryption(string path)
+    {
+        using Stream file = disk.Open(path, MapFileUse.ReadUnlocked);
+        try
+        {
+            return FormatOf(path, ReadGroup(file)).HasOtherEncryption(file);
+        }
+        catch (WireException)
+        {
+            return false; // even its group is damaged
+        }
+    }
+
     public string JournalOf(ulong id) => $"{Snapshot}.{id:x16}.journal";
 
     public bool HasAll(params ulong[] journals) => journals.Select(JournalOf).All(Has);

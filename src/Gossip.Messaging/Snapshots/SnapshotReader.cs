@@ -13,6 +13,8 @@ internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, 
 {
     public const string LacksMemory = "This process has too little memory to load the snapshot.";
 
+    public MapFileKind Kind => usesEpochs ? MapFileKind.SnapshotWithEpoch : MapFileKind.Snapshot;
+
     /// <exception cref="InsufficientMemoryException">The snapshot is too large for this process.</exception>
     public void Read(FolderWork.Reading work)
     {
