@@ -33,6 +33,9 @@ internal sealed class FrameworkCheck(IServiceProvider services, Func<IServicePro
         ("begins its entries in the second level with the byte 3", MarksEntriesAsync),
     ];
 
+    public static string? PackageVersion =>
+        typeof(HybridCacheOptions).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0];
+
     /// <summary>Returns whether an entry of the second level is a cached value. The shortest has 19 bytes.</summary>
     public static bool IsEntry(byte[]? entry) => entry is { Length: >= 19 } and [3, ..];
 
@@ -56,9 +59,8 @@ internal sealed class FrameworkCheck(IServiceProvider services, Func<IServicePro
             using var trial = new TrialServices(services);
             if (!await holds(create(trial), trial).ConfigureAwait(false))
             {
-                string? version = typeof(HybridCacheOptions).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
                 throw new InvalidOperationException(
-                    $"The HybridCache of Microsoft.Extensions.Caching.Hybrid {version?.Split('+')[0]} no longer {behaviour}, so Gossip cannot remove stale "
+                    $"The HybridCache of Microsoft.Extensions.Caching.Hybrid {PackageVersion} no longer {behaviour}, so Gossip cannot remove stale "
                     + "values from it. Update Gossip, or go back to an earlier version of that package. To keep the cache local instead, set "
                     + "Gossip:Share:HybridCache to false, or remove the call of AddGossipInvalidation.");
             }

@@ -2,6 +2,7 @@ using Gossip.Caching.Hybrid;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -79,6 +80,7 @@ public static class GossipHybridCacheExtensions
                 cache.ServiceKey, (provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own))
             : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredClusterService<GossipHybridCache>(own));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own), cluster);
+        services.TryAddSingleton<TagRaceCheck>();
         FrameworkCheck.Add(services, cache);
     }
 }

@@ -132,6 +132,7 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
 
         _isFiltered = filter is not null;
         Level = WatchedLevel.Create(cache, filter?.Wrap(cache) ?? cache);
+        Level.TagRace = application.GetService<TagRaceCheck>();
         return Level;
     }
 }

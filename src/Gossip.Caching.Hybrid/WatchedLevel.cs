@@ -33,6 +33,8 @@ internal class WatchedLevel : IDistributedCache
     /// <summary>Learns the entries that reads find in an added level.</summary>
     public TaggedCopies? Copies { get; set; }
 
+    public TagRaceCheck? TagRace { get; set; }
+
     /// <summary>Returns whether the entry of a key must not be read.</summary>
     public Func<string, bool> IsStale { get; set; } = _ => false;
 
@@ -60,7 +62,18 @@ internal class WatchedLevel : IDistributedCache
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
-        byte[]? entry = IsStale(key) ? null : await _filtered.GetAsync(key, token).ConfigureAwait(false);
+        if (IsStale(key))
+        {
+            return null;
+        }
+
+        Task<byte[]?> reading = _filtered.GetAsync(key, token);
+        if (!reading.IsCompleted)
+        {
+            TagRace?.ReportPendingRead(key);
+        }
+
+        byte[]? entry = await reading.ConfigureAwait(false);
         if (entry is not null)
         {
             Found(key);
