@@ -20,7 +20,8 @@ public sealed class GossipWebOptions
 
     /// <summary>
     /// The exact name under which the shared login keys protect data, in the place of <c>SetApplicationName</c>. Unlike that, it can be the path of the
-    /// application, which is the framework's default.
+    /// application, which is the framework's default. Set it to that path in the deployment that adds Gossip to an application with users.
+    /// Changing the name later makes the data unreadable that was protected in between.
     /// </summary>
     public string? DataProtectionName { get; set; }
 

@@ -114,7 +114,7 @@ public sealed class ExistingKeysTests
 
         Assert.That(new[] { Read(app, secret), Read(app, secret) }, Is.All.EqualTo("ann"));
 
-        Assert.That(apps.Warnings.Single(), Does.Contain($"{KeyOf(secret)}").And.Contain("Adding Gossip"));
+        Assert.That(apps.Warnings.Single(), Does.Contain($"{KeyOf(secret)}").And.Contain("If Gossip already runs"));
     }
 
     [Test]

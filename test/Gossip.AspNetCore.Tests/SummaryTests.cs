@@ -56,7 +56,8 @@ public sealed class SummaryTests
         {
             "IMemoryCache. To make Remove hold on all instances, set Gossip:Share:MemoryCache to true. The crash of another instance then "
                 + "empties this cache, except for entries with the priority NeverRemove.",
-            "Mailer: runs on every instance. To run on one, use AddHostedServiceOnOneInstance<Mailer>().",
+            "Mailer: runs on every instance. "
+                + "Only for a service whose work must be done once for all instances, use AddHostedServiceOnOneInstance<T>().",
         }));
     }
 
@@ -93,7 +94,7 @@ public sealed class SummaryTests
     }
 
     [Test]
-    public async Task Libraries_with_state_of_their_own_are_named()
+    public async Task Libraries_with_state_of_their_own_are_named([Values] bool sharesMemory)
     {
         await using var apps = new Applications();
         WebApplication app = apps.Build(
@@ -104,9 +105,10 @@ public sealed class SummaryTests
                 builder.Services.AddOpenIddict().AddServer(_ => { });
                 builder.Services.AddPiranha();
             },
-            apps.Production());
+            [.. apps.Production(), $"Gossip:Share:MemoryCache={sharesMemory}"]);
 
         Assert.That(app.Summary().Notes, Has.One.StartsWith("- OpenIddict").And.One.StartsWith("- MCP sessions").And.One.StartsWith("- Piranha"));
+        Assert.That(app.Summary().Notes, Has.Exactly(sharesMemory ? 0 : 1).Contains("Use its distributed cache"));
     }
 
     [TestCase(true, true, true)]

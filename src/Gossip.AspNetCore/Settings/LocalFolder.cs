@@ -16,7 +16,6 @@ namespace Gossip.AspNetCore.Settings;
 /// <param name="name">The name that the application has chosen for data protection, if this is the folder of its login keys.</param>
 internal sealed class LocalFolder(Application application, string? name = null) : IDisposable
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const int DigitsInName = 12;
 
     private readonly Lazy<(string Path, bool IsTemporary)> _folder = new(() => Choose(application, name));
@@ -41,6 +40,14 @@ internal sealed class LocalFolder(Application application, string? name = null) 
     public DirectoryInfo[] FindFormer() => name is null || IsTemporary || !string.IsNullOrWhiteSpace(application.Options.KeyFolder)
         ? []
         : Directory.GetParent(FullName)!.GetDirectories($"{PrefixOf(application)}{new string('?', DigitsInName)}", new EnumerationOptions());
+
+    /// <summary>
+    /// Returns the default folders that <see cref="GossipWebOptions.KeyFolder"/> replaces, without creating them. The name for data
+    /// protection may be as new as that setting, so the folder without it counts too.
+    /// </summary>
+    public string[] FindReplaced() => string.IsNullOrWhiteSpace(application.Options.KeyFolder)
+        ? []
+        : [.. new[] { DefaultPathOf(application, name), DefaultPathOf(application, name: null) }.OfType<string>().Distinct()];
 
     /// <summary>Returns the key of the cluster in Development.</summary>
     public byte[] ReadOrCreateKey()
@@ -74,13 +81,9 @@ internal sealed class LocalFolder(Application application, string? name = null) 
     private static void CreateKey(string folder)
     {
         string unfinished = Create($"{folder}-{Guid.NewGuid():N}.tmp");
-        File.WriteAllText(Path.Combine(unfinished, ".gitignore"), "*\n");
-        File.WriteAllText(Path.Combine(unfinished, "key"), Convert.ToBase64String(Keyring.GenerateKey()));
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(Path.Combine(unfinished, "key"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        }
-
+        Write(Path.Combine(unfinished, ".gitignore"), "*\n");
+        Write(Path.Combine(unfinished, "key"), Convert.ToBase64String(Keyring.GenerateKey()));
+        Disk.Local.FlushFolder(unfinished);
         try
         {
             Directory.Move(unfinished, folder);
@@ -89,6 +92,15 @@ internal sealed class LocalFolder(Application application, string? name = null) 
         {
             Directory.Delete(unfinished, recursive: true);
         }
+
+        Disk.Local.FlushFolder(Path.GetDirectoryName(folder)!);
+    }
+
+    private static void Write(string path, string text)
+    {
+        using Stream file = Disk.Local.Open(path, FileUse.CreatePrivate);
+        file.Write(Encoding.UTF8.GetBytes(text));
+        Disk.Local.Flush(file);
     }
 
     private static (string Path, bool IsTemporary) Choose(Application application, string? name)
@@ -121,6 +133,11 @@ internal sealed class LocalFolder(Application application, string? name = null) 
                 application.Environment.ContentRootPath);
         }
 
+        return DefaultPathOf(application, name);
+    }
+
+    private static string? DefaultPathOf(Application application, string? name)
+    {
         string? framework = FrameworkFolderOf(application);
         return framework is null ? null : Path.Combine(framework, name is null ? NameOf(application) : $"gossip.named-{Digits(name)}");
     }
@@ -152,7 +169,7 @@ internal sealed class LocalFolder(Application application, string? name = null) 
     /// <summary>Creates a folder that only this user can open, unless it exists, and checks that it is writable.</summary>
     private static string Create(string path)
     {
-        _ = OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, OwnerOnly);
+        Disk.Local.CreateFolder(path, isPrivate: true);
         File.Create(Path.Combine(path, $"{Guid.NewGuid():N}.tmp"), bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
         return path;
     }

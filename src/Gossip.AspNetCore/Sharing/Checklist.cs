@@ -10,17 +10,11 @@ internal static class Checklist
         + "(see \"Web applications\", section \"Checklist\", in the manual):";
     private const string Always = "Signing keys, uploaded files, static state, the caches of libraries, and migrations at the start.";
 
-    /// <summary>Libraries with state of their own, by the namespace of their services.</summary>
-    private static readonly (string Namespace, string Hint)[] Libraries =
-    [
-        ("OpenIddict.Server", "OpenIddict: all instances need the same certificates. Development certificates and ephemeral keys differ."),
-        ("Piranha", "Piranha: its memory cache and its local file storage stay on one instance. Use its distributed cache and a shared storage."),
-    ];
-
     /// <summary>Returns the lines for the start message.</summary>
-    public static string[] For(IServiceCollection services) => [Heading, .. Hints(services).Append(Always).Select(hint => $"- {hint}")];
+    public static string[] For(IServiceCollection services, GossipSharingOptions share) =>
+        [Heading, .. Hints(services, share).Append(Always).Select(hint => $"- {hint}")];
 
-    private static IEnumerable<string> Hints(IServiceCollection services)
+    private static IEnumerable<string> Hints(IServiceCollection services, GossipSharingOptions share)
     {
         if (Forwarding.ForwardingSetup.LeavesMcpSessionsLocal(services))
         {
@@ -32,12 +26,20 @@ internal static class Checklist
             yield return "The framework's rate limiters count for each instance. Limiters such as AddGossipFixedWindowLimiter count for all.";
         }
 
-        foreach ((string name, string hint) in Libraries)
+        if (HasNamespace(services, "OpenIddict.Server"))
         {
-            if (services.Any(service => service.ServiceType.Namespace == name))
-            {
-                yield return hint;
-            }
+            yield return "OpenIddict: all instances need the same certificates. Development certificates and ephemeral keys differ.";
+        }
+
+        if (HasNamespace(services, "Piranha"))
+        {
+            yield return share.MemoryCache
+                ? "Piranha: its local file storage stays on one instance. Use a shared storage."
+                : "Piranha: its memory cache and its local file storage stay on one instance. "
+                    + "Use its distributed cache and a shared storage.";
         }
     }
+
+    private static bool HasNamespace(IServiceCollection services, string name) =>
+        services.Any(service => service.ServiceType.Namespace == name);
 }

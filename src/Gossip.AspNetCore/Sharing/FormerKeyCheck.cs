@@ -8,15 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.AspNetCore.Sharing;
 
 /// <summary>
-/// Says what to do about keys in the framework's default folder that the other instances lack. They may be another application's, so
-/// there is a warning only when one has opened data of this application.
+/// Says what to do about keys on this machine that are not shared. Those in the framework's default folder may be another application's,
+/// so they cause a warning only when one has opened data of this application.
 /// </summary>
 /// <param name="application">The application.</param>
 /// <param name="shared">The folder of the shared keys.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class FormerKeyCheck(Application application, LocalFolder shared, ILogger logger)
 {
-    private const string Steps = "(see \"Data Protection keys\", section \"Adding Gossip\", in the manual)";
+    private const string Steps = "(see \"Data Protection keys\", section \"If Gossip already runs\", in the manual)";
 
     private bool _hasWarned;
 
@@ -25,7 +25,7 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
     /// <summary>Compares the folder with the shared keys, once those of the other instances have arrived.</summary>
     public void Run(KeyRepository repository, IKeyManager manager)
     {
-        KeyElement[] former = ReadFolder();
+        KeyElement[] former = ReadFolder(Folder);
         if (former is [])
         {
             return;
@@ -45,11 +45,24 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
         }
     }
 
+    /// <summary>Warns of keys that have stayed in Gossip's default folder when the application chose another.</summary>
+    public void ReportLeftBehind(KeyRepository repository)
+    {
+        foreach (string folder in shared.FindReplaced())
+        {
+            int count = new KeySet(ReadFolder(folder), []).Except(repository.Read()).Elements.Count(element => element.IsKey);
+            if (count > 0)
+            {
+                KeysLeftBehind(shared.FullName, folder, count);
+            }
+        }
+    }
+
     public void ReportUse(Guid key)
     {
         if (application.Place == Place.Production && !Interlocked.Exchange(ref _hasWarned, true))
         {
-            FormerKeyUsed(key, CureFor(ReadFolder()));
+            FormerKeyUsed(key, CureFor(ReadFolder(Folder)));
         }
     }
 
@@ -78,13 +91,14 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
             return "Such keys cannot be copied to another machine, so unprotect the stored data on this one, and protect it again";
         }
 
-        string target = shared.IsTemporary ? "a folder that you set as Gossip:KeyFolder" : $"'{shared.FullName}'";
-        return $"Copy all .xml files from '{Folder}' to {target}, and restart this instance";
+        string target = shared.IsTemporary
+            ? $"and '{shared.FullName}' to a folder that you set as Gossip:KeyFolder"
+            : $"to '{shared.FullName}'";
+        return $"Copy all .xml files from '{Folder}' {target}, and restart this instance";
     }
 
-    private KeyElement[] ReadFolder()
+    private KeyElement[] ReadFolder(string? folder)
     {
-        string? folder = Folder;
         try
         {
             string[] files = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.xml") : [];
@@ -111,4 +125,11 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
 
     [LoggerMessage(178, LogLevel.Information, "Gossip cannot look for former Data Protection keys in {Folder}: {Reason}")]
     private partial void FormerKeysNotRead(string? folder, string reason);
+
+    [LoggerMessage(
+        180, LogLevel.Warning,
+        "Gossip:KeyFolder is '{Folder}', but the default folder '{DefaultFolder}' has Data Protection keys that this instance lacks: "
+        + "{Count}. It cannot read the logins and data that they protect. Copy all .xml files from the default folder to Gossip:KeyFolder, "
+        + "and restart this instance. If no data needs those keys, move them elsewhere")]
+    private partial void KeysLeftBehind(string folder, string defaultFolder, int count);
 }

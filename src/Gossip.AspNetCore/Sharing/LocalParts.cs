@@ -49,10 +49,10 @@ internal static class LocalParts
             }
         }
 
-        if (HostedServices(services, application.Environment.ApplicationName) is [var first, ..] types)
+        if (HostedServices(services, application.Environment.ApplicationName) is [_, ..] types)
         {
             yield return $"{List([.. types.Select(NameOf)])}: {(types.Length == 1 ? "runs" : "run")} on every instance. "
-                + $"To run on one, use AddHostedServiceOnOneInstance<{(IsHostedService(first) ? InCode(first) : "T")}>().";
+                + "Only for a service whose work must be done once for all instances, use AddHostedServiceOnOneInstance<T>().";
         }
     }
 

@@ -169,9 +169,16 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
 
     private void CheckFormerKeys()
     {
-        if (OptionsOf(services).XmlRepository is KeyRepository keys && _copied is null)
+        if (OptionsOf(services).XmlRepository is not KeyRepository keys)
         {
-            services.GetRequiredService<FormerKeyCheck>().Run(keys, services.GetRequiredService<IKeyManager>());
+            return;
+        }
+
+        FormerKeyCheck check = services.GetRequiredService<FormerKeyCheck>();
+        check.ReportLeftBehind(keys);
+        if (_copied is null)
+        {
+            check.Run(keys, services.GetRequiredService<IKeyManager>());
         }
     }
 

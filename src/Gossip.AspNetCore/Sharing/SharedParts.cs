@@ -39,7 +39,7 @@ internal static class SharedParts
         GossipSharingOptions share = application.Options.Share;
         string[] alone = application.IgnoresOthers ? ["Everything: Gossip:Alone is true, so the seeds and the registry are ignored. To share, set it to false."] : [];
         string[] local = [.. alone, .. LocalParts.Find(services, application)];
-        string[] checklist = application.Options.Checked || application.Options.Alone ? [] : Checklist.For(services);
+        string[] checklist = application.Options.Checked || application.Options.Alone ? [] : Checklist.For(services, share);
         HybridCacheNote[] hybrids =
         [
             .. from cache in HybridCachesOf(services)
