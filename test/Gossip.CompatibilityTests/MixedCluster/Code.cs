@@ -5,6 +5,9 @@ internal sealed record Code(string Name, string? Commit)
 {
     public static Code Present { get; } = new("Present", Commit: null);
 
+    /// <summary>This tree, in an application that has chosen version 3 of MessagePack.</summary>
+    public static Code WithMessagePack3 { get; } = new("MessagePack3", Commit: null);
+
     /// <summary>The oldest release that works in one cluster with this tree.</summary>
     public static Code Oldest { get; } = Since("0.2").First();
 

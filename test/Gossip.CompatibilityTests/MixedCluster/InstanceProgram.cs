@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 
 namespace Gossip.CompatibilityTests.MixedCluster;
 
@@ -11,7 +12,10 @@ internal static class InstanceProgram
     private static readonly TimeSpan BuildLimit = 15 * Patience.Limit;
 
     private static readonly Dictionary<Code, Lazy<Task<string>>> s_builds =
-        Code.Since("0.2").ToDictionary(code => code, code => new Lazy<Task<string>>(() => BuildReleasedAsync(code.Commit!)));
+        new(Code.Since("0.2").ToDictionary(code => code, code => new Lazy<Task<string>>(() => BuildReleasedAsync(code.Commit!))))
+        {
+            [Code.WithMessagePack3] = new(CopyWithMessagePack3Async),
+        };
 
     /// <summary>Call this first, so that no process starts for a test that is skipped, and none runs during a build.</summary>
     public static async Task BuildAsync(params Code[] codes)
@@ -32,6 +36,19 @@ internal static class InstanceProgram
 
         string output = Path.GetRelativePath(Path.Combine(Repository.Root, Project, ".."), AppContext.BaseDirectory);
         return Path.Combine(Repository.Root, Project, output, "Instance.dll");
+    }
+
+    private static async Task<string> CopyWithMessagePack3Async()
+    {
+        string copy = Directory.CreateDirectory(Path.Combine(Repository.Root, "artifacts", "messagepack-3", "Instance")).FullName;
+        string[] sources = [Path.GetDirectoryName(await PathAsync(Code.Present))!, Path.Combine(AppContext.BaseDirectory, "MessagePack3")];
+        foreach (string file in sources.SelectMany(Directory.GetFiles))
+        {
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)), overwrite: true);
+        }
+
+        Assert.That(AssemblyName.GetAssemblyName(Path.Combine(copy, "MessagePack.dll")).Version?.Major, Is.EqualTo(3));
+        return Path.Combine(copy, "Instance.dll");
     }
 
     private static async Task<string> BuildReleasedAsync(string commit)

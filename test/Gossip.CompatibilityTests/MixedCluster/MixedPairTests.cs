@@ -4,6 +4,7 @@ namespace Gossip.CompatibilityTests.MixedCluster;
 [Category("Long")]
 [RequiresPeer("git")]
 [TestFixtureSource(typeof(ReleaseCases), nameof(ReleaseCases.Pairs))]
+[TestFixtureSource(typeof(ReleaseCases), nameof(ReleaseCases.MessagePackPairs))]
 internal sealed class MixedPairTests(Code firstCode, Code secondCode)
 {
     private InstanceCluster _cluster = null!;

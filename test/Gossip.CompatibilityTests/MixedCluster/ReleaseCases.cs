@@ -15,6 +15,12 @@ internal static class ReleaseCases
         }
     }
 
+    public static IEnumerable<TestFixtureData> MessagePackPairs() =>
+    [
+        Categorize(Code.WithMessagePack3, new TestFixtureData(Code.WithMessagePack3, Code.Present)),
+        Categorize(Code.WithMessagePack3, new TestFixtureData(Code.Present, Code.WithMessagePack3)),
+    ];
+
     /// <summary>Since 0.5, sessions are saved when a stop begins.</summary>
     public static IEnumerable<TestCaseData> Stops()
     {
