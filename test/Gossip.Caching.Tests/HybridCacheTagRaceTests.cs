@@ -18,14 +18,20 @@ public sealed class HybridCacheTagRaceTests
         var level = new SecondLevel();
         using var log = new RecordedLog();
         await using var hosts = new GossipHosts();
-        HybridCache first = await StartAsync();
+        await using ServiceProvider earlier =
+            new ServiceCollection().AddSingleton<IDistributedCache>(level).AddHybridCache().Services.BuildServiceProvider();
+        HybridCache first = earlier.GetRequiredService<HybridCache>();
         foreach (string key in Keys)
         {
             await first.SetAsync(key, "old", tags: [key]);
             await first.RemoveByTagAsync(key);
         }
 
-        HybridCache second = await StartAsync();
+        IHost host = await hosts.StartAsync(services => services
+            .AddLogging(logging => logging.AddProvider(log))
+            .AddSingleton<IDistributedCache>(level)
+            .AddHybridCache().AddGossipInvalidation());
+        HybridCache second = host.Services.GetRequiredService<HybridCache>();
         var answer = new TaskCompletionSource();
         level.AfterRead = key => answersLate && !Keys.Contains(key) ? answer.Task : Task.CompletedTask;
         Task<string>[] reads =
@@ -36,14 +42,5 @@ public sealed class HybridCacheTagRaceTests
         string[] warnings = [.. log.Entries.Where(entry => entry is { Id: 182, Level: LogLevel.Warning }).Select(entry => entry.Text)];
         Assert.That(isMissed, Is.EqualTo(answersLate && FrameworkCheck.PackageVersion == "10.0.0"));
         Assert.That(warnings, Has.Length.EqualTo(isMissed ? 1 : 0).And.All.Contains("10.0.0").And.All.Contains("10.11.0"));
-
-        async Task<HybridCache> StartAsync()
-        {
-            IHost host = await hosts.StartAsync(services => services
-                .AddLogging(logging => logging.AddProvider(log))
-                .AddSingleton<IDistributedCache>(level)
-                .AddHybridCache().AddGossipInvalidation());
-            return host.Services.GetRequiredService<HybridCache>();
-        }
     }
 }
