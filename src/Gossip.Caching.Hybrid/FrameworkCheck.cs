@@ -60,9 +60,9 @@ internal sealed class FrameworkCheck(IServiceProvider services, Func<IServicePro
             if (!await holds(create(trial), trial).ConfigureAwait(false))
             {
                 throw new InvalidOperationException(
-                    $"The HybridCache of Microsoft.Extensions.Caching.Hybrid {PackageVersion} no longer {behaviour}, so Gossip cannot remove stale "
-                    + "values from it. Update Gossip, or go back to an earlier version of that package. To keep the cache local instead, set "
-                    + "Gossip:Share:HybridCache to false, or remove the call of AddGossipInvalidation.");
+                    $"The HybridCache of Microsoft.Extensions.Caching.Hybrid {PackageVersion} no longer {behaviour}, so Gossip cannot "
+                    + "remove stale values from it. Update Gossip, or go back to an earlier version of that package. To keep the cache "
+                    + "local instead, set Gossip:Share:HybridCache to false, or remove the call of AddGossipInvalidation.");
             }
         }
     }

@@ -50,8 +50,9 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
                 ? ["The folder of the Data Protection keys is temporary, so a full shutdown ends logins. To keep them, set Gossip:KeyFolder."]
                 : Array.Empty<string>(),
             .. parts.Any(part => part is { Switch: nameof(GossipSharingOptions.LoginKeys), State: PartState.Chosen }) && LoginKeys.AreBoundToFolder(services)
-                ? ["Logins and sessions, if instances run from different folders. To share them, call AddDataProtection().SetApplicationName(...)."
-                    + " Pass the present content root with its final slash, because another name makes protected data unreadable."]
+                ? ["Logins and sessions, if instances run from different folders. To share them, call "
+                    + "AddDataProtection().SetApplicationName(...) with the present content root and its final slash. "
+                    + "Another name makes protected data unreadable."]
                 : Array.Empty<string>(),
             .. Forwarding.ForwardingSetup.Describe(services),
             .. local,
