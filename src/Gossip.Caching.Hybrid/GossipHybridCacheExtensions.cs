@@ -80,7 +80,8 @@ public static class GossipHybridCacheExtensions
                 cache.ServiceKey, (provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own))
             : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredClusterService<GossipHybridCache>(own));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own), cluster);
-        services.TryAddSingleton<TagRaceCheck>();
+        services.TryAddSingleton(provider =>
+            new TagRaceCheck(provider.GetRequiredService<ILoggerFactory>().CreateLogger<GossipHybridCache>()));
         FrameworkCheck.Add(services, cache);
     }
 }

@@ -7,7 +7,7 @@ namespace Gossip.Caching.Hybrid;
 /// Warns once of dotnet/extensions #7771: earlier versions of the framework's cache accept an entry of the second level if the time at
 /// which its tag was removed arrives after it. That takes a read of a tag that completes asynchronously.
 /// </summary>
-internal sealed partial class TagRaceCheck(ILogger<GossipHybridCache> logger)
+internal sealed partial class TagRaceCheck(ILogger logger)
 {
     private static readonly Version FirstFixed = new(10, 11, 0);
 
@@ -15,10 +15,11 @@ internal sealed partial class TagRaceCheck(ILogger<GossipHybridCache> logger)
 
     private bool _hasWarned;
 
-    /// <summary>A read of the second level has not completed immediately.</summary>
-    public void ReportPendingRead(string key)
+    /// <summary>A read of the second level has just begun.</summary>
+    public void NoteRead(string key, bool isCompleted)
     {
-        if (HasRace && IsOfTag(key) && !Interlocked.Exchange(ref _hasWarned, true))
+        bool canRace = HasRace && !isCompleted && IsOfTag(key);
+        if (canRace && !Interlocked.Exchange(ref _hasWarned, true))
         {
             MissesRemovedTags(FrameworkCheck.PackageVersion, FirstFixed);
         }

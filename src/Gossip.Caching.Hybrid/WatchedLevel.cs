@@ -68,11 +68,7 @@ internal class WatchedLevel : IDistributedCache
         }
 
         Task<byte[]?> reading = _filtered.GetAsync(key, token);
-        if (!reading.IsCompleted)
-        {
-            TagRace?.ReportPendingRead(key);
-        }
-
+        TagRace?.NoteRead(key, reading.IsCompleted);
         byte[]? entry = await reading.ConfigureAwait(false);
         if (entry is not null)
         {
@@ -134,7 +130,14 @@ internal class WatchedLevel : IDistributedCache
     {
         public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
         {
-            bool isFound = !IsStale(key) && await buffers.TryGetAsync(key, destination, token).ConfigureAwait(false);
+            if (IsStale(key))
+            {
+                return false;
+            }
+
+            ValueTask<bool> reading = buffers.TryGetAsync(key, destination, token);
+            TagRace?.NoteRead(key, reading.IsCompleted);
+            bool isFound = await reading.ConfigureAwait(false);
             if (isFound)
             {
                 Found(key);
