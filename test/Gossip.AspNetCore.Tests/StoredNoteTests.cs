@@ -16,7 +16,8 @@ public sealed class StoredNoteTests
 
     [Test]
     [Category("Medium")]
-    public async Task An_encrypted_snapshot_opens_with_its_journal_its_note_and_the_login([Values("note-1", "release-0.8")] string fixture)
+    public async Task An_encrypted_snapshot_opens_with_its_journal_its_note_and_the_login(
+        [Values("note-1", "release-0.8", "release-0.9")] string fixture)
     {
         await using var apps = new Applications();
 
@@ -30,7 +31,8 @@ public sealed class StoredNoteTests
 
     [Test]
     [Category("Medium")]
-    public async Task The_note_of_a_crash_is_logged_as_the_reason_for_the_loss([Values("note-1", "release-0.8")] string fixture)
+    public async Task The_note_of_a_crash_is_logged_as_the_reason_for_the_loss(
+        [Values("note-1", "release-0.8", "release-0.9")] string fixture)
     {
         await using var apps = new Applications();
 
@@ -54,11 +56,11 @@ public sealed class StoredNoteTests
 
     [Test]
     [Category("Medium")]
-    public async Task The_record_of_unsaved_entries_is_logged_as_a_loss()
+    public async Task The_record_of_unsaved_entries_is_logged_as_a_loss([Values("release-0.8", "release-0.9")] string fixture)
     {
         await using var apps = new Applications();
 
-        await StartAsync(apps, Copy("release-0.8/unsaved"), "Gossip:DistributedCache:Folder=none");
+        await StartAsync(apps, Copy($"{fixture}/unsaved"), "Gossip:DistributedCache:Folder=none");
 
         await Eventually.Async(() => apps.Log.Entries.Any(entry => entry is { Id: 12, Level: LogLevel.Error }));
     }

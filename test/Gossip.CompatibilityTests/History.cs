@@ -31,6 +31,9 @@ internal static class History
     /// <summary>Version 0.8, whose members announce their runs.</summary>
     public const string EighthRelease = "eed0e5bfcd55b9e2aadc15304754002909c013ad";
 
+    /// <summary>Version 0.9, which can keep its registry in Kubernetes.</summary>
+    public const string NinthRelease = "0efc3f7868832281c7d9d093c4f026425977b4f5";
+
     /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
     public static IEnumerable<(Version Version, string Commit)> Releases =>
         from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")
