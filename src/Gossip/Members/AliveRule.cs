@@ -179,14 +179,14 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
         if (!before.EndPoint.Equals(after.EndPoint))
         {
             record.RoundTrip.Forget();
-            record.EndRun();
+            node.Table.EndRun(before);
         }
 
         bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
         bool hasNewRun = after.Run.IsKnown && after.Run.Id != before.Run.Id;
         if (hasNewRun && before.Incarnation > 0)
         {
-            record.EndRun();
+            node.Table.EndRun(before);
             node.Effects.Reconnect(after);
         }
 

@@ -17,6 +17,9 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
 {
     private readonly ConcurrentDictionary<string, MemberRecord> _byName = new(concurrencyLevel: 1, capacity: 0, StringComparer.Ordinal);
     private readonly List<Member> _order = [];
+
+    /// <summary>Few members have any, and the rings ask about all. That is quicker here than through their records.</summary>
+    private readonly Dictionary<string, RunFindings> _findings = new(StringComparer.Ordinal);
     private volatile MemberSnapshot _snapshot = MemberSnapshot.Empty;
     private long _encodedLength;
     private long _roster;
@@ -65,10 +68,21 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
     }
 
     /// <summary>Returns what has been found out about the present run of a member, if anything. Only for the node's loops.</summary>
-    public RunFindings? FindingsOf(Member member) => TryFind(member.Name, out MemberRecord? record) ? record.Findings : null;
+    public RunFindings? FindingsOf(Member member) => _findings.GetValueOrDefault(member.Name);
 
     /// <summary>Like <see cref="FindingsOf"/>, for adding to them. Those of a node that is not listed are not kept.</summary>
-    public RunFindings KeepFindings(Member member) => TryFind(member.Name, out MemberRecord? record) ? record.Findings ??= new() : new();
+    public RunFindings KeepFindings(Member member)
+    {
+        RunFindings findings = FindingsOf(member) ?? new RunFindings();
+        if (_byName.ContainsKey(member.Name))
+        {
+            _findings[member.Name] = findings;
+        }
+
+        return findings;
+    }
+
+    public void EndRun(Member member) => _findings.Remove(member.Name);
 
     /// <summary>The known member at a position of the order. Only for the writer.</summary>
     public Member this[int position] => _order[position];
@@ -120,6 +134,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
         Swap(record.Position, _order.Count - 1);
         _order.RemoveAt(_order.Count - 1);
         _byName.TryRemove(record.Current.Name, out _);
+        EndRun(record.Current);
         _encodedLength -= LengthOf(record.Current);
         _hasChanged = true;
         changed?.Invoke(record.Current, null);
@@ -205,17 +220,11 @@ internal sealed class MemberRecord(Member member)
     /// <summary>The timestamp at which the member was last told what is believed of it.</summary>
     public long ToldTimestamp { get => _doubts?.Told ?? 0; set => (_doubts ??= new()).Told = value; }
 
-    /// <inheritdoc cref="RunFindings"/>
-    public RunFindings? Findings { get => _doubts?.Findings; set => (_doubts ??= new()).Findings = value; }
-
-    public void EndRun() => _doubts?.Findings = null;
-
     /// <summary>Few members ever need these fields, and a node has thousands of records.</summary>
     private sealed class Doubts
     {
         public Suspicion? Suspicion;
         public NameClaim? Claim;
-        public RunFindings? Findings;
         public long Told;
     }
 }

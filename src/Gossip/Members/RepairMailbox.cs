@@ -19,6 +19,8 @@ internal sealed class RepairMailbox
 
     public bool HasRequest => _next is not null;
 
+    public bool HasBatch => _next?.Batch is not null;
+
     /// <summary>Posts a node to ask, and the batch that it offers, if any.</summary>
     public void Ask(NodeAddress partner, uint? batch = null)
     {

@@ -28,6 +28,9 @@ internal sealed class WorkBudget(GossipOptions options, MemberTable table)
 
     private const int PeriodsPerDoubling = 5;
 
+    /// <summary>In periods. Work that waits looks at the budget at least this often.</summary>
+    private const int LongestWait = 2;
+
     private static readonly TimeSpan s_longestPeriod = TimeSpan.FromSeconds(1);
 
     /// <summary>Quicker probes bring more work. Slower ones do not make the machine slower.</summary>
@@ -80,11 +83,11 @@ internal sealed class WorkBudget(GossipOptions options, MemberTable table)
         return true;
     }
 
-    /// <summary>Returns when to try again: when the present rate has brought the tokens, or has doubled.</summary>
+    /// <summary>Returns when to try again: when the present rate has brought the tokens, or may have grown.</summary>
     public long Due(int cost)
     {
         Refill();
-        double periods = Math.Clamp((cost - _tokens) / (TokensPerPeriod * Share), 0, PeriodsPerDoubling);
+        double periods = Math.Clamp((cost - _tokens) / (TokensPerPeriod * Share), 0, LongestWait);
         return Time.After(_refilled, (periods * _period) + TimeSpan.FromMilliseconds(1));
     }
 
@@ -94,6 +97,19 @@ internal sealed class WorkBudget(GossipOptions options, MemberTable table)
         if (lateness > options.ProbeTimeout / 2)
         {
             Shrink(lateness);
+        }
+    }
+
+    /// <summary>
+    /// Notes how long after its <see cref="Due"/> time work was woken. If that was prompt, the work is waiting beside an idle processor,
+    /// and the budget grows faster.
+    /// </summary>
+    public void NoteWake(TimeSpan lateness)
+    {
+        if (lateness.Duration() < options.ProbeTimeout / 10)
+        {
+            Refill();
+            _restored = Time.After(Time.GetTimestamp(), (Halvings - 1) * PeriodsPerDoubling * _period);
         }
     }
 

@@ -29,6 +29,7 @@ internal sealed class WorkQueue(NodeContext node)
             timer.Set(due);
             await _changed.WaitAsync(cancellationToken);
             node.Load.NoteWait(due);
+            node.Load.Budget.NoteWake(node.Time.GetElapsedTime(due));
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class ViewRepair(
     }
 
     /// <summary>A comparison is of no use until a fetch can follow. Meanwhile, newer requests replace the one that waits.</summary>
-    private bool TryHoldBudget() => NextComparison.TryHold() && NextFetch.TryHold();
+    private bool TryHoldBudget() => NextFetch.TryHold() && (mailbox.HasBatch || NextComparison.TryHold());
 
     private async Task CompareAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
@@ -175,9 +175,15 @@ internal sealed class ViewRepair(
     private async Task<bool> FetchAsync(NodeAddress partner, bool isBatch, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
-        NextFetch.Use();
         Flood.IsFetching = isBatch;
         bool isAnswered = await pull.AskForDifferenceAsync(partner, salt: ++_requests, cancellationToken);
+
+        // In a flood, a fetch replaces hundreds of checks and updates. So it pays only if the nodes cannot keep up with that either.
+        bool keepsUp = isAnswered && node.Time.GetElapsedTime(started) < node.Options.StreamTimeout / 4;
+        if (!Flood.IsOn || !keepsUp)
+        {
+            NextFetch.Use();
+        }
 
         // A partner's own move is verified first. A batch that was passed on before would lack it, at every node that gets it from this one.
         for (int step = 0; isBatch && step < StepsForClaim && node.Table.TryFind(partner.Name, out MemberRecord? record) && record.Claim?.Pending is not null; step++)

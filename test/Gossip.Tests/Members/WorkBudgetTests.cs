@@ -80,6 +80,19 @@ public sealed class WorkBudgetTests
         return budget.Share;
     }
 
+    [TestCase(1, ExpectedResult = 1.0 / 32)]
+    [TestCase(100, ExpectedResult = 1.0 / 64)]
+    [TestCase(-1000, ExpectedResult = 1.0 / 64)]
+    public double Work_that_is_woken_promptly_doubles_the_budget(int millisecondsLate)
+    {
+        WorkBudget budget = NewBudget(100);
+        RunLate(budget, seconds: 10);
+
+        budget.NoteWake(TimeSpan.FromMilliseconds(millisecondsLate));
+
+        return budget.Share;
+    }
+
     [TestCase(1, 2, ExpectedResult = 1)]
     [TestCase(5, 1, ExpectedResult = 1)]
     [TestCase(5, 2, ExpectedResult = 1.0 / 64)]
