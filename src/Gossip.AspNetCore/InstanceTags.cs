@@ -26,7 +26,8 @@ internal sealed partial class InstanceTags(IServiceProvider services, string ass
         if (application.Options.InstanceTags)
         {
             services.AddHostedService(provider => new InstanceTags(
-                provider, application.Environment.ApplicationName, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore")));
+                provider, application.Environment.ApplicationName,
+                provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore")));
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed partial class StartCheck
         if (!startsOnDemand && provider.GetRequiredService<IMessengerAccessor>().Current is null)
         {
             _hasFailed = true;
-            NotStarted(provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"));
+            NotStarted(provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore"));
         }
     }
 

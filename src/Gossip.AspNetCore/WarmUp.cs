@@ -25,7 +25,8 @@ internal sealed partial class WarmUp(Task run, ILogger logger) : IHostedService
         if (WebConfiguration.WarmsUp(configuration.GetSection(Application.SectionName), faults: []))
         {
             Task run = OnlyRun.Value;
-            services.AddHostedService(provider => new WarmUp(run, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore")));
+            services.AddHostedService(provider =>
+                new WarmUp(run, provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore")));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Diagnostics;
 
 namespace Gossip.Caching.Distributed;
 
@@ -36,16 +37,16 @@ internal static class CacheSpans
     /// <summary>A set or a removal, before the place of its entry is known.</summary>
     public const string Write = "gossip.cache.write";
 
-    private static readonly ActivitySource Source = new(SourceName);
+    private static readonly GuardedActivitySource Source = new(SourceName);
 
     public static bool AreOn => Source.HasListeners() && Activity.Current is not null;
 
-    public static Activity? Start(string name, CacheWait? wait) => AreOn && wait is { } known
-        ? Source.StartActivity(name)?.SetTag("gossip.waits_for", known.Cause).SetTag("gossip.reason", known.Reason)
-        : null;
+    public static GuardedActivity Start(string name, CacheWait? wait) => AreOn && wait is { } known
+        ? Source.Start(name, ActivityKind.Internal).SetTag("gossip.waits_for", known.Cause).SetTag("gossip.reason", known.Reason)
+        : default;
 
-    public static void Fail(Activity? span, Exception exception) =>
-        span?.SetStatus(ActivityStatusCode.Error).SetTag("error.type", exception.GetType().FullName);
+    public static void Fail(GuardedActivity span, Exception exception) =>
+        span.Value?.SetStatus(ActivityStatusCode.Error).SetTag("error.type", exception.GetType().FullName);
 
     /// <summary>Makes a call, within a span if spans are on.</summary>
     public static Task RunAsync(string name, CacheWait wait, Func<Task> call) => AreOn ? RunWithSpanAsync(name, wait, call) : call();
@@ -53,7 +54,7 @@ internal static class CacheSpans
     /// <summary>Makes a call, or awaits one, within a span.</summary>
     public static async ValueTask<T> FollowAsync<T>(string name, CacheWait? wait, Func<ValueTask<T>> call)
     {
-        using Activity? span = Start(name, wait);
+        using GuardedActivity span = Start(name, wait);
         try
         {
             return await call().ConfigureAwait(false);
@@ -67,7 +68,7 @@ internal static class CacheSpans
 
     private static async Task RunWithSpanAsync(string name, CacheWait wait, Func<Task> call)
     {
-        using Activity? span = Start(name, wait);
+        using GuardedActivity span = Start(name, wait);
         try
         {
             await call().ConfigureAwait(false);

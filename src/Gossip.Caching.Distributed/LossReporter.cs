@@ -64,7 +64,7 @@ internal sealed class LossReporter(Func<CacheParts> open, Func<CacheParts, LossR
         await part.StopLoopsAsync(cancellationToken);
         if (_record is not null && !_isFailing)
         {
-            using var deadline = new CancellationTokenSource(TimeToStop, _parts!.Context.Time);
+            using CancellationTokenSource deadline = _parts!.Context.Time.CreateTimeout(TimeToStop);
             await RecordAsync(mustCheck: true, deadline.Token);
         }
     }

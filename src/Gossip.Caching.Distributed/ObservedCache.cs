@@ -1,5 +1,5 @@
 using System.Buffers;
-using System.Diagnostics;
+using Gossip.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed;
@@ -65,7 +65,7 @@ internal sealed class ObservedCache(IBufferDistributedCache cache, Func<bool, Ca
 
     private static T Read<T>(CacheWait wait, Func<T> read)
     {
-        using Activity? span = CacheSpans.Start(CacheSpans.Get, wait);
+        using GuardedActivity span = CacheSpans.Start(CacheSpans.Get, wait);
         try
         {
             return read();
@@ -95,7 +95,7 @@ internal sealed class ObservedCache(IBufferDistributedCache cache, Func<bool, Ca
         }
 
         StartedWrite started = Begin(isSet);
-        using Activity? span = CacheSpans.Start(started.Name, started.Wait);
+        using GuardedActivity span = CacheSpans.Start(started.Name, started.Wait);
         try
         {
             write(cache, call);
@@ -111,7 +111,7 @@ internal sealed class ObservedCache(IBufferDistributedCache cache, Func<bool, Ca
 
     private async ValueTask FollowWriteAsync(StartedWrite started, ValueTask writing)
     {
-        using Activity? span = writing.IsCompleted ? null : CacheSpans.Start(started.Name, started.Wait);
+        using GuardedActivity span = writing.IsCompleted ? default : CacheSpans.Start(started.Name, started.Wait);
         try
         {
             await writing.ConfigureAwait(false);
@@ -125,7 +125,7 @@ internal sealed class ObservedCache(IBufferDistributedCache cache, Func<bool, Ca
         writes.Record(started.IsSet, started.Began, failure: null);
     }
 
-    private void Fail(StartedWrite started, Activity? span, Exception exception)
+    private void Fail(StartedWrite started, GuardedActivity span, Exception exception)
     {
         CacheSpans.Fail(span, exception);
         writes.Record(started.IsSet, started.Began, exception);

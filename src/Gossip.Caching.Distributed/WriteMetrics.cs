@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 
 namespace Gossip.Caching.Distributed;
 
@@ -9,20 +9,19 @@ internal sealed class WriteMetrics : IDisposable
     /// <summary>In seconds: from a write within one machine to the longest wait for a confirmation.</summary>
     private static readonly double[] Bounds = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 15];
 
-    private readonly Meter _meter;
-    private readonly Histogram<double> _duration;
+    private readonly GuardedMeter _meter;
+    private readonly GuardedHistogram _duration;
     private readonly TimeProvider _time;
 
     public WriteMetrics(CacheContext context)
     {
         _time = context.Time;
-        _meter = new Meter(new MeterOptions(CacheSpans.SourceName) { Tags = context.MetricTags });
+        _meter = new GuardedMeter(new MeterOptions(CacheSpans.SourceName) { Tags = context.MetricTags });
         _duration = _meter.CreateHistogram(
             "gossip.cache.write.duration",
             "s",
             "Duration of the sets and removals of the distributed cache.",
-            tags: null,
-            new InstrumentAdvice<double> { HistogramBucketBoundaries = Bounds });
+            Bounds);
     }
 
     public bool AreOn => _duration.Enabled;
@@ -34,13 +33,16 @@ internal sealed class WriteMetrics : IDisposable
     /// <param name="failure">Why it has failed, if it has.</param>
     public void Record(bool isSet, long began, Exception? failure)
     {
-        var tags = new TagList { { "gossip.operation", isSet ? "set" : "remove" } };
-        if (failure is not null)
+        double seconds = _time.GetElapsedTime(began).TotalSeconds;
+        KeyValuePair<string, object?> operation = new("gossip.operation", isSet ? "set" : "remove");
+        if (failure is null)
         {
-            tags.Add("error.type", failure.GetType().FullName);
+            _duration.Record(seconds, operation);
         }
-
-        _duration.Record(_time.GetElapsedTime(began).TotalSeconds, tags);
+        else
+        {
+            _duration.Record(seconds, operation, new("error.type", failure.GetType().FullName));
+        }
     }
 
     public void Dispose() => _meter.Dispose();

@@ -32,7 +32,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     /// <param name="includeSet">Whether setting a value is announced.</param>
     /// <param name="logger">The log.</param>
     public GossipHybridCache(
-        CacheLevels levels, Messenger messenger, object? serviceKey, bool includeSet, ILogger<GossipHybridCache> logger)
+        CacheLevels levels, Messenger messenger, object? serviceKey, bool includeSet, ILogger logger)
     {
         _cache = levels.Cache;
         _local = levels.Local;

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Gossip.Caching.Notices;
 using Gossip.Diagnostics;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Logging;
 
@@ -56,7 +57,7 @@ internal sealed class LevelRepairs : IAsyncDisposable
         _time = time;
         _logger = logger;
         _failures = new LineThrottle(LogInterval, time);
-        _running = RunAsync(_stopping.Token);
+        _running = Supervisor.Of(messenger).RunAsync("repairs the second level of HybridCache", RunAsync, _stopping.Token);
     }
 
     public bool IsStale(string key)
@@ -79,13 +80,9 @@ internal sealed class LevelRepairs : IAsyncDisposable
     {
         lock (_gate)
         {
-            while (_due.Reader.TryRead(out _))
-            {
-                // The key no longer waits.
-            }
-
             _waiting.Clear();
             _bytes = 0;
+            ResetDue();
             TryAddTag(FrameworkCheck.AllTags);
         }
     }
@@ -119,23 +116,35 @@ internal sealed class LevelRepairs : IAsyncDisposable
         }
     }
 
-    private async Task RunAsync(CancellationToken stopping)
+    /// <summary>Makes exactly the waiting keys due, also those that a failed run of the loop had taken.</summary>
+    private void ResetDue()
     {
-        try
+        lock (_gate)
         {
-            while (await _due.Reader.WaitToReadAsync(stopping).ConfigureAwait(false))
+            while (_due.Reader.TryRead(out _))
             {
-                IEnumerable<Task<bool>> repairing = TakeDue().Select(due => TryRepairAsync(due.Key, due.Repair, stopping));
-                bool[] results = await Task.WhenAll(repairing).ConfigureAwait(false);
-                if (results.Contains(false))
-                {
-                    await Task.Delay(PauseAfterFailure, _time, stopping).ConfigureAwait(false);
-                }
+                // It is added again if it still waits.
+            }
+
+            foreach (string key in _waiting.Keys)
+            {
+                _due.Writer.TryWrite(key);
             }
         }
-        catch (OperationCanceledException)
+    }
+
+    /// <summary>Repairs that wait at the end are left to the other instances with this second level, which make the same.</summary>
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        ResetDue();
+        while (await _due.Reader.WaitToReadAsync(stopping).ConfigureAwait(false))
         {
-            // The cache is disposed. Each other instance with this second level makes the same repairs.
+            IEnumerable<Task<bool>> repairing = TakeDue().Select(due => TryRepairAsync(due.Key, due.Repair, stopping));
+            bool[] results = await Task.WhenAll(repairing).ConfigureAwait(false);
+            if (results.Contains(false))
+            {
+                await Task.Delay(PauseAfterFailure, _time, stopping).ConfigureAwait(false);
+            }
         }
     }
 

@@ -88,7 +88,7 @@ internal sealed class Evictions : INoticeTarget, IAsyncDisposable
     /// <summary>Failures do not matter here: an instance that does not answer gets the notice, or clears its cache.</summary>
     private async Task WaitForOthersAsync(byte[] tag, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(LongestWait, _time);
+        using CancellationTokenSource timeout = _time.CreateTimeout(LongestWait);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {

@@ -54,7 +54,7 @@ public static class GossipOutputCacheExtensions
             guard.Invalidations,
             services.GetRequiredClusterService<Messenger>(cluster),
             services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster).TimeProvider,
-            services.GetRequiredService<ILogger<GossipOutputCacheStore>>());
+            services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger<GossipOutputCacheStore>());
         return pages is IOutputCacheBufferStore buffers
             ? new GossipOutputCacheBufferStore(buffers, guard, evictions)
             : new GossipOutputCacheStore(pages, guard, evictions);

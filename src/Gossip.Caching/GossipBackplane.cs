@@ -1,6 +1,7 @@
 using Gossip.Caching.Fusion;
 using Gossip.Caching.Notices;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using ZiggyCreatures.Caching.Fusion;
@@ -30,7 +31,7 @@ public sealed class GossipBackplane : IFusionCacheBackplane
     /// <param name="messenger">The messenger. It need not have started.</param>
     /// <param name="logger">The log; by default none.</param>
     public GossipBackplane(IFusionCache cache, Messenger messenger, ILogger<GossipBackplane>? logger = null)
-        : this(messenger, logger)
+        : this(messenger, logger is null ? null : new GuardedLogger(() => logger))
     {
         ArgumentNullException.ThrowIfNull(cache);
         TryServe(cache);

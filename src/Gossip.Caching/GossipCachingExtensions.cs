@@ -1,3 +1,4 @@
+using Gossip;
 using Gossip.Caching;
 using Gossip.Caching.Fusion;
 using Gossip.Messaging;
@@ -48,7 +49,8 @@ public static class GossipCachingExtensions
             })
             .WithDefaultEntryOptions(options => options.AllowBackgroundBackplaneOperations = false)
             .WithBackplane(services => new GossipBackplane(
-                services.GetRequiredClusterService<Messenger>(cluster), services.GetRequiredService<ILogger<GossipBackplane>>()));
+                services.GetRequiredClusterService<Messenger>(cluster),
+                services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger<GossipBackplane>()));
     }
 
     /// <inheritdoc cref="GossipHybridCacheExtensions.AddGossipInvalidation"/>

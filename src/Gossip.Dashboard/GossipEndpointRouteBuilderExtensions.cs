@@ -54,7 +54,7 @@ public static class GossipEndpointRouteBuilderExtensions
     internal static IEndpointConventionBuilder MapGossip(this IEndpointRouteBuilder endpoints, string pattern, INode node)
     {
         IServiceProvider services = endpoints.ServiceProvider;
-        var log = new DashboardLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(DashboardLog.Category));
+        var log = new DashboardLog(services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger(DashboardLog.Category));
         TimeProvider time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         var endpoint = new DashboardEndpoint(
             new Admission(services.GetRequiredService<IHostEnvironment>(), new AccessCodes(() => node.Keyring, time), log),

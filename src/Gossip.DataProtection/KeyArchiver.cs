@@ -67,7 +67,7 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
     private async Task StopAsync(HostedPart part, CancellationToken cancellationToken)
     {
         await part.StopLoopsAsync(cancellationToken).ConfigureAwait(false);
-        using var deadline = new CancellationTokenSource(TimeToStop, time);
+        using CancellationTokenSource deadline = time.CreateTimeout(TimeToStop);
         try
         {
             _ = HasChanged && _failure is null ? await CompareAsync(deadline.Token).ConfigureAwait(false) : null;
@@ -105,7 +105,7 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
     /// <summary>Sleeps between comparisons, because each look would wake the thread pool of an idle instance.</summary>
     private async Task CompareWhenDueAsync(CancellationToken stopping)
     {
-        using ITimer timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        using ITimer timer = time.CreateGuardedTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         while (true)
         {
             TimeSpan interval = _failure is not null ? AfterFailure : HasChanged ? Pause : AfterSuccess;

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using System.Xml;
 using Gossip.Messaging;
 using Gossip.Scheduling;
+using Gossip.Supervision;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 
 namespace Gossip.DataProtection;
@@ -46,9 +47,9 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
 
         keys.Open();
         _comparison.Answer((request, member, _) => ValueTask.FromResult(Answer(request, member)));
-        _running.Add(ReceiveAsync());
-        _running.Add(CompareWhenInDoubtAsync());
-        keys.Changed += Publish;
+        var supervisor = Supervisor.Of(messenger);
+        _running.Add(supervisor.RunAsync("receives the data protection keys", ReceiveAsync, _stopping.Token));
+        _running.Add(supervisor.RunAsync("compares the data protection keys", CompareWhenInDoubtAsync, _stopping.Token));
         messenger.RequireBeforeReady("the data protection keys", stopping => LoadAsync(cluster, stopping));
     }
 
@@ -58,12 +59,15 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _subscription.DisposeAsync().ConfigureAwait(false);
         await _running.WhenAllAsync().ConfigureAwait(false);
+        await TakeMessagesAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     private void Doubt() => _doubt.Writer.TryWrite(true);
 
     private async Task LoadAsync(Cluster cluster, CancellationToken stopping)
     {
+        // Not earlier: publishing fails if other parts take long to open. The steps below send the changes until now.
+        keys.Changed += Publish;
         while ((cluster.Members.Count > 1 || messenger.LinkCount > 0) && !await CompareAsync(stopping).ConfigureAwait(false))
         {
             await Task.Delay(BetweenFirstComparisons, time, stopping).ConfigureAwait(false);
@@ -96,11 +100,21 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         }
     }
 
-    /// <summary>Runs until the subscription has ended and all its messages are read.</summary>
-    private async Task ReceiveAsync()
+    private async Task ReceiveAsync(bool isRestart, CancellationToken stopping)
     {
-        await _subscription.AddAsync(Name).ConfigureAwait(false);
-        await foreach (Received<string> received in _subscription.ReadAsync().ConfigureAwait(false))
+        await _subscription.AddAsync(Name, stopping).ConfigureAwait(false);
+        if (isRestart)
+        {
+            Doubt();
+        }
+
+        await TakeMessagesAsync(stopping).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs until the subscription has ended and all its messages are read.</summary>
+    private async Task TakeMessagesAsync(CancellationToken stopping)
+    {
+        await foreach (Received<string> received in _subscription.ReadAsync(stopping).ConfigureAwait(false))
         {
             try
             {
@@ -117,20 +131,18 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         }
     }
 
-    private async Task CompareWhenInDoubtAsync()
+    private async Task CompareWhenInDoubtAsync(bool isRestart, CancellationToken stopping)
     {
-        try
+        if (isRestart)
         {
-            for (bool isComplete = true; ; isComplete = await CompareAsync(_stopping.Token).ConfigureAwait(false))
-            {
-                using var pause = new CancellationTokenSource(isComplete ? Timeout.InfiniteTimeSpan : TimeToRecover, time);
-                using CancellationTokenRegistration repeat = pause.Token.Register(Doubt);
-                await _doubt.Reader.ReadAsync(_stopping.Token).ConfigureAwait(false);
-            }
+            Doubt();
         }
-        catch (OperationCanceledException)
+
+        for (bool isComplete = true; ; isComplete = await CompareAsync(stopping).ConfigureAwait(false))
         {
-            return; // disposed
+            using CancellationTokenSource pause = time.CreateTimeout(isComplete ? Timeout.InfiniteTimeSpan : TimeToRecover);
+            using CancellationTokenRegistration repeat = pause.Token.Register(Doubt);
+            await _doubt.Reader.ReadAsync(stopping).ConfigureAwait(false);
         }
     }
 

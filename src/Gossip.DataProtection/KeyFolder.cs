@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.DataProtection;
 
 /// <summary>The folder of <c>PersistKeysToFileSystem</c>, with an empty file for each deletion. The framework reads only <c>*.xml</c>.</summary>
-internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : FileSystemXmlRepository(directory, loggers)
+internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : FileSystemXmlRepository(directory, loggers.Guarded())
 {
     /// <summary>Ends in the version of the format.</summary>
     private const string DeletionExtension = ".deleted-v1";

@@ -5,7 +5,7 @@ namespace Gossip.DataProtection;
 /// <summary>The log messages about keys, with stable event ids.</summary>
 internal sealed partial class KeyLog(ILoggerFactory loggers)
 {
-    private readonly ILogger _logger = loggers.CreateLogger("Gossip.DataProtection");
+    private readonly ILogger _logger = loggers.CreateGuardedLogger("Gossip.DataProtection");
 
     [LoggerMessage(1, LogLevel.Information, "Data protection keys arrived from {Member}: {Count}.")]
     public partial void Arrived(int count, string member);

@@ -13,7 +13,7 @@ internal sealed class UnsavedKeys(string folder, ILoggerFactory loggers) : IXmlR
     /// <inheritdoc />
     public IReadOnlyCollection<XElement> GetAllElements() =>
     [
-        .. Directory.Exists(folder) ? new FileSystemXmlRepository(new DirectoryInfo(folder), loggers).GetAllElements() : [],
+        .. Directory.Exists(folder) ? new FileSystemXmlRepository(new DirectoryInfo(folder), loggers.Guarded()).GetAllElements() : [],
         .. _added.Select(element => new XElement(element)),
     ];
 

@@ -9,7 +9,7 @@ internal sealed class WithoutContainerWarning(ILoggerFactory loggers) : ILoggerF
 {
     private const string EventName = "UsingEphemeralFileSystemLocationInContainer";
 
-    public ILogger CreateLogger(string categoryName) => new Filter(loggers.CreateLogger(categoryName));
+    public ILogger CreateLogger(string categoryName) => new Filter(loggers.CreateGuardedLogger(categoryName));
 
     public void AddProvider(ILoggerProvider provider) => loggers.AddProvider(provider);
 

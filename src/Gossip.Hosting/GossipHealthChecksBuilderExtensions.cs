@@ -43,7 +43,7 @@ public static class GossipHealthChecksBuilderExtensions
                     + "AddHealthChecks().AddGossip is the name of the cluster, the second is the name of the check."),
                 services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster),
                 services.GetClusterServices<IClusterReadiness>(cluster),
-                () => services.GetRequiredService<LoopWatch>().FindFailure(cluster)),
+                () => services.GetRequiredService<Supervisors>().Of(cluster).Report),
             failureStatus,
             tags));
     }

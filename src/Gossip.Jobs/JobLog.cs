@@ -33,6 +33,9 @@ internal static partial class JobLog
         "The run of {Job} for {DueTime:O} is left out, because the job has already run at that time. Check the clocks of the instances")]
     public static partial void HasRunBefore(this ILogger logger, string job, DateTimeOffset dueTime);
 
+    [LoggerMessage(317, LogLevel.Warning, "The job {Job} has thrown an exception after it was cancelled")]
+    public static partial void ThrewAfterCancellation(this ILogger logger, string job, Exception exception);
+
     [LoggerMessage(307, LogLevel.Warning, "The run of {Job} that is due at {DueTime:O} begins although not all members know of it")]
     public static partial void RunUnconfirmed(this ILogger logger, string job, DateTimeOffset dueTime);
 

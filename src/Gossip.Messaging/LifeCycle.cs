@@ -167,7 +167,8 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh, SeedCheck s
         long since = loading.Since ?? _started;
         TimeSpan first = Timeout - context.Time.GetElapsedTime(since);
         TimeSpan due = first > TimeSpan.Zero ? first : TimeSpan.Zero;
-        using ITimer reminder = context.Time.CreateTimer(_ => Remind(loading, since), null, due, 6 * Timeout);
+        using ITimer reminder = context.Time.CreateGuardedTimer(
+            _ => Remind(loading, since), null, due, 6 * Timeout, context.Supervisor.TimerFailed);
         await SearchAsync(stopping);
         loading.HasSearched = true;
         await mesh.WaitUntilMetAsync(stopping);

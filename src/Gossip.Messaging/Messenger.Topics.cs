@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Topics;
 
@@ -34,9 +35,10 @@ public sealed partial class Messenger
     {
         MessengerGuard.CheckName(topic);
         await _parts.LinkedAsync(cancellationToken);
-        using Activity? activity = Tracing.Start("publish", ActivityKind.Producer, topic, NodeName);
+        using GuardedActivity activity = Tracing.Start("publish", ActivityKind.Producer, topic, NodeName);
         Memory<byte> bytes = _parts.Codec.Write(message, TopicMessage.HeaderLength, MessageLog.LongestCopied, out RentedBytes? rented);
-        await _parts.Topics.PublishAsync(new Publication(topic, Cluster.LocalMember, bytes, rented, Tracing.ContextOf(activity)), cancellationToken);
+        await _parts.Topics.PublishAsync(
+            new Publication(topic, Cluster.LocalMember, bytes, rented, Tracing.ContextOf(activity.Value)), cancellationToken);
         rented?.Release();
     }
 

@@ -1,6 +1,7 @@
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Ports;
 using Gossip.Messaging.Topics;
+using Gossip.Supervision;
 
 namespace Gossip.Messaging;
 
@@ -12,7 +13,7 @@ namespace Gossip.Messaging;
 /// All members may be called from any thread. A cluster can have one messenger. Messages are as confidential as the cluster: set
 /// <see cref="GossipOptions.Keyring"/> or use the TLS transport outside a trusted network.
 /// </remarks>
-public sealed partial class Messenger : IAsyncDisposable
+public sealed partial class Messenger : IAsyncDisposable, ISupervised
 {
     /// <summary>The maximum length of a message, in bytes as it is sent.</summary>
     public const int MaximumMessageLength = 20 << 20;
@@ -51,7 +52,9 @@ public sealed partial class Messenger : IAsyncDisposable
     public string? NotReadyReason => _parts.NotReadyReason;
 
     /// <summary>What the health check reports although this instance is ready, if anything.</summary>
-    internal string? Warning => _parts.Context.Failures.Warning ?? _parts.Snapshots.Assumption;
+    internal string? Warning => _parts.Snapshots.Assumption;
+
+    Supervisor ISupervised.Supervisor => _parts.Context.Supervisor;
 
     /// <summary>Starts a messenger. Calls that need other members wait until it is linked with them.</summary>
     /// <param name="cluster">The cluster. It must run as long as the messenger does.</param>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
-using Gossip.Transports;
+using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging;
@@ -17,15 +17,11 @@ internal sealed class MessengerContext
     {
         (NodeOptions, Options) = (node, options);
         Services = services;
-        ILogger logger = node.LoggerFactory.CreateLogger("Gossip");
-        Logger = new GuardedLogger(options.IsDevelopment ? services.ForDevelopment(logger) : logger);
+        ILogger logger = node.LoggerFactory.CreateGuardedLogger("Gossip");
+        Logger = options.IsDevelopment ? services.ForDevelopment(logger) : logger;
         (Log, QuorumLog) = (new MessengerLog(Logger), new QuorumLog(Logger));
-        Failures = new LoopFailures(Time);
-        Host = new ActorHost(scheduler, Time, (part, exception, _) =>
-        {
-            Failures.NoteRestart(part, exception);
-            Node.PartFailed(part, exception);
-        });
+        Supervisor = options.Supervisor ?? new Supervisor("the cluster", Time, node.LoggerFactory);
+        Host = new ActorHost(scheduler, Time, (part, exception, _) => Node.PartFailed(part, exception));
         Errands = new Errands((part, exception) => Node.PartFailed(part, exception));
 
         // With a fixed seed, the time keeps the messengers of one node apart.
@@ -55,13 +51,13 @@ internal sealed class MessengerContext
 
     public QuorumLog QuorumLog { get; }
 
-    /// <summary>Runs the loops, from the start of the node on.</summary>
+    /// <summary>Has the strand of the loops, and awaits them. The <see cref="Supervisor"/> handles their failures.</summary>
     public ActorHost Host { get; }
 
     /// <summary>Those that are started before the node wait for it.</summary>
     public Errands Errands { get; }
 
-    public LoopFailures Failures { get; }
+    public Supervisor Supervisor { get; }
 
     /// <summary>Identifies this run of the messenger.</summary>
     public ulong Instance { get; }
@@ -87,20 +83,12 @@ internal sealed class MessengerContext
 
     public Cluster Cluster => Node.Cluster;
 
-    /// <summary>Starts a loop that may block, and that is not restarted. If it fails, the health check says so from then on.</summary>
-    public void StartLastingErrand(string name, Func<CancellationToken, Task> run) => Errands.Start(name, async stopping =>
-    {
-        try
-        {
-            await Host.RunAsideAsync(() => run(stopping));
-        }
-        catch (Exception exception)
-        {
-            stopping.ThrowIfCancellationRequested();
-            Failures.NoteEnd(name, exception);
-            throw;
-        }
-    });
+    /// <summary>Starts a supervised loop on the strand. It runs until the messenger stops.</summary>
+    public void StartLoop(string work, Func<CancellationToken, Task> run) => StartLoop(work, (_, stopping) => run(stopping));
+
+    /// <summary>Starts such a loop, which is told whether it has been restarted.</summary>
+    public void StartLoop(string work, Func<bool, CancellationToken, Task> run) =>
+        Host.Start($"the loop that {work}", stopping => Supervisor.RunAsync(work, run, stopping));
 
     /// <inheritdoc cref="IMessengerNode.LeaveThreadPool"/>
     public void LeaveThreadPool()

@@ -13,10 +13,10 @@ internal static class MessengerMetrics
 
     public static readonly EnumTags<MapRefusal> Refusals = new("gossip.reason");
 
-    public static Meter Create(GossipOptions node) =>
+    public static GuardedMeter Create(GossipOptions node) =>
         new(new MeterOptions(MeterName) { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
 
-    public static void AddTo(Meter meter, Peers peers, TopicExchange topics)
+    public static void AddTo(GuardedMeter meter, Peers peers, TopicExchange topics)
     {
         meter.CreateObservableUpDownCounter("gossip.messaging.links", () => peers.LinkCount, "{link}", "Members that messages can be exchanged with.");
         meter.CreateObservableCounter("gossip.messaging.published", () => topics.PublishedCount, "{message}", "Messages that this node published.");
@@ -26,10 +26,10 @@ internal static class MessengerMetrics
     }
 
     /// <summary>A meter returns the same counter for each call.</summary>
-    public static GuardedCounter RefusedEntriesOf(Meter meter) =>
+    public static GuardedCounter RefusedEntriesOf(GuardedMeter meter) =>
         new(meter.CreateCounter<long>("gossip.map.refused", "{entry}", "Entries of replicated maps that were received and dropped."));
 
-    public static void AddTo(Meter meter, MapExchange maps)
+    public static void AddTo(GuardedMeter meter, MapExchange maps)
     {
         GuardedCounter refused = RefusedEntriesOf(meter);
         meter.CreateObservableUpDownCounter("gossip.map.entries", () => Measure(map => map.Entries), "{entry}", "Entries of a replicated map.");

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Gossip.Messaging.Ports;
+using Gossip.Supervision;
 
 namespace Gossip.Messaging;
 
@@ -80,6 +81,9 @@ public sealed record MessengerOptions
 
     /// <summary>The disk and the registry of the host; <see langword="null"/> without a host.</summary>
     internal IHostServices? Services { get; init; }
+
+    /// <summary>That of the host. Without one, the messenger has its own.</summary>
+    internal Supervisor? Supervisor { get; init; }
 
     /// <summary>Makes a hosted messenger repeat its random numbers, in a simulation.</summary>
     internal int? RandomSeed { get; set; }

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Keys;
 using Gossip.Messaging.Links;
@@ -24,7 +24,7 @@ internal sealed class MessengerParts
     private readonly CancellationTokenSource _ending = new();
     private readonly Confirmations _confirmations;
     private readonly Leases _leases;
-    private readonly Meter _metrics;
+    private readonly GuardedMeter _metrics;
     private volatile bool _isClosing;
 
     public MessengerParts(MessengerContext context)
@@ -127,18 +127,19 @@ internal sealed class MessengerParts
         }
 
         Context.Node = node;
+        node.Attach(Context.Supervisor);
         node.AcceptStreams(Streams.Admit);
         Peers.Start();
-        Context.Host.Start("errands", Context.Errands.RunAsync);
-        Context.Host.Start("peers", Peers.RunAsync);
-        Context.Host.Start("topics", stopping => Topics.RunAsync(() => node.Timers, stopping));
-        Context.Host.Start("maps", stopping => Maps.RunAsync(() => node.Timers, stopping));
-        Context.Host.Start("leases", _leases.RunAsync);
-        Context.Host.Start("late leases", _leases.FollowLateLeasesAsync);
-        Context.Host.Start("expiry of maps", stopping => Maps.TickAsync(() => node.EarlyTimers, stopping));
-        Context.Host.StartAside("files of maps", Maps.SaveAsync);
+        Context.Host.Start("errands", RunErrandsAsync);
+        Context.StartLoop("ends the peers that stay away", Peers.RunAsync);
+        Context.StartLoop("frees the old messages of topics", stopping => Topics.RunAsync(() => node.Timers, stopping));
+        Context.StartLoop("compares maps", stopping => Maps.RunAsync(() => node.Timers, stopping));
+        Context.StartLoop("renews the leases", _leases.RunAsync);
+        Context.StartLoop("takes in late leases", _leases.FollowLateLeasesAsync);
+        Context.StartLoop("expires the entries of maps", stopping => Maps.TickAsync(() => node.EarlyTimers, stopping));
+        Context.Host.StartAside("files of maps", stopping => Maps.SaveAsync(Context.Supervisor, stopping));
         Mesh.Start();
-        Context.Host.Start("the start of the messenger", Life.RunAsync);
+        Context.StartLoop("starts the messenger", Life.RunAsync);
     }
 
     public void ThrowIfClosing() => ObjectDisposedException.ThrowIf(_isClosing, typeof(Messenger));
@@ -158,6 +159,7 @@ internal sealed class MessengerParts
     /// <summary>Refuses further work, delivers what was accepted, says goodbye to the peers, and ends all loops.</summary>
     public async Task StopAsync()
     {
+        Context.Supervisor.ExpectDisposal();
         _isClosing = true;
         Life.MoveTo(MessengerState.Draining);
         Maps.Close();
@@ -189,6 +191,12 @@ internal sealed class MessengerParts
         }
 
         Context.Node.SetHasMessenger(false);
+    }
+
+    private async Task RunErrandsAsync(CancellationToken stopping)
+    {
+        await Context.Supervisor.RunAsync("starts the messenger's work", token => Context.Errands.DispatchAsync(stopping, token), stopping);
+        await Context.Errands.WhenAllAsync();
     }
 
     private async ValueTask WaitUntilLinkedAsync(CancellationToken cancellationToken)
@@ -242,6 +250,7 @@ internal sealed class MessengerParts
     /// <summary>Ends all subscriptions, watches and requests.</summary>
     private void End()
     {
+        Context.Supervisor.ExpectDisposal();
         _ending.Cancel();
         Requests.Close();
         Streams.Close();

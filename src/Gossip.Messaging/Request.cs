@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Gossip.Diagnostics;
 using Gossip.Messaging.Requests;
 
 namespace Gossip.Messaging;
@@ -127,14 +128,15 @@ public sealed class Request<TRequest, TAnswer>
 
     private async Task<TAnswer> SendAsync(Member member, Memory<byte> request, CancellationToken cancellationToken)
     {
-        using Activity? activity = Tracing.Start("ask", ActivityKind.Client, Name, _parts.Context.Name);
+        using GuardedActivity activity = Tracing.Start("ask", ActivityKind.Client, Name, _parts.Context.Name);
         try
         {
-            return Read(member, await _parts.Requests.AskAsync(member, new Question(_type, request, _scope, Tracing.ContextOf(activity)), cancellationToken));
+            return Read(member, await _parts.Requests.AskAsync(
+                member, new Question(_type, request, _scope, Tracing.ContextOf(activity.Value)), cancellationToken));
         }
         catch (RequestFailedException failure)
         {
-            activity?.SetStatus(ActivityStatusCode.Error, failure.Failure.ToString());
+            activity.Value?.SetStatus(ActivityStatusCode.Error, failure.Failure.ToString());
             throw;
         }
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Diagnostics;
 using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;
@@ -15,7 +16,7 @@ internal sealed class TopicReader<T>(IAsyncEnumerable<QueuedMessage> queued, Mes
     private sealed class Enumerator(IAsyncEnumerator<QueuedMessage> queued, Messenger messenger) : IAsyncEnumerator<Received<T>>
     {
         private Received<T>? _current;
-        private Activity? _activity;
+        private GuardedActivity _activity;
 
         public Received<T> Current => _current ??= Begin(queued.Current);
 
@@ -33,14 +34,16 @@ internal sealed class TopicReader<T>(IAsyncEnumerable<QueuedMessage> queued, Mes
 
         private Received<T> Begin(in QueuedMessage message)
         {
-            _activity = message.Trace is null ? null : Tracing.Start("process", ActivityKind.Consumer, message.Topic, messenger.NodeName, message.Trace);
+            _activity = message.Trace is null ? default
+                : Tracing.Start("process", ActivityKind.Consumer, message.Topic, messenger.NodeName, message.Trace);
             return messenger.Read<T>(message);
         }
 
         private void End()
         {
-            _activity?.Dispose();
-            (_activity, _current) = (null, null);
+            _activity.Dispose();
+            _activity = default;
+            _current = null;
         }
     }
 }

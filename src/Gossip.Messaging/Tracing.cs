@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
+using Gossip.Diagnostics;
 using MessagePack;
 
 namespace Gossip.Messaging;
@@ -13,7 +14,7 @@ internal static class Tracing
     /// <summary>In bytes. A longer context is not sent, and not read.</summary>
     public const int LongestContext = 1024;
 
-    private static readonly ActivitySource Source = new(MessengerMetrics.MeterName);
+    private static readonly GuardedActivitySource Source = new(MessengerMetrics.MeterName);
 
     public static bool IsOn => Source.HasListeners();
 
@@ -23,8 +24,8 @@ internal static class Tracing
     /// <param name="destination">The name of the topic or of the request.</param>
     /// <param name="node">The name of this node.</param>
     /// <param name="parent">The context that came with the message.</param>
-    public static Activity? Start(string operation, ActivityKind kind, string destination, string node, byte[]? parent = null) => !IsOn ? null
-        : Source.StartActivity(
+    public static GuardedActivity Start(string operation, ActivityKind kind, string destination, string node, byte[]? parent = null) =>
+        !IsOn ? default : Source.Start(
             operation,
             kind,
             Read(parent),

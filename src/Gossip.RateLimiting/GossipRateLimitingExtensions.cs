@@ -43,7 +43,7 @@ public static class GossipRateLimitingExtensions
             provider.GetRequiredClusterService<Messenger>(cluster),
             provider.GetRequiredService<IOptions<SharedRateLimitOptions>>().Value,
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(cluster),
-            provider.GetRequiredService<ILogger<SharedRateLimits>>()));
+            provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger<SharedRateLimits>()));
         var request = new CurrentRequest();
         services.AddSingleton(provider => new SharedRateLimits(provider.GetRequiredService<Participant>(), request));
         HostedPart.Add(services, cluster, (provider, part) =>

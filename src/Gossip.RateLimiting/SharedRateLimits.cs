@@ -19,8 +19,9 @@ public sealed class SharedRateLimits
     internal SharedRateLimits(Participant participant, CurrentRequest? request = null)
     {
         (_participant, _request) = (participant, request ?? new CurrentRequest());
-        _timedQueues = new Queues(question => participant.Decider.DecideAsync(question), participant.Time);
-        _heldQueues = new Queues(participant.Holder.DecideAsync, participant.Time);
+        Action<Exception> timerFailed = participant.Supervisor.TimerFailed;
+        _timedQueues = new Queues(question => participant.Decider.DecideAsync(question), participant.Time, timerFailed);
+        _heldQueues = new Queues(participant.Holder.DecideAsync, participant.Time, timerFailed);
     }
 
     /// <summary>Creates a limiter with a fixed window.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gossip.SignalR.Clients;
 using Gossip.SignalR.Presence;
 using Gossip.SignalR.Servers;
+using Gossip.Supervision;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Hosting;
@@ -47,9 +48,9 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         _presence = presence;
         _reach = messenger.Reach;
         _time = time ?? TimeProvider.System;
-        _log = new SignalRLog(loggers.CreateLogger(SignalRLog.Category));
+        _log = new SignalRLog(loggers.CreateGuardedLogger(SignalRLog.Category));
         _formats = formats;
-        _requests = new HubRequests(IsConnected, _time);
+        _requests = new HubRequests(IsConnected, _time, Supervisor.Of(messenger.Messenger).TimerFailed);
         _bus = new HubBus(messenger, _topics.Server(_requests.ServerId));
         _audiences = new HubAudiences(_bus);
         _receiver = new HubReceiver<THub>(_bus, _audiences, _requests, formats, _time, _log);
@@ -63,7 +64,8 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
         if (_hostStopping.IsCancellationRequested)
         {
             // Until it fires, the system's timers keep it.
-            _time.CreateTimer(static late => ((HubClient)late!).Close(), client, s_patienceWithLatecomers, Timeout.InfiniteTimeSpan);
+            _time.CreateGuardedTimer(
+                _ => client.Close(), null, s_patienceWithLatecomers, Timeout.InfiniteTimeSpan, _bus.Supervisor.TimerFailed);
         }
 
         string? user = client.User;

@@ -24,14 +24,8 @@ internal sealed partial class SignalRLog(ILogger logger)
         "Clients of {Hub} that use the hub protocol '{Protocol}' miss the messages of {Server}, which does not have it. Add it on all servers. This is logged once")]
     public partial void ProtocolIsMissing(string hub, string protocol, string server);
 
-    [LoggerMessage(144, LogLevel.Critical, "{Hub} no longer receives the messages of other servers")]
-    public partial void ReceivingFailed(string hub, Exception exception);
-
     [LoggerMessage(145, LogLevel.Error, "Could not answer a request of another server for connection {ConnectionId} of {Hub}")]
     public partial void AnswerFailed(string connectionId, string hub, Exception exception);
-
-    [LoggerMessage(146, LogLevel.Critical, "Users that connect to other servers or disconnect are no longer noticed")]
-    public partial void PresenceFailed(Exception exception);
 
     [LoggerMessage(
         147, LogLevel.Warning,

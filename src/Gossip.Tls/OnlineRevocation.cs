@@ -31,7 +31,7 @@ internal sealed class OnlineRevocation(TimeSpan timeout, TimeProvider timeProvid
         policy.ExtraStore.AddRange(certificates[1..]);
         policy.UrlRetrievalTimeout = timeout;
         var chain = new X509Chain { ChainPolicy = policy };
-        using var deadline = new CancellationTokenSource(timeout, timeProvider);
+        using CancellationTokenSource deadline = timeProvider.CreateTimeout(timeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

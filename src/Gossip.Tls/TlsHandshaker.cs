@@ -68,7 +68,7 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
         CancellationToken cancellationToken)
     {
         long started = options.TimeProvider.GetTimestamp();
-        using var deadline = new CancellationTokenSource(options.HandshakeTimeout, options.TimeProvider);
+        using CancellationTokenSource deadline = options.TimeProvider.CreateTimeout(options.HandshakeTimeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         Socket? socket = null;
         Session? session = null;
@@ -171,7 +171,7 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
     /// </summary>
     private async Task RefuseAsync(TlsStream stream, TlsFailureException failure, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(RefusalTime, options.TimeProvider);
+        using CancellationTokenSource deadline = options.TimeProvider.CreateTimeout(RefusalTime);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

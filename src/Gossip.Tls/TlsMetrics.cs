@@ -12,7 +12,7 @@ internal sealed class TlsMetrics : IDisposable
     private static readonly KeyValuePair<string, object?> Inbound = new("gossip.direction", "inbound");
     private static readonly KeyValuePair<string, object?> Outbound = new("gossip.direction", "outbound");
 
-    private readonly Meter _meter;
+    private readonly GuardedMeter _meter;
     private readonly GuardedCounter _dropped;
     private readonly GuardedCounter _handshakes;
     private readonly GuardedCounter _failures;
@@ -21,11 +21,11 @@ internal sealed class TlsMetrics : IDisposable
     /// <param name="nodeName">The node's name, a tag of all metrics.</param>
     public TlsMetrics(string nodeName)
     {
-        _meter = new Meter(new MeterOptions(MeterName) { Tags = [new("gossip.node", nodeName)] });
+        _meter = new GuardedMeter(new MeterOptions(MeterName) { Tags = [new("gossip.node", nodeName)] });
         _dropped = new(_meter.CreateCounter<long>("gossip.tls.packets.dropped", "{packet}", "Packets that were not sent, by reason."));
         _handshakes = new(_meter.CreateCounter<long>("gossip.tls.handshakes", "{handshake}", "Connections whose peer was authenticated, by direction."));
         _failures = new(_meter.CreateCounter<long>("gossip.tls.handshake.failures", "{handshake}", "Connections that failed, by direction and reason."));
-        _duration = new(_meter.CreateHistogram<double>("gossip.tls.handshake.duration", "s", "Time from the connection to mutual authentication."));
+        _duration = _meter.CreateHistogram("gossip.tls.handshake.duration", "s", "Time from the connection to mutual authentication.");
     }
 
     /// <summary>Adds the observable gauges.</summary>

@@ -216,7 +216,7 @@ internal sealed class TlsStream : Stream, IConnectionStream, ICertifiedStream, I
         }
 
         _hasEndedWriting = true;
-        using ITimer limit = _timeProvider.CreateTimer(_ => Reset(), null, ClosingTime, Timeout.InfiniteTimeSpan);
+        using ITimer limit = _timeProvider.CreateGuardedTimer(_ => Reset(), null, ClosingTime, Timeout.InfiniteTimeSpan);
         try
         {
             await _tls.ShutdownAsync();

@@ -53,7 +53,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         _options = options;
-        _logger = new GuardedLogger(options.LoggerFactory.CreateLogger("Gossip.Transports.Tls"));
+        _logger = options.LoggerFactory.CreateGuardedLogger("Gossip.Transports.Tls");
         _stopped = _stopping.Token;
         _queues = new TransportQueues(options.PacketQueueDepth, options.ConnectionBacklog, _counters);
         _reports = new TlsReports(_logger, new TlsMetrics(options.NodeName), options.LogInterval, options.TimeProvider);

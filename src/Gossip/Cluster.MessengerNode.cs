@@ -2,6 +2,7 @@ using Gossip.Detection;
 using Gossip.Joining;
 using Gossip.Links;
 using Gossip.Scheduling;
+using Gossip.Supervision;
 using Gossip.Transports;
 
 namespace Gossip;
@@ -131,6 +132,8 @@ public sealed partial class Cluster
 
         public Task<string[]> FindLostAsync() => cluster._host.RunAsync(
             () => Task.FromResult(cluster._node.Membership.Absent.FindLost(cluster.Members).Select(member => member.Address.Name).ToArray()));
+
+        public void Attach(Supervisor supervisor) => supervisor.Attach(cluster.Context.Diagnostics.Metrics, cluster._host.Stopping);
 
         public void PartFailed(string part, Exception exception) => cluster.Context.Diagnostics.PartFailed(part, exception);
 

@@ -1,5 +1,6 @@
 using Gossip.Links;
 using Gossip.Scheduling;
+using Gossip.Supervision;
 
 namespace Gossip;
 
@@ -95,6 +96,9 @@ internal interface IMessengerNode
 
     /// <summary>Returns the names of the failed members that the node still tries to reach.</summary>
     Task<string[]> FindLostAsync();
+
+    /// <summary>Lets a supervisor count failures in the node's meter, and see its shutdown.</summary>
+    void Attach(Supervisor supervisor);
 
     /// <summary>Counts and logs a failure of the library.</summary>
     void PartFailed(string part, Exception exception);

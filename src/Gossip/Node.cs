@@ -158,7 +158,7 @@ internal sealed class Node
     /// <returns>Whether another member received the goodbye, or there was no other member.</returns>
     public async Task<bool> LeaveAsync(CancellationToken stopping)
     {
-        using var deadline = new CancellationTokenSource(Context.Options.Limits.LeaveTimeout, Context.Options.TimeProvider);
+        using CancellationTokenSource deadline = Context.Options.TimeProvider.CreateTimeout(Context.Options.Limits.LeaveTimeout);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
         TaskCompletionSource<bool> left = Completions.New<bool>();
         using GuardedActivity activity = Context.Diagnostics.Activities.StartLeave();

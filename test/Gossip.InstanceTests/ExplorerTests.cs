@@ -14,6 +14,11 @@ internal sealed partial class ExplorerTests
     public async Task The_first_seeds_break_no_rule(int seeds) =>
         Assert.That(await CommandAsync("explore", "1", $"{seeds}"), Does.StartWith($"{seeds} of {seeds} seeds passed"));
 
+    [TestCase(5, Category = "Long")]
+    [TestCase(100, Category = "Long,Release")]
+    public async Task A_logger_that_always_throws_changes_no_verdict(int seeds) =>
+        Assert.That(await CommandAsync("broken-log", "1", $"{seeds}"), Does.StartWith($"{seeds} of {seeds} seeds have the same"));
+
     [Test]
     [Explorer]
     public void Fresh_seeds_break_no_rule() => Seeds.Explore(seed =>

@@ -16,6 +16,7 @@ internal static class Program
         explore FIRST COUNT [SHRUNK]   runs the scripts of these seeds, and shrinks so many of those that fail (default: 3)
         trace SEED | SCRIPT            prints all that happens in one run
         digest FIRST COUNT             prints a hash of each seed's trace, to show that a change has altered no behaviour
+        broken-log FIRST COUNT         runs each seed also with an added logger that always throws, and compares the verdicts
         shrink SEED | SCRIPT           prints the few steps that break the same rule
         serve                          answers each script of the standard input with one line; after "trace", with its trace
         """;
@@ -38,6 +39,8 @@ internal static class Program
             case ["digest", var first, var count]:
                 Enumerable.Range(Number(first), Number(count)).ToList().ForEach(seed => Console.WriteLine($"{seed} {DigestOf(seed)}"));
                 return 0;
+            case ["broken-log", var first, var count]:
+                return CompareWithBrokenLogger(Number(first), Number(count));
             case ["shrink", _, ..]:
                 Script script = ScriptOf(arguments[1..]);
                 Console.WriteLine(Run.Of(script).Violation is { } violation ? Describe(Run.Shrink(script, violation.Rule)) : "passed");
@@ -80,6 +83,25 @@ internal static class Program
         }
 
         return failures == 0 ? 0 : 1;
+    }
+
+    private static int CompareWithBrokenLogger(int first, int count)
+    {
+        int same = 0;
+        foreach (int seed in Enumerable.Range(first, count))
+        {
+            var plain = Run.Of(ScriptDrawer.Draw(seed));
+            var broken = Run.Of(ScriptDrawer.Draw(seed), hasBrokenLogger: true);
+            bool isSame = $"{plain}" == $"{broken}";
+            same += isSame ? 1 : 0;
+            if (!isSame || plain.Violation is not null)
+            {
+                Console.WriteLine($"Seed {seed}: {plain}\n    with the broken logger: {broken}");
+            }
+        }
+
+        Console.WriteLine($"{same} of {count} seeds have the same verdict.");
+        return same == count ? 0 : 1;
     }
 
     private static string DigestOf(int seed)

@@ -12,7 +12,11 @@ public sealed class BoundaryTests
         ["IMessengerNode", "IDataLink", "ILinkProtocol", "Knock", "Route", "SeedAnswer", "get_IsRefusal", "AsMessengerNode"];
 
     /// <summary>These hold no state of a node.</summary>
-    private static readonly string[] Helpers = ["WireException", "GuardedLogger", "GuardedCounter", "EnumTags`1", "LeftOut"];
+    private static readonly string[] Helpers =
+    [
+        "WireException", "EnumTags`1", "LeftOut", "Supervisor", "ISupervised",
+        "LoggerGuard", "TimerGuard", "GuardedLogger", "GuardedMeter", "GuardedCounter", "GuardedActivity", "GuardedActivitySource",
+    ];
 
     [Test]
     public void The_messenger_uses_the_internals_of_a_node_through_one_interface()

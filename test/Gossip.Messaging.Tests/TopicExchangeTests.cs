@@ -84,7 +84,7 @@ public sealed class TopicExchangeTests
     {
         using var simulator = new Simulator(1);
         Peers peers = CreatePeers(simulator.Time, out TopicExchange topics);
-        _ = simulator.Start(() => peers.RunAsync(default));
+        _ = simulator.Start(() => peers.RunAsync(isRestart: false, default));
         var queue = new TopicQueue(maximumCount: 10, maximumBytes: 10);
         topics.Subscribe("a", queue);
 

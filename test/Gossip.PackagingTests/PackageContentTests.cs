@@ -141,21 +141,21 @@ public sealed class PackageContentTests
     [TestCase("Gossip.Tls", "Gossip.Membership Microsoft.Extensions.Logging.Abstractions")]
     [TestCase("Gossip.TransportConformance", "Gossip.Membership")]
     [TestCase("Gossip.Hosting", "Gossip.Membership Microsoft.Extensions.Diagnostics.HealthChecks Microsoft.Extensions.Hosting.Abstractions Microsoft.Extensions.Options")]
-    [TestCase("Gossip.DataProtection", "Gossip.Messaging")]
-    [TestCase("Gossip.Caching.Distributed", "Gossip.Messaging Microsoft.Extensions.Caching.Abstractions")]
-    [TestCase("Gossip.SignalR", "Gossip.Messaging")]
-    [TestCase("Gossip.RateLimiting", "Gossip.Messaging")]
+    [TestCase("Gossip.DataProtection", "Gossip.Membership Gossip.Messaging")]
+    [TestCase("Gossip.Caching.Distributed", "Gossip.Membership Gossip.Messaging Microsoft.Extensions.Caching.Abstractions")]
+    [TestCase("Gossip.SignalR", "Gossip.Membership Gossip.Messaging")]
+    [TestCase("Gossip.RateLimiting", "Gossip.Membership Gossip.Messaging")]
     [TestCase("Gossip.Messaging", "Gossip.Membership Gossip.Hosting")]
-    [TestCase("Gossip.Caching.Hybrid", "Gossip.Messaging Microsoft.Extensions.Caching.Hybrid")]
-    [TestCase("Gossip.Caching.Output", "Gossip.Caching.Hybrid Gossip.Messaging")]
-    [TestCase("Gossip.Caching", "Gossip.Caching.Hybrid Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
-    [TestCase("Gossip.Dashboard", "Gossip.Jobs Gossip.Messaging")]
+    [TestCase("Gossip.Caching.Hybrid", "Gossip.Membership Gossip.Messaging Microsoft.Extensions.Caching.Hybrid")]
+    [TestCase("Gossip.Caching.Output", "Gossip.Membership Gossip.Caching.Hybrid Gossip.Messaging")]
+    [TestCase("Gossip.Caching", "Gossip.Membership Gossip.Caching.Hybrid Gossip.Messaging Microsoft.Extensions.Caching.Hybrid ZiggyCreatures.FusionCache")]
+    [TestCase("Gossip.Dashboard", "Gossip.Membership Gossip.Jobs Gossip.Messaging")]
     [TestCase(
         "Gossip.AspNetCore",
-        "Gossip.Caching.Distributed Gossip.Caching.Hybrid Gossip.Caching.Output Gossip.Dashboard Gossip.DataProtection Gossip.Jobs "
+        "Gossip.Membership Gossip.Caching.Distributed Gossip.Caching.Hybrid Gossip.Caching.Output Gossip.Dashboard Gossip.DataProtection Gossip.Jobs "
         + "Gossip.Hosting Gossip.RateLimiting Gossip.SignalR")]
-    [TestCase("Gossip.Jobs", "Cronos DistributedLock.Core Gossip.Messaging")]
-    [TestCase("Gossip.ServiceDiscovery", "Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
+    [TestCase("Gossip.Jobs", "Gossip.Membership Cronos DistributedLock.Core Gossip.Messaging")]
+    [TestCase("Gossip.ServiceDiscovery", "Gossip.Membership Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
     public async Task A_library_package_has_only_the_expected_dependencies(string id, string known)
     {
         using ZipArchive package = await LocalFeed.OpenAsync(id);

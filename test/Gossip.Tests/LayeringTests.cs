@@ -16,7 +16,7 @@ public sealed class LayeringTests
         ["Gossip.Security"],
         ["Gossip.Wire"],
         ["Gossip.Members", "Gossip.Diagnostics"],
-        ["Gossip.Events"],
+        ["Gossip.Events", "Gossip.Supervision"],
         ["Gossip.Dissemination"],
         ["Gossip.Messaging", "Gossip.Detection", "Gossip.Links", "Gossip.Broadcasting"],
         ["Gossip.Synchronization", "Gossip.Transports.Tls"],

@@ -1,6 +1,7 @@
 using Gossip.Caching.Hybrid;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Mvc.TagHelpers.Cache;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
@@ -66,8 +67,8 @@ internal static partial class CachedValuesSetup
     private static FragmentStorage CreateFragmentStorage(IServiceProvider provider) => new(
         provider.GetRequiredService<IDistributedCache>(), provider.GetRequiredService<BuildId>(), provider.GetRequiredService<Writers>());
 
-    private static ILogger LoggerOf(IServiceProvider provider) =>
-        provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+    private static GuardedLogger LoggerOf(IServiceProvider provider) =>
+        provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
 
     [LoggerMessage(
         162, LogLevel.Information,

@@ -19,7 +19,7 @@ internal sealed partial class CircuitMover(
     private readonly ConcurrentDictionary<string, LiveCircuit> _circuits = [];
     private readonly Request<string, string> _save = messenger.Request<string, string>("gossip: save circuit", MessageScope.Application);
     private readonly TimeProvider _time = node.CurrentValue.TimeProvider;
-    private readonly ILogger _logger = loggers.CreateLogger("Gossip.AspNetCore");
+    private readonly ILogger _logger = loggers.CreateGuardedLogger("Gossip.AspNetCore");
 
     public LiveCircuit Create() => new(disconnected, Forget);
 
@@ -42,7 +42,7 @@ internal sealed partial class CircuitMover(
             return;
         }
 
-        using var deadline = new CancellationTokenSource(Patience, _time);
+        using CancellationTokenSource deadline = _time.CreateTimeout(Patience);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         string? doubt = null;
         try

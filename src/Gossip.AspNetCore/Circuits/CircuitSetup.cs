@@ -33,7 +33,7 @@ internal static partial class CircuitSetup
 
         HostedPart.Add(services, Options.DefaultName, (provider, part) =>
         {
-            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
             part.On(HostStep.StartWork, () => InternalsMissing(logger, missing));
         });
     }

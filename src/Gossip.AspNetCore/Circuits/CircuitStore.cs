@@ -24,7 +24,7 @@ internal sealed partial class CircuitStore(Messenger messenger, ILoggerFactory l
 
     private const int PartLength = ReplicatedMapOptions.MaximumValueLength;
 
-    private readonly ILogger _logger = loggers.CreateLogger("Gossip.AspNetCore");
+    private readonly ILogger _logger = loggers.CreateGuardedLogger("Gossip.AspNetCore");
     private long _evictionsLogged;
 
     private ReplicatedMap<ReadOnlyMemory<byte>> Map => field ??= messenger.Map<ReadOnlyMemory<byte>>(

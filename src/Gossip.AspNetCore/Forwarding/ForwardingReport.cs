@@ -10,17 +10,17 @@ namespace Gossip.AspNetCore.Forwarding;
 internal sealed partial class ForwardingReport : IDisposable
 {
     private readonly ILogger _logger;
-    private readonly Meter _meter;
-    private readonly Counter<long> _requests;
+    private readonly GuardedMeter _meter;
+    private readonly GuardedCounter _requests;
     private readonly LineThrottle _notPassedOn;
     private readonly LineThrottle _notAnswered;
 
     public ForwardingReport(IServiceProvider services)
     {
         GossipOptions node = services.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue;
-        _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
-        _meter = new Meter(new MeterOptions("Gossip.AspNetCore") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
-        _requests = _meter.CreateCounter<long>("gossip.forwarding.requests", "{request}", "Requests that named another instance.");
+        _logger = services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
+        _meter = new GuardedMeter(new MeterOptions("Gossip.AspNetCore") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
+        _requests = new(_meter.CreateCounter<long>("gossip.forwarding.requests", "{request}", "Requests that named another instance."));
         _notPassedOn = new LineThrottle(node.Limits.LogInterval, node.TimeProvider);
         _notAnswered = new LineThrottle(node.Limits.LogInterval, node.TimeProvider);
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Diagnostics;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -19,8 +20,7 @@ internal sealed class InboundRequests(IServiceProvider services, Router router) 
     private static readonly Func<ILogger, string, string?, IDisposable?> Scope = LoggerMessage.DefineScope<string, string?>("RequestPath:{RequestPath} RequestId:{RequestId}");
 
     private readonly IHttpContextFactory _contexts = services.GetRequiredService<IHttpContextFactory>();
-    private readonly ActivitySource? _activities = services.GetService<ActivitySource>();
-    private readonly ILogger _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+    private readonly ILogger _logger = services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => _contexts.Create(contextFeatures);
 
@@ -41,8 +41,8 @@ internal sealed class InboundRequests(IServiceProvider services, Router router) 
             connection.Tell(Note.Accepted);
         }
 
-        using Activity? activity = trace is null ? null : Continue(trace);
-        context.Features.Set<IHttpActivityFeature>(activity is null ? null : new ActivityFeature { Activity = activity });
+        using GuardedActivity activity = trace is null ? default : GuardedActivity.Start(Continue, trace);
+        context.Features.Set<IHttpActivityFeature>(activity.Value is { } started ? new ActivityFeature { Activity = started } : null);
         using IDisposable? scope = Scope(_logger, (context.Request.PathBase + context.Request.Path).ToString(), context.TraceIdentifier);
         await router.ServeInboundAsync(context, connection);
         entry.Complete();
@@ -56,9 +56,11 @@ internal sealed class InboundRequests(IServiceProvider services, Router router) 
 
     private static InboundConnection ConnectionOf(HttpContext context) => (InboundConnection)context.Features.GetRequiredFeature<IMemoryPoolFeature>();
 
+#pragma warning disable RS0030 // runs within the guard
     private Activity Continue(Envelope.Trace trace)
     {
-        Activity activity = _activities?.CreateActivity(ActivityName, ActivityKind.Internal, trace.Id) ?? new Activity(ActivityName).SetParentId(trace.Id);
+        Activity activity = services.GetService<ActivitySource>()?.CreateActivity(ActivityName, ActivityKind.Internal, trace.Id)
+            ?? new Activity(ActivityName).SetParentId(trace.Id);
         activity.TraceStateString ??= trace.State.Length > 0 ? trace.State : null;
 
         // An activity lists the latest item first.
@@ -69,6 +71,7 @@ internal sealed class InboundRequests(IServiceProvider services, Router router) 
 
         return activity.Start();
     }
+#pragma warning restore RS0030
 
     private sealed class ActivityFeature : IHttpActivityFeature
     {

@@ -79,7 +79,7 @@ internal sealed class InboundServer : IConnectionListenerFactory, IConnectionLis
         };
         options.Limits.MinRequestBodyDataRate = own?.Limits.MinRequestBodyDataRate;
         options.Listen(EndPoint, listener => listener.Protocols = HttpProtocols.Http1);
-        var server = new KestrelServer(Options.Create(options), this, services.GetRequiredService<ILoggerFactory>());
+        var server = new KestrelServer(Options.Create(options), this, services.GetRequiredService<ILoggerFactory>().Guarded());
         await server.StartAsync(application(), CancellationToken.None);
         return server;
     }

@@ -26,7 +26,7 @@ internal sealed class ListeningRequests(UnmarkedConnections? unmarked, TimeProvi
     private async Task<bool> ListenAsync(HttpContext context, Func<Task<bool>> passOn)
     {
         long start = time.GetTimestamp();
-        using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        using CancellationTokenSource end = time.CreateTimeout(Timeout.InfiniteTimeSpan);
         await using CancellationTokenRegistration ending = end.Token.Register(context.Abort);
         await using CancellationTokenRegistration draining = drained.Register(() => end.CancelAfter(new TimeSpan(Math.Max(0, (ShortestLife - time.GetElapsedTime(start)).Ticks))));
         return await passOn();

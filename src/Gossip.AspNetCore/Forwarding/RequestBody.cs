@@ -137,7 +137,7 @@ internal sealed class RequestBody(HttpContext context, RequestHead head, Outboun
     private async Task SendUpgradedAsync(Stream client)
     {
         await Task.Yield();
-        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        using CancellationTokenSource late = time.CreateTimeout(Timeout.InfiniteTimeSpan);
         await using CancellationTokenRegistration closing = late.Token.Register(stream.Dispose);
         await using CancellationTokenRegistration lingering = context.RequestAborted.Register(() => late.CancelAfter(Linger));
 

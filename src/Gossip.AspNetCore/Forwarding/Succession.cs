@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Gossip.Messaging;
+using Gossip.Supervision;
 
 namespace Gossip.AspNetCore.Forwarding;
 
@@ -31,7 +32,10 @@ internal sealed class Succession : IAsyncDisposable
     {
         (_messenger, _rollCall, _time) = (messenger, rollCall, time);
         _shards = messenger.Shards("gossip: successors", ShardCount, new ShardOptions { Scope = MessageScope.Application, IsSticky = true, NeedsMajority = true });
-        _running = Task.WhenAll(HoldAsync(_stopped.Token), WatchMembersAsync(_stopped.Token));
+        var supervisor = Supervisor.Of(messenger);
+        _running = Task.WhenAll(
+            supervisor.RunAsync("takes over the ids of ended instances", HoldAsync, _stopped.Token),
+            supervisor.RunAsync("notes ended instances for forwarding", WatchMembersAsync, _stopped.Token));
     }
 
     /// <summary>What has become of an instance to which a request cannot be passed on.</summary>
@@ -93,14 +97,7 @@ internal sealed class Succession : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stopped.CancelAsync();
-        try
-        {
-            await _running;
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException || _messenger.Cluster.Completion.IsFaulted)
-        {
-            return; // the host reports a node that has failed
-        }
+        await _running;
     }
 
     private bool IsMemberMissing() => _messenger.Cluster.Members.Departed.Any(member => member.State == MemberState.Failed && IsRecent(member)
@@ -110,14 +107,22 @@ internal sealed class Succession : IAsyncDisposable
 
     private async Task HoldAsync(CancellationToken stopped)
     {
-        await foreach (ShardChange change in _shards.WatchAsync(stopped))
+        try
         {
-            if (!change.IsMine && (_messenger.State == MessengerState.Draining || _messenger.Cluster.LocalMember.State == MemberState.Left))
+            await foreach (ShardChange change in _shards.WatchAsync(stopped))
             {
-                await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
+                if (!change.IsMine
+                    && (_messenger.State == MessengerState.Draining || _messenger.Cluster.LocalMember.State == MemberState.Left))
+                {
+                    await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
 
-            Volatile.Write(ref _isHeld[change.Shard], change.IsMine);
+                Volatile.Write(ref _isHeld[change.Shard], change.IsMine);
+            }
+        }
+        finally
+        {
+            Array.Clear(_isHeld); // a watch that fails gives up its shards
         }
     }
 

@@ -27,11 +27,11 @@ internal sealed partial class GossipMemoryCache : MemoryCache, IMemoryCache, INo
     private readonly NoticeListener _listener;
 
     public GossipMemoryCache(IOptions<MemoryCacheOptions> options, ILoggerFactory loggers, Messenger messenger)
-        : base(options, loggers)
+        : base(options, loggers.Guarded())
     {
         _messenger = messenger;
-        _logger = loggers.CreateLogger("Gossip.AspNetCore");
-        ILogger noticeLogger = loggers.CreateLogger("Gossip.Caching.Memory");
+        _logger = loggers.CreateGuardedLogger("Gossip.AspNetCore");
+        ILogger noticeLogger = loggers.CreateGuardedLogger("Gossip.Caching.Memory");
         var everything = new Notice(Topic, []);
         _announcer = new Announcer(messenger, everything, noticeLogger);
         _notices = new NoticeQueue(_announcer.AnnounceAsync, everything);

@@ -25,7 +25,7 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         var hostStarts = new CancellationTokenSource();
         services.AddSingleton(provider =>
         {
-            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
             var guesses = new GuessCheck(provider, Time(provider), logger);
             return new EarlyChanges(Shared(provider), Time(provider), logger, hostStarts.Token) { Guesses = guesses };
         });

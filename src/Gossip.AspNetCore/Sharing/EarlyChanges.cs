@@ -123,10 +123,12 @@ internal sealed partial class EarlyChanges(IDistributedCache shared, TimeProvide
                 await Task.Delay(Pause, time, stopping);
             }
         }
-        finally
+        catch (OperationCanceledException)
         {
-            Dispose();
+            // The host stops. After any other exception, the changes stay for the restart of this loop.
         }
+
+        Dispose();
     }
 
     public void Dispose()

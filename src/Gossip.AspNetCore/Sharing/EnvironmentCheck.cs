@@ -26,7 +26,7 @@ internal sealed partial class EnvironmentCheck(string environment, LogLevel leve
         services.AddSingleton(provider => new EnvironmentCheck(
             application.Environment.EnvironmentName,
             HasChosenName(application, provider) ? LogLevel.Information : LogLevel.Warning,
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore")));
+            provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore")));
         services.OpenWithMessenger((provider, messenger) => provider.GetRequiredService<EnvironmentCheck>().Answer(messenger));
         HostedPart.Add(services, Options.DefaultName, (provider, part) =>
         {
@@ -52,19 +52,12 @@ internal sealed partial class EnvironmentCheck(string environment, LogLevel leve
 
     private async Task RunAsync(Messenger messenger, CancellationToken stopping)
     {
-        try
+        await foreach (NodeEvent change in messenger.Cluster.WatchAsync(stopping))
         {
-            await foreach (NodeEvent change in messenger.Cluster.WatchAsync(stopping))
+            if (change is MemberJoined { Member: var member } && member.Name != messenger.NodeName)
             {
-                if (change is MemberJoined { Member: var member } && member.Name != messenger.NodeName)
-                {
-                    await AskAsync(messenger, member, stopping);
-                }
+                await AskAsync(messenger, member, stopping);
             }
-        }
-        catch (Exception) when (messenger.Cluster.Completion.IsCompleted)
-        {
-            return; // the host reports the end of its node
         }
     }
 

@@ -44,7 +44,8 @@ internal static partial class SecondProvider
             GossipWebOptions web = WebConfiguration.Read(configuration.GetSection(Application.SectionName), faults: []);
             if (!web.Alone && wouldBeShared(web.Share, options))
             {
-                Created((provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger("Gossip.AspNetCore"), service);
+                Created((provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance)
+                    .CreateGuardedLogger("Gossip.AspNetCore"), service);
             }
         }));
 }

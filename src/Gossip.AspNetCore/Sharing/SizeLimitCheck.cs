@@ -25,7 +25,7 @@ internal static partial class SizeLimitCheck
         bool hasChosenMaximum = maximum != new GossipDistributedCacheOptions().MaximumMemory;
         if (hasChosenLimit && !hasChosenMaximum && limit != maximum)
         {
-            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore");
+            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
             Ignored(logger, limit?.ToString(CultureInfo.InvariantCulture) ?? "null", maximum);
         }
     }

@@ -129,7 +129,7 @@ internal sealed partial class WrapperCheck(Type part, string name, Func<IService
     }
 
     private void Warn(IServiceProvider provider, Type wrapper) => NotShared(
-        provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore"),
+        provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore"),
         part.Name.Split('`')[0],
         wrapper.Name.Split('`')[0],
         name);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -43,10 +44,10 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var meter = new Meter(new MeterOptions(CacheSpans.SourceName) { Tags = context.MetricTags });
+        using var meter = new GuardedMeter(new MeterOptions(CacheSpans.SourceName) { Tags = context.MetricTags });
         meter.CreateObservableCounter("gossip.cache.renewals.dropped", () => Interlocked.Read(ref _dropped), "{renewal}", "Renewals that a working store kept refusing.");
         using var timer = new PeriodicTimer(Interval, context.Time);
-        for (long logged = 0; await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false); logged = _dropped)
+        for (long logged = _dropped; await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false); logged = _dropped)
         {
             await CheckAllAsync(stopping).ConfigureAwait(false);
             if (_dropped > logged)
@@ -82,7 +83,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
 
     private async Task<byte[]?> ReadAsync(string key, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(Copies.Margin / 2, context.Time);
+        using CancellationTokenSource deadline = context.Time.CreateTimeout(Copies.Margin / 2);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         return await store.GetAsync(key, either.Token).WaitAsync(either.Token).ConfigureAwait(false);
     }

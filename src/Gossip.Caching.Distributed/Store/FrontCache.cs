@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Gossip.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -23,7 +23,7 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeB
     {
         if (Use(key) is null)
         {
-            using Activity? span = CacheSpans.Start(CacheSpans.Refresh, ForStore);
+            using GuardedActivity span = CacheSpans.Start(CacheSpans.Refresh, ForStore);
             store.Refresh(key);
         }
     }
@@ -56,7 +56,7 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeB
 
     private byte[]? GetFromStore(string key)
     {
-        using Activity? span = CacheSpans.Start(CacheSpans.Get, ForStore);
+        using GuardedActivity span = CacheSpans.Start(CacheSpans.Get, ForStore);
         return store.Get(key);
     }
 

@@ -5,7 +5,7 @@ namespace Gossip.Caching.Distributed.Store;
 /// <summary>The log messages of the cache, with stable event ids.</summary>
 internal sealed partial class StoreLog(ILoggerFactory loggers)
 {
-    private readonly ILogger _logger = loggers.CreateLogger("Gossip.Caching.Distributed");
+    private readonly ILogger _logger = loggers.CreateGuardedLogger("Gossip.Caching.Distributed");
 
     [LoggerMessage(1, LogLevel.Error, "The backing store of the distributed cache does not answer. Writes fail, and so do reads that memory cannot answer. {Reason}")]
     public partial void Failed(string reason);

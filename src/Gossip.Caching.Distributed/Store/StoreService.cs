@@ -24,7 +24,7 @@ internal sealed class StoreService(Func<StoreParts?> open, TimeProvider time)
 
     private async Task StopAsync(HostedPart part)
     {
-        using var deadline = new CancellationTokenSource(TimeToStop, time);
+        using CancellationTokenSource deadline = time.CreateTimeout(TimeToStop);
         await Task.WhenAll(part.StopLoopsAsync(deadline.Token), _parts?.FlushAsync(deadline.Token) ?? Task.CompletedTask)
             .WaitAsync(deadline.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);

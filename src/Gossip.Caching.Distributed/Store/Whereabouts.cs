@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Gossip.Diagnostics;
 using Gossip.Messaging;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -83,7 +83,7 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     /// <summary>A write goes to the new place only when no instance reads from the old one any more.</summary>
     private async ValueTask<Stage> SettleSlowlyAsync(CancellationToken cancellationToken)
     {
-        using Activity? span = CacheSpans.Start(CacheSpans.Write, new CacheWait(CacheWait.Move));
+        using GuardedActivity span = CacheSpans.Start(CacheSpans.Write, new CacheWait(CacheWait.Move));
         Stage stage = Stage;
         if (IsCopying(stage))
         {
@@ -100,7 +100,7 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
 
     private async ValueTask<Stage> WaitAsync(CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(Patience, time);
+        using CancellationTokenSource deadline = time.CreateTimeout(Patience);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {

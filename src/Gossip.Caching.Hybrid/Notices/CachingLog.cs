@@ -15,9 +15,6 @@ internal static partial class CachingLog
     [LoggerMessage(121, LogLevel.Error, "A notice of {Publisher} on {Topic} could not be applied; the local cache may be stale until its entries expire")]
     public static partial void NotApplied(this ILogger logger, string publisher, string topic, Exception exception);
 
-    [LoggerMessage(122, LogLevel.Error, "The cache does not listen on {Topic}, so it does not learn of changes on other instances")]
-    public static partial void DoesNotListen(this ILogger logger, string topic, Exception exception);
-
     [LoggerMessage(EventId = 127, Message = "Changes of {Publisher} may have been missed; the local cache is cleared")]
     public static partial void MayHaveMissed(this ILogger logger, LogLevel level, string publisher);
 

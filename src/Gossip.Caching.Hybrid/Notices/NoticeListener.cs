@@ -1,4 +1,5 @@
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Caching.Notices;
@@ -25,6 +26,9 @@ internal sealed class NoticeListener : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Task _running;
 
+    /// <summary>Outlives a restart of the loop, so that the notices of that time still reach the second level.</summary>
+    private Subscription<byte[]>? _subscription;
+
     /// <summary>The publisher of the last gap of unknown size, until it is heard again. One cause can give several such gaps.</summary>
     private string? _lastGap;
 
@@ -47,34 +51,41 @@ internal sealed class NoticeListener : IAsyncDisposable
 
     private async Task RunAsync(Messenger messenger, string[] topics, CancellationToken cancellationToken)
     {
+        await Supervisor.Of(messenger).RunAsync(
+            $"invalidates the cache '{topics[0]}'",
+            (isRestart, token) => ListenAsync(messenger, topics, isRestart, token),
+            cancellationToken).ConfigureAwait(false);
+        _subscribed.TrySetResult();
+        if (_subscription is not null)
+        {
+            await _subscription.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task ListenAsync(Messenger messenger, string[] topics, bool isRestart, CancellationToken cancellationToken)
+    {
         try
         {
-            Subscription<byte[]> subscription = messenger.Subscribe<byte[]>(MessageScope.Application);
-            await using (subscription.ConfigureAwait(false))
+            _subscription ??= messenger.Subscribe<byte[]>(MessageScope.Application);
+            foreach (string topic in topics)
             {
-                foreach (string topic in topics)
-                {
-                    await subscription.AddAsync(topic, cancellationToken).ConfigureAwait(false);
-                }
-
-                _subscribed.TrySetResult();
-                await foreach (Received<byte[]> received in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
-                {
-                    await HandleAsync(received, cancellationToken).ConfigureAwait(false);
-                }
+                await _subscription.AddAsync(topic, cancellationToken).ConfigureAwait(false);
             }
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
-        {
-            // The cache or the messenger closes.
-        }
-        catch (Exception exception)
-        {
-            _logger.DoesNotListen(topics[0], exception);
         }
         finally
         {
             _subscribed.TrySetResult();
+        }
+
+        if (isRestart)
+        {
+            _logger.MayHaveMissed(LogLevel.Information, "other instances");
+            await _cache.ClearAsync().ConfigureAwait(false);
+        }
+
+        await foreach (Received<byte[]> received in _subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
+        {
+            await HandleAsync(received, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -174,7 +174,7 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
                 .Take(AskedInASecond),
         ];
         Array.ForEach(next, member => _asked[member.Name] = tick);
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1), time);
+        using CancellationTokenSource timeout = time.CreateTimeout(TimeSpan.FromSeconds(1));
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         return await Task.WhenAll(next.Select(async member => (member, await TryAskAsync(member, end.Token))));
     }

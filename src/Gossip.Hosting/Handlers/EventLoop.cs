@@ -8,26 +8,15 @@ namespace Gossip.Hosting.Handlers;
 internal sealed class EventLoop<THandler>(string cluster, IServiceScopeFactory scopes, ILoggerFactory loggers) : IEventLoop
     where THandler : class, IGossipEventHandler
 {
-    private readonly HostingLog _log = new(loggers.CreateLogger(HostingLog.Category));
+    private readonly HostingLog _log = new(loggers.CreateGuardedLogger(HostingLog.Category));
 
     /// <inheritdoc />
     public async Task RunAsync(Cluster cluster, CancellationToken stopping)
     {
         await Task.Yield();
-        try
+        await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
         {
-            await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
-            {
-                await HandleAsync(change, stopping).ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The host stops.
-        }
-        catch (Exception) when (cluster.Completion.IsFaulted)
-        {
-            // The node failed. ClusterHost reports that.
+            await HandleAsync(change, stopping).ConfigureAwait(false);
         }
     }
 

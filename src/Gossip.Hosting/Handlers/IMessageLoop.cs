@@ -5,6 +5,6 @@ namespace Gossip.Hosting.Handlers;
 /// <summary>Passes messages to one handler. Registered under the name of its cluster.</summary>
 internal interface IMessageLoop
 {
-    /// <summary>Runs until the token is cancelled or there are no more messages. Does not throw.</summary>
+    /// <summary>Runs until the token is cancelled or there are no more messages.</summary>
     Task RunAsync(ChannelReader<UserMessage> messages, CancellationToken stopping);
 }

@@ -9,22 +9,15 @@ namespace Gossip.Hosting.Handlers;
 internal sealed class MessageLoop<THandler>(string cluster, IServiceScopeFactory scopes, ILoggerFactory loggers) : IMessageLoop
     where THandler : class, IGossipMessageHandler
 {
-    private readonly HostingLog _log = new(loggers.CreateLogger(HostingLog.Category));
+    private readonly HostingLog _log = new(loggers.CreateGuardedLogger(HostingLog.Category));
 
     /// <inheritdoc />
     public async Task RunAsync(ChannelReader<UserMessage> messages, CancellationToken stopping)
     {
         await Task.Yield();
-        try
+        await foreach (UserMessage message in messages.ReadAllAsync(stopping).ConfigureAwait(false))
         {
-            await foreach (UserMessage message in messages.ReadAllAsync(stopping).ConfigureAwait(false))
-            {
-                await HandleAsync(message, stopping).ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The host stops.
+            await HandleAsync(message, stopping).ConfigureAwait(false);
         }
     }
 

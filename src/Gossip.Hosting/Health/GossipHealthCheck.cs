@@ -16,7 +16,7 @@ internal sealed class GossipHealthCheck(
             ? WithFailedLoop(Check(cluster, context))
             : new HealthCheckResult(context.Registration.FailureStatus, $"The node of {accessor.Description} is not running."));
 
-    /// <summary>Only degrades: the same defect may end the loop on all instances, and they still serve.</summary>
+    /// <summary>Only degrades: the same defect may hit all instances. A part that cannot serve says that it is not ready.</summary>
     private HealthCheckResult WithFailedLoop(HealthCheckResult result) => findFailedLoop() is { } failure
         ? new HealthCheckResult(
             result.Status == HealthStatus.Healthy ? HealthStatus.Degraded : result.Status,

@@ -28,7 +28,8 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
     public async Task<ApiAnswer> SendAsync(HttpMethod method, string path, byte[]? json, CancellationToken cancellationToken)
     {
         HttpClient client = GetClient(silent: null);
-        using var deadline = new CancellationTokenSource(TimeForFirstAttempt + TimeSpan.FromTicks(Volatile.Read(ref _lastTicks)), time);
+        using CancellationTokenSource deadline =
+            time.CreateTimeout(TimeForFirstAttempt + TimeSpan.FromTicks(Volatile.Read(ref _lastTicks)));
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

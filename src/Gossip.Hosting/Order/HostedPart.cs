@@ -18,7 +18,7 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     private readonly List<PartStep> _steps = [];
     private readonly TaskSet _loops = new();
     private readonly HostOrder _order;
-    private readonly LoopWatch _watch;
+    private readonly Supervisors _supervisors;
     private readonly StartInterruption _interruption;
     private bool _hasBegun;
     private bool _isHostOld;
@@ -27,7 +27,7 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     {
         Cluster = cluster;
         _order = services.GetRequiredService<HostOrder>();
-        _watch = services.GetRequiredService<LoopWatch>();
+        _supervisors = services.GetRequiredService<Supervisors>();
         _interruption = services.GetRequiredService<StartInterruption>();
     }
 
@@ -76,14 +76,14 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
         });
     }
 
-    /// <summary>Starts a loop, from one of the part's steps. If the loop fails, that is logged, and degrades the health check.</summary>
+    /// <summary>Starts a loop, from one of the part's steps. A failure is logged, degrades the health check, and restarts it.</summary>
     /// <param name="work">What the loop does, for the log, such as "renews the entries in the store".</param>
     /// <param name="run">The loop. It returns only if nothing is left to do, or when its token is cancelled.</param>
     public void StartLoop(string work, Func<CancellationToken, Task> run)
     {
         ArgumentException.ThrowIfNullOrEmpty(work);
         ArgumentNullException.ThrowIfNull(run);
-        _loops.Add(_watch.RunAsync(Cluster, work, run, _stopping.Token));
+        _loops.Add(_supervisors.Of(Cluster).RunAsync(work, run, _stopping.Token));
     }
 
     /// <summary>Cancels the part's loops, and waits for them.</summary>
@@ -130,7 +130,7 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
         services.AddSingleton(new PartRegistration(service));
         if (!services.Any(service => service.ServiceType == typeof(HostOrder)))
         {
-            services.AddSingleton<HostOrder>().AddSingleton<LoopWatch>().AddSingleton<StartInterruption>();
+            services.AddSingleton<HostOrder>().AddSingleton<Supervisors>().AddSingleton<StartInterruption>();
             InterruptibleHost.Add(services);
         }
 

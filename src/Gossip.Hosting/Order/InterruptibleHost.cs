@@ -1,4 +1,5 @@
 using Gossip.Hosting.Running;
+using Gossip.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -38,7 +39,7 @@ internal sealed class InterruptibleHost(IHost host, HostOrder order, StartInterr
             }
 
             ILoggerFactory loggers = Services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
-            new HostingLog(loggers.CreateLogger(HostingLog.Category)).StartInterrupted();
+            new HostingLog(loggers.CreateGuardedLogger(HostingLog.Category)).StartInterrupted();
             try
             {
                 await order.StopAsync();

@@ -1,4 +1,5 @@
 using Gossip.Hosting.Running;
+using Gossip.Supervision;
 
 namespace Gossip.Hosting.Registry;
 
@@ -30,26 +31,30 @@ internal sealed class Registration(
             : null;
 
     /// <summary>Runs until the token is cancelled or the node has ended, and then removes the entry.</summary>
-    public async Task RunAsync(Cluster cluster, CancellationToken stopping)
+    public async Task RunAsync(Cluster cluster, Supervisor supervisor, CancellationToken stopping)
     {
         var sightings = new Sightings(_id, entry => _leftOvers.Contains(entry, EntryOf(cluster)));
         using var timer = new PeriodicTimer(Sightings.Interval, time);
-        try
+        await supervisor.RunAsync("renews the entry in the registry", RenewAsync, stopping);
+        await RemoveAsync();
+
+        async Task RenewAsync(bool isRestart, CancellationToken token)
         {
+            if (isRestart)
+            {
+                // The entries of others expire after a number of rounds, so a restart must not bring the next one forward.
+                sightings.Missed();
+                await timer.WaitForNextTickAsync(token);
+            }
+
             do
             {
-                await RoundAsync(cluster, sightings, stopping);
+                await RoundAsync(cluster, sightings, token);
                 Interlocked.Increment(ref _rounds);
             }
-            while (await timer.WaitForNextTickAsync(stopping) && !cluster.Completion.IsCompleted
+            while (await timer.WaitForNextTickAsync(token) && !cluster.Completion.IsCompleted
                 && (cluster.LocalMember.State != MemberState.Left || view.FindLinked is not null));
         }
-        catch (OperationCanceledException)
-        {
-            // The host stops.
-        }
-
-        await RemoveAsync();
     }
 
     private static RegistryEntry EntryOf(Cluster cluster) => new(cluster.LocalMember.Name, cluster.LocalMember.EndPoint, Environment.MachineName);
@@ -134,7 +139,7 @@ internal sealed class Registration(
             return;
         }
 
-        using var deadline = new CancellationTokenSource(RemovalLimit, time);
+        using CancellationTokenSource deadline = time.CreateTimeout(RemovalLimit);
         try
         {
             if (await _calls.TryAsync(token => store.RemoveAsync(_id, token), deadline.Token) is { } failure)

@@ -32,7 +32,7 @@ internal sealed class RegistryCalls(TimeProvider time)
 
     private async Task<Exception?> CallAsync(Func<CancellationToken, Task> call)
     {
-        using var deadline = new CancellationTokenSource(Limit, time);
+        using CancellationTokenSource deadline = time.CreateTimeout(Limit);
         try
         {
             await call(deadline.Token);

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Hosting.Kubernetes;
-using Gossip.Hosting.Order;
 using Gossip.Hosting.Running;
+using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -41,14 +41,13 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
     }
 
     /// <summary>Begins the rounds, if the node takes its seeds from a registry.</summary>
-    public void Start(Cluster cluster, GossipOptions options)
+    public void Start(Cluster cluster, GossipOptions options, Supervisor supervisor)
     {
         RegistryView view = _view = services.GetRequiredClusterService<RegistryView>(name);
         if (view.IsUsed)
         {
             IRegistryStore store = _store = new RegistrySetting(name, services).CreateStore(options);
-            _running = services.GetRequiredService<LoopWatch>().RunAsync(
-                name, "renews the entry in the registry", _ => RunAsync(cluster, options, store, view), _stopping.Token);
+            _running = Register(cluster, options, store, view, supervisor);
         }
     }
 
@@ -68,9 +67,10 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
         return _running;
     }
 
-    private async Task RunAsync(Cluster cluster, GossipOptions options, IRegistryStore store, RegistryView view)
+    /// <summary>Throws immediately if the rounds cannot begin, which fails the start.</summary>
+    private Task Register(Cluster cluster, GossipOptions options, IRegistryStore store, RegistryView view, Supervisor supervisor)
     {
-        ILogger logger = (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category);
+        ILogger logger = (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateGuardedLogger(HostingLog.Category);
         if (services.GetService<IHostEnvironment>()?.IsDevelopment() == true)
         {
             logger = new DevelopmentLogger(logger);
@@ -78,9 +78,15 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
 
         // Tests step the rounds while the node runs in real time.
         TimeProvider time = services.GetClusterService<TimeProvider>(typeof(RegistryHost)) ?? options.TimeProvider;
-        using var report = new RegistryReport(logger, store.Description, options);
+        var report = new RegistryReport(logger, store.Description, options);
         var registration = new Registration(store, view, report, time, DevelopmentKey.FindMark(services, options));
         Registration = registration;
-        await Task.Run(() => registration.RunAsync(cluster, _stopping.Token)).ConfigureAwait(false);
+        return Task.Run(async () =>
+        {
+            using (report)
+            {
+                await registration.RunAsync(cluster, supervisor, _stopping.Token).ConfigureAwait(false);
+            }
+        });
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Hosting.Registry;
@@ -14,8 +15,8 @@ internal sealed partial class RegistryReport : IDisposable
 
     private readonly ILogger _logger;
     private readonly string _registry;
-    private readonly Meter _meter;
-    private readonly Counter<long> _failures;
+    private readonly GuardedMeter _meter;
+    private readonly GuardedCounter _failures;
 
     /// <summary>The kinds of failure that were logged in this outage.</summary>
     private readonly HashSet<Type> _causes = [];
@@ -33,10 +34,10 @@ internal sealed partial class RegistryReport : IDisposable
     {
         _logger = logger;
         _registry = registry;
-        _meter = new Meter(new MeterOptions("Gossip.Hosting") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
+        _meter = new GuardedMeter(new MeterOptions("Gossip.Hosting") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
         _meter.CreateObservableUpDownCounter("gossip.registry.instances", () => _alive, "{instance}", "Other instances that are alive in the registry.");
         _meter.CreateObservableUpDownCounter("gossip.registry.skipped", () => _skipped, "{entry}", "Entries that are damaged or of another format.");
-        _failures = _meter.CreateCounter<long>("gossip.registry.failures", "{round}", "Rounds in which the registry failed.");
+        _failures = new(_meter.CreateCounter<long>("gossip.registry.failures", "{round}", "Rounds in which the registry failed."));
     }
 
     /// <summary>Reports where the registry is, and why other instances may have another.</summary>

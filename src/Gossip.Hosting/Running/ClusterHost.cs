@@ -3,6 +3,8 @@ using Gossip.Hosting.Configuration;
 using Gossip.Hosting.Handlers;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
+using Gossip.Scheduling;
+using Gossip.Supervision;
 using Gossip.Transports;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -50,8 +52,10 @@ internal sealed class ClusterHost : IAsyncDisposable
         _accessor = services.GetRequiredClusterService<ClusterAccessor>(name);
         _registry = services.GetRequiredClusterService<RegistryHost>(name);
         _interruption = services.GetRequiredService<StartInterruption>();
-        _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateLogger(HostingLog.Category));
+        _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateGuardedLogger(HostingLog.Category));
     }
+
+    private Supervisor Supervisor => _services.GetRequiredService<Supervisors>().Of(_name);
 
     /// <summary>Tools such as <c>dotnet ef</c> use the services without starting the host. So there, the first caller that waits starts the node.</summary>
     public static void StartOnDemand(IServiceProvider services, string name)
@@ -90,8 +94,9 @@ internal sealed class ClusterHost : IAsyncDisposable
             LogAdvice();
             Cluster cluster = await StartNodeAsync(cancellationToken);
             _supervision = SuperviseAsync(cluster);
+            cluster.AsMessengerNode().Attach(Supervisor);
             _accessor.Started(cluster);
-            _registry.Start(cluster, _options);
+            _registry.Start(cluster, _options, Supervisor);
             HaveItselfDisposedFirst();
         }
         catch (Exception exception)
@@ -105,17 +110,13 @@ internal sealed class ClusterHost : IAsyncDisposable
     {
         if (_accessor.Current is { } cluster)
         {
-            LoopWatch watch = _services.GetRequiredService<LoopWatch>();
             IMessageLoop[] messageLoops = [.. _services.GetClusterServices<IMessageLoop>(_name)];
             _handlers = Task.WhenAll(
             [
-                .. _services.GetClusterServices<IEventLoop>(_name).Select(
-                    loop => watch.RunAsync(_name, "passes events to a handler", token => loop.RunAsync(cluster, token), _handling.Token)),
-                watch.RunAsync(
-                    _name,
-                    "passes messages to handlers",
-                    token => MessageDistributor.RunAsync(cluster, messageLoops, token),
-                    _handling.Token),
+                // A new watch would repeat the joins, and leave out the members that have gone meanwhile.
+                .. _services.GetClusterServices<IEventLoop>(_name).Select(loop => Supervisor.RunWithoutRestartAsync(
+                    "passes events to a handler", token => loop.RunAsync(cluster, token), _handling.Token)),
+                MessageDistributor.RunAsync(cluster, messageLoops, Supervisor, _handling.Token),
             ]);
         }
     }

@@ -44,7 +44,4 @@ internal sealed partial class HostingLog(ILogger logger)
 
     [LoggerMessage(111, LogLevel.Error, "{Handler} failed to handle {Message}")]
     public partial void MessageHandlerFailed(string handler, UserMessage message, Exception exception);
-
-    [LoggerMessage(112, LogLevel.Error, "The loop that {Work} has failed in {Cluster}, and does not run again. Restart this instance")]
-    public partial void LoopFailed(string work, string cluster, Exception exception);
 }

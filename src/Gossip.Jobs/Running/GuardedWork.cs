@@ -53,17 +53,25 @@ internal sealed class GuardedWork(JobContext context, IDistributedLock guard, IW
 
     private async Task WorkAsync(CancellationToken lost, CancellationToken ending, CancellationToken aborting)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(ending, lost);
-        using var abort = CancellationTokenSource.CreateLinkedTokenSource(aborting, lost);
-        using CancellationTokenRegistration report = lost.Register(() => context.Log.LockLost(context.Name, guard.Name));
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(ending);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(aborting);
+        using CancellationTokenRegistration stop = lost.Register(() => context.Cancel(end));
+        using CancellationTokenRegistration loss = lost.Register(() =>
+        {
+            context.Log.LockLost(context.Name, guard.Name);
+            context.Cancel(abort);
+        });
         try
         {
             end.Token.ThrowIfCancellationRequested();
             await work.RunAsync(end.Token, abort.Token);
         }
-        catch (OperationCanceledException) when (lost.IsCancellationRequested)
+        catch (OperationCanceledException)
         {
-            return;
+            if (!lost.IsCancellationRequested)
+            {
+                throw;
+            }
         }
     }
 

@@ -1,5 +1,7 @@
+using System.Runtime.ExceptionServices;
 using Gossip.Jobs.Schedules;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -33,14 +35,39 @@ internal sealed class Job
         services,
         services.GetRequiredClusterService<Messenger>(definition.Options.Cluster),
         services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(definition.Options.Cluster).TimeProvider,
-        services.GetRequiredService<ILoggerFactory>().CreateLogger(JobLog.Category)));
+        services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger(JobLog.Category)));
 
-    /// <summary>Takes part until it is stopped, or until the work fails. The job moves only when the work has ended.</summary>
+    /// <summary>Takes part until it is stopped, or until its service fails. The job moves only when the work has ended.</summary>
     /// <param name="stopping">Stops taking part.</param>
     /// <param name="aborting">Tells the work that its time is over.</param>
     public async Task RunAsync(CancellationToken stopping, CancellationToken aborting)
     {
-        await _work.PrepareAsync(stopping);
+        Exception? failure = null;
+        await Supervisor.Of(_context.Messenger).RunAsync($"runs the job '{Name}'", LoopAsync, stopping);
+        if (failure is not null)
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        async Task LoopAsync(CancellationToken token)
+        {
+            try
+            {
+                await _work.PrepareAsync(stopping);
+                await TakePartAsync(token, aborting);
+            }
+            catch (ServiceFailedException exception)
+            {
+                failure = exception.InnerException;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="JobContext.Cancel"/>
+    public void Cancel(CancellationTokenSource source) => _context.Cancel(source);
+
+    private async Task TakePartAsync(CancellationToken stopping, CancellationToken aborting)
+    {
         using var takingPart = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         await using IAsyncEnumerator<ShardChange> changes = _shard.WatchAsync(takingPart.Token).GetAsyncEnumerator(CancellationToken.None);
         Task turn = Task.CompletedTask;
@@ -50,9 +77,15 @@ internal sealed class Job
         {
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(aborting);
             turn = TakeTurnAsync(takingPart, ending.Token, aborting);
-            await changes.MoveNextAsync();
-            ending.Cancel();
-            await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            try
+            {
+                await changes.MoveNextAsync();
+            }
+            finally
+            {
+                Cancel(ending);
+                await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            }
         }
 
         await turn;
@@ -66,16 +99,13 @@ internal sealed class Job
         {
             await _work.RunAsync(ending, aborting);
         }
-        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        catch (Exception exception)
         {
-            return;
-        }
-        catch (ObjectDisposedException) when (_context.Messenger.State == MessengerState.Stopped)
-        {
-            return; // the host did not wait for the work
-        }
-        catch (Exception)
-        {
+            if (exception is OperationCanceledException && ending.IsCancellationRequested)
+            {
+                return;
+            }
+
             takingPart.Cancel();
             throw;
         }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Gossip.Jobs.Running;
 
-/// <summary>Runs a job in the host, which treats its exceptions as those of any background service.</summary>
+/// <summary>Runs a job in the host, which treats a failure of its service as that of any background service.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The source has no timer, and a host may be stopped again after its disposal.")]
 internal sealed class JobHost(Job job, GossipHostingOptions hosting) : BackgroundService
 {
@@ -15,13 +15,13 @@ internal sealed class JobHost(Job job, GossipHostingOptions hosting) : Backgroun
         await base.StopAsync(cancellationToken);
 
         // The job has ended, or the host's time is over.
-        _aborting.Cancel();
+        job.Cancel(_aborting);
     }
 
     public override void Dispose()
     {
         base.Dispose();
-        _aborting.Cancel();
+        job.Cancel(_aborting);
     }
 
     /// <summary>At design time the node is alone, and would take every job beside the real cluster.</summary>

@@ -1,3 +1,4 @@
+using Gossip.Messaging;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -9,7 +10,47 @@ internal sealed class ServiceWork(JobContext context) : IWork
     /// <summary>The key with which services are registered. Without one, a page that injects the type would get a copy that does not run.</summary>
     public const string Key = "gossip: job";
 
+    /// <exception cref="ServiceFailedException">The service has thrown before it was cancelled.</exception>
     public async Task RunAsync(CancellationToken ending, CancellationToken aborting)
+    {
+        Exception? failure = null;
+        HashSet<Exception> seen = [];
+        try
+        {
+            await ServeAsync(Judge, ending, aborting);
+        }
+        catch (Exception exception)
+        {
+            Judge(exception);
+        }
+
+        if (failure is not null)
+        {
+            throw new ServiceFailedException(failure);
+        }
+
+        // Each exception is judged when it is first seen, because the job may move while a failed service is being stopped.
+        void Judge(Exception exception)
+        {
+            if (!seen.Add(exception))
+            {
+                return;
+            }
+
+            bool isCancelled = ending.IsCancellationRequested || aborting.IsCancellationRequested
+                || context.Messenger.State == MessengerState.Stopped;
+            if (failure is null && !isCancelled)
+            {
+                failure = exception;
+            }
+            else
+            {
+                context.NoteAfterCancellation(exception);
+            }
+        }
+    }
+
+    private async Task ServeAsync(Action<Exception> judge, CancellationToken ending, CancellationToken aborting)
     {
         await using AsyncServiceScope scope = context.Services.CreateAsyncScope();
         var service = (IHostedService)(scope.ServiceProvider.GetService(context.Definition.Type)
@@ -33,24 +74,24 @@ internal sealed class ServiceWork(JobContext context) : IWork
             // A service that has done its work keeps the job, or the next instance would do it again.
             await Task.Delay(Timeout.InfiniteTimeSpan, context.Time, ending);
         }
-        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        catch (Exception exception)
         {
-            return;
+            judge(exception);
         }
-        finally
+
+        try
         {
-            try
-            {
-                await (stages?.StoppingAsync(aborting) ?? Task.CompletedTask);
-                await service.StopAsync(aborting);
-                await (stages?.StoppedAsync(aborting) ?? Task.CompletedTask);
-            }
-            finally
-            {
-                // StopAsync may have thrown, or given up waiting.
-                life.Cancel();
-                await execution;
-            }
+            await (stages?.StoppingAsync(aborting) ?? Task.CompletedTask);
+            await service.StopAsync(aborting);
+            await (stages?.StoppedAsync(aborting) ?? Task.CompletedTask);
         }
+        catch (Exception exception)
+        {
+            judge(exception);
+        }
+
+        // StopAsync may have thrown, or given up waiting.
+        context.Cancel(life);
+        await execution;
     }
 }

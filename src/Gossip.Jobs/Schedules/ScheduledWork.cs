@@ -212,7 +212,7 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
     {
         long started = context.Time.GetTimestamp();
         using var cancellation = new CancellationTokenSource();
-        using var timeToFinish = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Time);
+        using CancellationTokenSource timeToFinish = context.Time.CreateTimeout(Timeout.InfiniteTimeSpan);
         JobOutcome outcome = JobOutcome.Succeeded;
         try
         {
@@ -229,14 +229,18 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
             aborting.ThrowIfCancellationRequested();
             await ((IScheduledJob)scope.ServiceProvider.GetRequiredService(context.Definition.Type)).RunAsync(run.DueTime, cancellation.Token);
         }
-        catch (OperationCanceledException) when (cancellation.IsCancellationRequested || aborting.IsCancellationRequested)
-        {
-            outcome = JobOutcome.Cancelled;
-        }
         catch (Exception exception)
         {
-            outcome = JobOutcome.Failed;
-            context.Log.RunFailed(context.Name, run.DueTime, exception);
+            if (cancellation.IsCancellationRequested || aborting.IsCancellationRequested)
+            {
+                outcome = JobOutcome.Cancelled;
+                context.NoteAfterCancellation(exception);
+            }
+            else
+            {
+                outcome = JobOutcome.Failed;
+                context.Log.RunFailed(context.Name, run.DueTime, exception);
+            }
         }
 
         // After a partition, another instance may have come further, or have done this run.
@@ -262,7 +266,7 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
         if (!cancellation.IsCancellationRequested)
         {
             context.Log.RunCancelled(context.Name, run.DueTime);
-            cancellation.Cancel();
+            context.Cancel(cancellation);
         }
     }
 }

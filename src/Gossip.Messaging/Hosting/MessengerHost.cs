@@ -111,6 +111,7 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
         {
             Services = new HostServices(Disk.Of(_services), (map, scope) => RegistryStorage.Create(
                 _services, $"epoch of a map 1\n{(scope == MessageScope.Application ? application : "")}\n{map}", _name)),
+            Supervisor = _services.GetRequiredService<Supervisors>().Of(_name),
             Registry = registry is null ? null : new HostedRegistry(registry),
             IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true,
         });

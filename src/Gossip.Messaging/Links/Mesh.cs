@@ -39,8 +39,8 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     public void Start()
     {
         context.Host.Start("members to link with", FollowMembersAsync);
-        context.Host.Start("silent links", BeatAsync);
-        context.Host.Start("members that drain", FollowDrainingAsync);
+        context.StartLoop("checks for silent links", BeatAsync);
+        context.StartLoop("links with members that drain", FollowDrainingAsync);
     }
 
     /// <summary>Returns the members that should be linked by now, and may have a messenger.</summary>
@@ -139,19 +139,37 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
 
     private async Task FollowMembersAsync(CancellationToken cancellationToken)
     {
-        try
+        await context.Supervisor.RunAsync("links with the members", WatchMembersAsync, cancellationToken);
+        _isClosing = true;
+        ClusterEnded();
+        peers.Changes.Announce();
+    }
+
+    private async Task WatchMembersAsync(bool isRestart, CancellationToken cancellationToken)
+    {
+        await using IAsyncEnumerator<NodeEvent> changes =
+            context.Cluster.WatchAsync(cancellationToken).GetAsyncEnumerator(CancellationToken.None);
+        bool hasChange = await changes.MoveNextAsync();
+        if (isRestart)
         {
-            await foreach (NodeEvent change in context.Cluster.WatchAsync(cancellationToken))
-            {
-                Follow(change, change.Member.Name);
-                peers.Changes.Announce();
-            }
+            FollowDeparted();
         }
-        finally
+
+        while (hasChange)
         {
-            _isClosing = true;
-            ClusterEnded();
+            Follow(changes.Current, changes.Current.Member.Name);
             peers.Changes.Announce();
+            hasChange = await changes.MoveNextAsync();
+        }
+    }
+
+    /// <summary>A new watch begins with the live members only. Why another has failed is not known, so it counts as silent.</summary>
+    private void FollowDeparted()
+    {
+        foreach (Member member in context.Cluster.Members.Departed.Where(member => Find(member.Name) is not { HasLeft: true }))
+        {
+            DateTimeOffset time = member.StateChangedAt;
+            Follow(member.State == MemberState.Left ? new MemberLeft(member, time) : new MemberFailed(member, time), member.Name);
         }
     }
 

@@ -164,8 +164,13 @@ internal sealed class Peers(TimeProvider time, string application)
     public void Start() => _started = time.GetTimestamp();
 
     /// <summary>Ends the peers that do not come back, and forgets ended ones. Sleeps until the next one is due.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(bool isRestart, CancellationToken cancellationToken)
     {
+        if (isRestart)
+        {
+            _due.Set(); // the timer has ended with the failed run
+        }
+
         using var timer = new DeadlineTimer(time, _due.Set);
         while (true)
         {

@@ -1,11 +1,10 @@
-using System.Diagnostics.Metrics;
 using Gossip.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Maps;
 
 /// <summary>Counts and logs what goes wrong with maps. Each cause is logged at most once in 10 seconds.</summary>
-internal sealed class MapDiagnostics(ILogger logger, Meter meter, TimeProvider timeProvider)
+internal sealed class MapDiagnostics(ILogger logger, GuardedMeter meter, TimeProvider timeProvider)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
+using Gossip.Supervision;
 
 namespace Gossip.Messaging.Maps;
 
@@ -153,6 +154,7 @@ internal sealed class MapExchange(
     public async Task TickAsync(Func<TimeProvider> timers, CancellationToken cancellationToken)
     {
         await _needsTicks.WaitAsync(cancellationToken);
+        _needsTicks.Set(); // for a restart of this loop
         while (true)
         {
             Tick();
@@ -180,19 +182,18 @@ internal sealed class MapExchange(
     internal MapReplica? Find(string name) => _mapsByName.GetValueOrDefault(name)?.Replica;
 
     /// <summary>Saves the maps that have files, and once more at the end. Blocks while the disk is busy, so it runs beside other loops.</summary>
-    public async Task SaveAsync(CancellationToken cancellationToken)
+    public async Task SaveAsync(Supervisor supervisor, CancellationToken cancellationToken)
     {
-        try
+        await supervisor.RunAsync("writes the files of maps", SaveRepeatedlyAsync, cancellationToken);
+        Save(isLast: true);
+    }
+
+    private async Task SaveRepeatedlyAsync(CancellationToken cancellationToken)
+    {
+        while (true)
         {
-            while (true)
-            {
-                Save();
-                await timeProvider.DelayAsync(SaveInterval, cancellationToken);
-            }
-        }
-        finally
-        {
-            Save(isLast: true);
+            Save();
+            await timeProvider.DelayAsync(SaveInterval, cancellationToken);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Text;
+using Gossip.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Scheduling;
 using Gossip.Wire;
@@ -164,7 +165,8 @@ internal sealed class RequestHandlers(MessengerContext context)
             return Fail(RequestFailure.NotSupported, NoHandler);
         }
 
-        using Activity? activity = request.Trace is null ? null : Tracing.Start("answer", ActivityKind.Server, handler.Name, context.Name, request.Trace);
+        using GuardedActivity activity =
+            request.Trace is null ? default : Tracing.Start("answer", ActivityKind.Server, handler.Name, context.Name, request.Trace);
         try
         {
             Memory<byte> answer = await handler.Answer(request.Bytes, member, cancellationToken);
@@ -177,7 +179,7 @@ internal sealed class RequestHandlers(MessengerContext context)
         }
         catch (Exception exception)
         {
-            activity?.SetStatus(ActivityStatusCode.Error, exception.GetType().Name);
+            activity.Value?.SetStatus(ActivityStatusCode.Error, exception.GetType().Name);
             if (!cancellationToken.IsCancellationRequested)
             {
                 context.Node.PolicyFailed("request handler", exception);

@@ -34,11 +34,17 @@ internal sealed class MapSnapshots(MessengerContext context)
 
         EpochRecorder? recorder = usesEpochs ? new EpochRecorder(replica, state, registry!, context.Time, log) : null;
         _all = [.. _all, new Kept(replica, state, recorder, new SnapshotStop(replica, state, loop, log, context.Time))];
-        context.StartLastingErrand("saving a map", loop.RunAsync);
+
+        // After a failure, the plans may disagree with the folder. To the rest, a loop that has ended is a folder that hangs.
+        string name = $"the map '{replica.Name}'";
+        StartAside(stopping => context.Supervisor.RunWithoutRestartAsync($"keeps the snapshot of {name}", loop.RunAsync, stopping));
 
         // These two must not wait for the loop, nor it for them: a trial of the folder takes long, and the folder or the registry can hang.
-        context.StartLastingErrand("checking the folder of a map", new FolderWatch(replica, state, folder, context.Time, log).RunAsync);
-        context.StartLastingErrand("recording the epoch of a map", stopping => recorder?.RunAsync(stopping) ?? Task.CompletedTask);
+        var watch = new FolderWatch(replica, state, folder, context.Time, log);
+        StartAside(stopping => context.Supervisor.RunAsync($"checks the folder of {name}", watch.RunAsync, stopping));
+        StartAside(stopping => recorder is null
+            ? Task.CompletedTask
+            : context.Supervisor.RunAsync($"records the epoch of {name}", recorder.RunAsync, stopping));
     }
 
     /// <summary>This instance has begun to stop. If all have, the maps are saved.</summary>
@@ -60,6 +66,10 @@ internal sealed class MapSnapshots(MessengerContext context)
 
         return areSaved;
     }
+
+    /// <summary>These loops may block, and a map can be opened before the node starts.</summary>
+    private void StartAside(Func<CancellationToken, Task> run) =>
+        context.Errands.Start("keeping a map", stopping => context.Host.RunAsideAsync(() => run(stopping)));
 
     /// <summary>All instances see the registry's own folder, so an old snapshot never stays there.</summary>
     private static bool IsIn(IEpochStore registry, SnapshotFolder folder) =>

@@ -64,7 +64,7 @@ internal sealed class SnapshotLoop
     /// <summary>Blocks while the disk is busy, so it runs beside other loops.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using ITimer timer = _time.CreateTimer(_ => _state.Due.Set(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        using ITimer timer = _time.CreateGuardedTimer(_ => _state.Due.Set(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         try
         {
             while (!await _folder.Disk.RunAsync(DoRound))

@@ -11,7 +11,7 @@ namespace Gossip.RateLimiting.Concurrency;
 /// </summary>
 /// <remarks>One report is under way at a time, and the next one takes all that has changed since. Can be called from any thread.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and is replaced while others use its token.")]
-internal sealed class Holder(string name, SharedRateLimitOptions options, TimeProvider time, ILogger logger)
+internal sealed class Holder(string name, SharedRateLimitOptions options, TimeProvider time, ILogger logger, Action<Exception> timerFailed)
 {
     /// <summary>Keeps a report far below the longest message.</summary>
     private const int MostKeys = 100_000;
@@ -68,7 +68,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
         }
 
         _changes.Writer.TryWrite(true);
-        using ITimer timer = time.CreateTimer(_ => StopWaiting(waiting), null, _timeout, Timeout.InfiniteTimeSpan);
+        using ITimer timer = time.CreateGuardedTimer(_ => StopWaiting(waiting), null, _timeout, Timeout.InfiniteTimeSpan, timerFailed);
         return await waiting.Task;
     }
 
@@ -119,6 +119,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
     /// <summary>Reports each change to the owner, until the token is cancelled.</summary>
     public async Task RunAsync(OwnerRequests requests, CancellationToken cancellationToken)
     {
+        _changes.Writer.TryWrite(true); // a failed run may have taken a change without reporting it
         TimeSpan pause = ShortestPause;
         while (!cancellationToken.IsCancellationRequested)
         {

@@ -8,7 +8,7 @@ namespace Gossip.RateLimiting.Limiters;
 /// The requests of this instance that wait for permits: one queue for each key, while a request is in it. When permits are due, the requests ask
 /// in turn until one is refused.
 /// </summary>
-internal sealed class Queues(Func<Question, ValueTask<Decision>> decide, TimeProvider time)
+internal sealed class Queues(Func<Question, ValueTask<Decision>> decide, TimeProvider time, Action<Exception> timerFailed)
 {
     /// <summary>A timer cannot be set for any length of time. A request that has to wait longer asks again.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
@@ -129,7 +129,8 @@ internal sealed class Queues(Func<Question, ValueTask<Decision>> decide, TimePro
             if (line is null)
             {
                 _lines.Add(question.Key, line = new Line(question.Key, policy.Order));
-                line.Timer = time.CreateTimer(_ => BeginTurn(line), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                line.Timer = time.CreateGuardedTimer(
+                    _ => BeginTurn(line), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan, timerFailed);
                 Note(line, refusal);
             }
 

@@ -44,11 +44,11 @@ internal sealed class Decider : IDisposable
     /// <summary>Completed when the owner has all counts of this instance.</summary>
     private TaskCompletionSource? _handedOver;
 
-    public Decider(string name, SharedRateLimitOptions options, TimeProvider time, ILogger logger)
+    public Decider(string name, SharedRateLimitOptions options, TimeProvider time, ILogger logger, Action<Exception> timerFailed)
     {
         (_roster, _timeout, _time, _logger) = (new Roster(name), options.Timeout, time, logger);
         (_counts, _shares) = (new CountTable(options.MaximumKeys, time), new CountTable(options.MaximumKeys, time));
-        _timer = time.CreateTimer(_ => CheckTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateGuardedTimer(_ => CheckTime(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan, timerFailed);
     }
 
     /// <summary>The messenger's judgement of a member, by its name. An owner that is known to be silent is not waited for.</summary>
@@ -131,7 +131,7 @@ internal sealed class Decider : IDisposable
     });
 
     /// <summary>Sends questions and counts to the owner, until this is disposed.</summary>
-    public async Task RunAsync(OwnerRequests requests)
+    public async Task RunAsync(OwnerRequests requests, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -148,7 +148,7 @@ internal sealed class Decider : IDisposable
                 next = work is null ? (_idle = new TaskCompletionSource()).Task : Task.CompletedTask;
             }
 
-            await (work is null ? next : SendAsync(work, requests));
+            await (work is null ? next.WaitAsync(cancellationToken) : SendAsync(work, requests));
         }
     }
 
@@ -206,10 +206,24 @@ internal sealed class Decider : IDisposable
     private async Task SendAsync(Work work, OwnerRequests requests)
     {
         long started = _time.GetTimestamp();
-        (Outcome outcome, List<Decision>? decisions) = await (work.Counts is null
-            ? requests.SendAsync(
-                requests.Questions, work.Owner, Messages.Write(Array.ConvertAll(work.Questions, waiting => waiting.Question)), work.Questions.Length, work.Abandon.Token)
-            : requests.SendAsync(requests.Counts, work.Owner, Messages.Write(work.Counts), decisions: 0, work.Abandon.Token));
+        (Outcome Outcome, List<Decision>? Decisions) answer = (Outcome.Failed, null);
+        try
+        {
+            byte[] message = work.Counts is null
+                ? Messages.Write(Array.ConvertAll(work.Questions, waiting => waiting.Question))
+                : Messages.Write(work.Counts);
+            answer = await requests.SendAsync(
+                work.Counts is null ? requests.Questions : requests.Counts, work.Owner, message, work.Questions.Length, work.Abandon.Token);
+        }
+        finally
+        {
+            // Also if the loop fails, so that its restart neither loses the counts nor asks the questions again.
+            Finish(work, answer.Outcome, answer.Decisions, started);
+        }
+    }
+
+    private void Finish(Work work, Outcome outcome, List<Decision>? decisions, long started)
+    {
         lock (_gate)
         {
             (_underWay, _failedAt) = (null, outcome == Outcome.Failed ? _time.GetTimestamp() : null);

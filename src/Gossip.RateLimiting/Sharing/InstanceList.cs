@@ -37,16 +37,9 @@ internal sealed class InstanceList(Messenger messenger, string name, Action<Acti
 
     public async Task FollowAsync(CancellationToken cancellationToken)
     {
-        try
+        await foreach (MapChange<byte[]> _ in _map.WatchAsync(cancellationToken))
         {
-            await foreach (MapChange<byte[]> _ in _map.WatchAsync(cancellationToken))
-            {
-                change(Read);
-            }
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
-        {
-            return; // this instance or its messenger has stopped
+            change(Read);
         }
     }
 

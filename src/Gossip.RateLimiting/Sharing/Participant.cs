@@ -1,7 +1,8 @@
-using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Gossip.Messaging;
 using Gossip.RateLimiting.Concurrency;
 using Gossip.RateLimiting.Counting;
+using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.RateLimiting.Sharing;
@@ -18,7 +19,7 @@ internal sealed class Participant : IAsyncDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Messenger _messenger;
     private readonly InstanceList _listed;
-    private readonly Meter _meter;
+    private readonly GuardedMeter _meter;
     private readonly Task[] _loops;
     private readonly Lazy<Task> _retiring;
 
@@ -31,8 +32,8 @@ internal sealed class Participant : IAsyncDisposable
         options.Validate();
         (_messenger, Time) = (messenger, node.TimeProvider);
         _timeToHandOver = TimeSpan.FromSeconds(Math.Max(2, options.Timeout.TotalSeconds));
-        Decider = new Decider(messenger.NodeName, options, Time, logger) { IsSilent = messenger.IsSilent };
-        Holder = new Holder(messenger.NodeName, options, Time, logger) { IsSilent = messenger.IsSilent };
+        Decider = new Decider(messenger.NodeName, options, Time, logger, Supervisor.TimerFailed) { IsSilent = messenger.IsSilent };
+        Holder = new Holder(messenger.NodeName, options, Time, logger, Supervisor.TimerFailed) { IsSilent = messenger.IsSilent };
         _listed = new InstanceList(messenger, "gossip: rate limits", Decider.Change);
         var holders = new InstanceList(messenger, "gossip: concurrency limits", Holder.Change);
         _meter = RateLimitMetrics.Create(node, Decider, Holder);
@@ -45,7 +46,13 @@ internal sealed class Participant : IAsyncDisposable
         requests.Holdings.Answer((message, sender, _) => new(Holder.Take(sender.Name, Messages.ReadReport(message)) is { } decisions ? Messages.Write(decisions) : []));
         messenger.LoadBeforeReady("the instances that share concurrency limits", timeout => holders.EnrolAsync(Time, timeout));
         messenger.LoadBeforeReady("the instances that share rate limits", timeout => EnrolAsync(requests, timeout));
-        _loops = [Decider.RunAsync(requests), _listed.FollowAsync(_ending.Token), Holder.RunAsync(requests, _ending.Token), holders.FollowAsync(_ending.Token)];
+        _loops =
+        [
+            Supervisor.RunAsync("asks the owner of the rate limits", token => Decider.RunAsync(requests, token), _ending.Token),
+            Supervisor.RunAsync("follows the instances that share rate limits", _listed.FollowAsync, _ending.Token),
+            Supervisor.RunAsync("reports the permits of concurrency limits", token => Holder.RunAsync(requests, token), _ending.Token),
+            Supervisor.RunAsync("follows the instances that share concurrency limits", holders.FollowAsync, _ending.Token),
+        ];
     }
 
     public Decider Decider { get; }
@@ -54,8 +61,7 @@ internal sealed class Participant : IAsyncDisposable
 
     public TimeProvider Time { get; }
 
-    /// <summary>The loops, which run until this object is disposed.</summary>
-    public IReadOnlyList<Task> Loops => _loops;
+    public Supervisor Supervisor => Supervisor.Of(_messenger);
 
     /// <summary>Hands the counts over, and leaves the list. This instance still gets decisions afterwards.</summary>
     public Task RetireAsync() => _retiring.Value;
@@ -129,7 +135,7 @@ internal sealed class Participant : IAsyncDisposable
     private async Task HandOverAsync()
     {
         var handedOver = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using (Time.CreateTimer(_ => handedOver.TrySetResult(), null, _timeToHandOver, Timeout.InfiniteTimeSpan))
+        using (Time.CreateGuardedTimer(_ => handedOver.TrySetResult(), null, _timeToHandOver, Timeout.InfiniteTimeSpan))
         {
             // The owner holds questions back meanwhile, so that none reaches the next owner before the counts do.
             Decider.Change(roster =>

@@ -11,16 +11,8 @@ internal sealed class ParticipantHost(Participant participant)
 
     public void AddSteps(HostedPart part)
     {
-        part.On(HostStep.StartWork, () =>
-        {
-            _hasStarted = true;
-            foreach (Task loop in participant.Loops)
-            {
-                part.StartLoop("shares rate limits", _ => loop);
-            }
-        });
+        part.On(HostStep.StartWork, () => _hasStarted = true);
         part.On(HostStep.StopWork, _ => _hasStarted ? participant.RetireAsync() : Task.CompletedTask);
-        part.On(HostStep.CloseParts, cancellationToken =>
-            Task.WhenAll(part.StopLoopsAsync(cancellationToken), participant.DisposeAsync().AsTask()));
+        part.On(HostStep.CloseParts, _ => participant.DisposeAsync().AsTask());
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Gossip.Diagnostics;
 using Gossip.RateLimiting.Concurrency;
 
 namespace Gossip.RateLimiting.Sharing;
@@ -6,9 +7,10 @@ namespace Gossip.RateLimiting.Sharing;
 /// <summary>The meter "Gossip.RateLimiting" of one instance.</summary>
 internal static class RateLimitMetrics
 {
-    public static Meter Create(GossipOptions node, Decider decider, Holder holder)
+    public static GuardedMeter Create(GossipOptions node, Decider decider, Holder holder)
     {
-        var meter = new Meter(new MeterOptions("Gossip.RateLimiting") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
+        var meter = new GuardedMeter(
+            new MeterOptions("Gossip.RateLimiting") { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
         meter.CreateObservableUpDownCounter("gossip.ratelimit.owner", () => decider.Statistics.IsOwner ? 1 : 0, "{instance}", "1 on the instance that counts.");
         meter.CreateObservableUpDownCounter("gossip.ratelimit.keys", () => decider.Statistics.Keys, "{key}", "Keys that this instance has a count for.");
         meter.CreateObservableCounter("gossip.ratelimit.evicted", () => decider.Statistics.Evicted, "{key}", "Counts that were forgotten to make room.");

@@ -11,20 +11,8 @@ internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog ca
 {
     public void AddSteps(HostedPart part)
     {
-        part.On(HostStep.StartWork, () => part.StartLoop("follows the services of the other members", RunAsync));
+        part.On(HostStep.StartWork, () => part.StartLoop("follows the services of the other members", FollowAsync));
         part.On(HostStep.StopWork, part.StopLoopsAsync);
-    }
-
-    private async Task RunAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            await FollowAsync(stoppingToken).ConfigureAwait(false);
-        }
-        catch (Exception) when (accessor.Current is not { Completion.IsCompleted: false })
-        {
-            // The node failed or did not start. The host of the node reports that. The catalog keeps its last state.
-        }
     }
 
     private async Task FollowAsync(CancellationToken stoppingToken)
@@ -33,7 +21,7 @@ internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog ca
         IAsyncEnumerator<NodeEvent> changes = cluster.WatchWithSuspicionsAsync(stoppingToken).GetAsyncEnumerator(stoppingToken);
         await using (changes.ConfigureAwait(false))
         {
-            while (true)
+            for (bool isFirst = true; ; isFirst = false)
             {
                 ValueTask<bool> next = changes.MoveNextAsync();
                 if (!next.IsCompleted)
@@ -45,6 +33,12 @@ internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog ca
                 if (!await next.ConfigureAwait(false))
                 {
                     return;
+                }
+
+                if (isFirst)
+                {
+                    // A watch names only the live members. Others may have gone before a restart of this loop.
+                    catalog.RemoveAllBut(cluster.Members.Select(member => member.Name));
                 }
 
                 Apply(changes.Current);

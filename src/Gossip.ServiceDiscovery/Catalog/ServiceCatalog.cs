@@ -85,6 +85,15 @@ internal sealed class ServiceCatalog
         }
     }
 
+    /// <summary>Removes all other members.</summary>
+    public void RemoveAllBut(IEnumerable<string> members)
+    {
+        lock (_gate)
+        {
+            Array.ForEach([.. _published.Keys.Except(members)], Clear);
+        }
+    }
+
     /// <summary>Notifies the subscriptions of all services that changed since the last call.</summary>
     public void Publish()
     {

@@ -6,7 +6,7 @@ namespace Gossip.ServiceDiscovery.Publishing;
 /// <summary>All log messages of this package with their stable event ids. The category is "Gossip.ServiceDiscovery".</summary>
 internal sealed partial class DiscoveryLog(ILoggerFactory loggers)
 {
-    private readonly ILogger _logger = loggers.CreateLogger("Gossip.ServiceDiscovery");
+    private readonly ILogger _logger = loggers.CreateGuardedLogger("Gossip.ServiceDiscovery");
 
     [LoggerMessage(120, LogLevel.Warning, "Service '{Service}' is not published: this host has no server that listens on a port. This is expected in a test with TestServer or WebApplicationFactory. Otherwise pass the port: PublishService(\"{Service}\", 8080)")]
     public partial void NoServer(string service);

@@ -13,6 +13,9 @@ internal sealed class ServicePublisher(
 {
     private volatile bool _isWithdrawn;
 
+    /// <summary>Whether the metadata may lag behind <see cref="_isWithdrawn"/>. It stays set if the loop fails meanwhile.</summary>
+    private bool _isChangeDue;
+
     public void AddSteps(HostedPart part)
     {
         part.On(HostStep.Publish, cancellationToken => StartAsync(part, cancellationToken));
@@ -64,41 +67,33 @@ internal sealed class ServicePublisher(
 
     private async Task FollowHealthAsync(HealthGate gate, Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
     {
-        try
+        using var timer = new PeriodicTimer(gate.Interval);
+        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
         {
-            using var timer = new PeriodicTimer(gate.Interval);
-            while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+            bool isWithdrawn = !await gate.IsOpenAsync(stopping).ConfigureAwait(false);
+            if (isWithdrawn != _isWithdrawn)
             {
-                bool isWithdrawn = !await gate.IsOpenAsync(stopping).ConfigureAwait(false);
-                if (isWithdrawn != _isWithdrawn)
-                {
-                    _isWithdrawn = isWithdrawn;
-                    new DiscoveryLog(loggers).HealthChanged(gate.Failure, isWithdrawn ? "withdrawn" : "published again");
-                    await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
-                }
+                _isWithdrawn = isWithdrawn;
+                new DiscoveryLog(loggers).HealthChanged(gate.Failure, isWithdrawn ? "withdrawn" : "published again");
+                _isChangeDue = true;
             }
-        }
-        catch (Exception exception) when (IsEnd(exception, cluster))
-        {
-            // The node is stopping, has left or has failed. Its host reports that.
+
+            if (_isChangeDue)
+            {
+                await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
+                _isChangeDue = false;
+            }
         }
     }
 
     private async Task FollowMetadataAsync(Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
     {
-        try
+        await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
         {
-            await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
+            if (string.Equals(change.Member.Name, cluster.LocalMember.Name, StringComparison.Ordinal) && !_isWithdrawn && !IsPublished(change.Member.Metadata))
             {
-                if (string.Equals(change.Member.Name, cluster.LocalMember.Name, StringComparison.Ordinal) && !_isWithdrawn && !IsPublished(change.Member.Metadata))
-                {
-                    await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
-                }
+                await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
             }
-        }
-        catch (Exception exception) when (IsEnd(exception, cluster))
-        {
-            // The node is stopping, has left or has failed. Its host reports that.
         }
     }
 
@@ -114,10 +109,11 @@ internal sealed class ServicePublisher(
         {
             new DiscoveryLog(loggers).NoRoom(exception);
         }
+        catch (InvalidOperationException) when (cluster.LocalMember.State == MemberState.Left)
+        {
+            return; // its services have gone with it
+        }
     }
-
-    private static bool IsEnd(Exception exception, Cluster cluster) =>
-        exception is OperationCanceledException or ObjectDisposedException or InvalidOperationException || cluster.Completion.IsFaulted;
 
     /// <summary>
     /// Whether the metadata contains any services. They may differ from the published ones, because an application can write its own record.

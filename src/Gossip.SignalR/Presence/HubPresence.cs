@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Gossip.Messaging;
 using Gossip.SignalR.Clients;
+using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.SignalR.Presence;
@@ -17,6 +18,8 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
     private readonly Dictionary<string, OnlineUser> _users = new(StringComparer.Ordinal);
     private readonly HashSet<Watcher> _watchers = [];
     private readonly CancellationTokenSource _stopping = new();
+    private readonly TaskCompletionSource _linked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Messenger _messenger;
     private readonly MapUsers _shared;
     private readonly SignalRLog _log;
@@ -27,7 +30,7 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
     {
         _messenger = host.Messenger;
         _shared = new MapUsers(_messenger);
-        _log = new SignalRLog(loggers.CreateLogger(SignalRLog.Category));
+        _log = new SignalRLog(loggers.CreateGuardedLogger(SignalRLog.Category));
     }
 
     /// <inheritdoc />
@@ -47,9 +50,12 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
     {
         if (_following is null)
         {
-            var loaded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _messenger.LoadBeforeReady("the users that are online", loaded.Task.WaitAsync);
-            _following = FollowAsync(loaded, _stopping.Token);
+            _messenger.LoadBeforeReady("the users that are online", timeout =>
+            {
+                _linked.SetResult();
+                return _loaded.Task.WaitAsync(timeout);
+            });
+            _following = RunAsync();
         }
     }
 
@@ -186,43 +192,58 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
         }
     }
 
-    private async Task FollowAsync(TaskCompletionSource loaded, CancellationToken stopping)
+    private async Task RunAsync()
     {
-        try
+        await Supervisor.Of(_messenger).RunAsync("follows the users that are online", FollowAsync, _stopping.Token);
+        _loaded.TrySetResult();
+        EndWatches();
+    }
+
+    private async Task FollowAsync(CancellationToken stopping)
+    {
+        // A wait for the map fails if the messenger does not start in time, and other parts may take any time to open.
+        await _linked.Task.WaitAsync(stopping);
+        await _shared.WaitUntilLoadedAsync(stopping);
+
+        // A watch begins with the present users. After a restart, those that it does not name have gone meanwhile.
+        HashSet<UserChange> unconfirmed = FindUsersOfOthers();
+        await using IAsyncEnumerator<UserChange> changes = _shared.WatchAsync(stopping).GetAsyncEnumerator(stopping);
+        while (true)
         {
-            await _shared.WaitUntilLoadedAsync(stopping);
-            await using IAsyncEnumerator<UserChange> changes = _shared.WatchAsync(stopping).GetAsyncEnumerator(stopping);
-            while (true)
+            ValueTask<bool> next = changes.MoveNextAsync();
+            if (!next.IsCompleted)
             {
-                ValueTask<bool> next = changes.MoveNextAsync();
-                if (!next.IsCompleted)
+                // Everything that the map has is applied.
+                foreach (UserChange gone in unconfirmed)
                 {
-                    loaded.TrySetResult(); // everything that the map has is applied
+                    Apply(gone with { IsThere = false });
                 }
 
-                if (!await next)
-                {
-                    return;
-                }
+                unconfirmed.Clear();
+                _loaded.TrySetResult();
+            }
 
-                Apply(changes.Current);
-            }
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
-        {
-            return; // the host stops, or has failed to start
-        }
-        catch (Exception exception)
-        {
-            if (!stopping.IsCancellationRequested)
+            if (!await next)
             {
-                _log.PresenceFailed(exception);
+                return;
             }
+
+            unconfirmed.Remove(changes.Current);
+            Apply(changes.Current);
         }
-        finally
+    }
+
+    private HashSet<UserChange> FindUsersOfOthers()
+    {
+        lock (_lock)
         {
-            loaded.TrySetResult();
-            EndWatches();
+            return
+            [
+                .. from user in _users.Values
+                   from server in user.Servers
+                   where server != _messenger.NodeName
+                   select new UserChange(user.Name, server, IsThere: true),
+            ];
         }
     }
 

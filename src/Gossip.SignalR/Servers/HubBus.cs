@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Gossip.Messaging;
+using Gossip.Supervision;
 
 namespace Gossip.SignalR.Servers;
 
@@ -23,6 +24,8 @@ internal sealed class HubBus : IAsyncDisposable
         _subscription = _messenger.Subscribe<ReadOnlyMemory<byte>>(MessageScope.Application);
         _listening = SubscribeAsync(ownTopic);
     }
+
+    public Supervisor Supervisor => Supervisor.Of(_messenger);
 
     /// <inheritdoc cref="HubMessenger.IsRunning"/>
     public bool IsRunning => _host.IsRunning;

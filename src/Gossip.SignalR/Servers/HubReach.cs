@@ -62,7 +62,7 @@ internal sealed class HubReach(IServiceProvider services, string cluster)
             if (AreNamesInDoubt(messenger, label, application) && !IsMapped($"{hub}")
                 && !await MayOthersServeAsync(messenger, hub, stopping))
             {
-                ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(SignalRLog.Category);
+                ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateGuardedLogger(SignalRLog.Category);
                 new SignalRLog(logger).NotServed(hub.Name, label, application);
             }
         }

@@ -38,8 +38,8 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
     {
         (_bus, _audiences, _requests, _formats, _time, _log) = (bus, audiences, requests, formats, time, log);
         _pieces = new HubPieces(time);
-        _receiving = ReceiveAsync(_stopping.Token);
-        _answering = AnswerAsync(_stopping.Token);
+        _receiving = bus.Supervisor.RunAsync($"receives the messages of the hub '{s_hub}'", ReceiveAsync, _stopping.Token);
+        _answering = bus.Supervisor.RunAsync($"confirms the group changes of the hub '{s_hub}'", AnswerAsync, _stopping.Token);
     }
 
     /// <inheritdoc />
@@ -51,49 +51,44 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task ReceiveAsync(CancellationToken stopping)
+    private async Task ReceiveAsync(bool isRestart, CancellationToken stopping)
     {
-        try
+        if (isRestart)
         {
-            await foreach (Received<ReadOnlyMemory<byte>> message in _bus.ReadAsync(stopping))
+            ReportGap("other servers");
+        }
+
+        await foreach (Received<ReadOnlyMemory<byte>> message in _bus.ReadAsync(stopping))
+        {
+            if (message.IsEstimate)
             {
-                if (message.IsEstimate)
-                {
-                    if (!s_isBlazor && _audiences.HasClients)
-                    {
-                        _log.MayHaveMissed(message.Publisher.Name, s_hub);
-                    }
+                ReportGap(message.Publisher.Name);
+                continue;
+            }
 
-                    continue;
-                }
+            if (message.Missed > 0)
+            {
+                _log.Missed(message.Missed, message.Publisher.Name, s_hub);
+                continue;
+            }
 
-                if (message.Missed > 0)
-                {
-                    _log.Missed(message.Missed, message.Publisher.Name, s_hub);
-                    continue;
-                }
-
-                try
-                {
-                    await HandleAsync(message, stopping);
-                }
-                catch (Exception exception)
-                {
-                    stopping.ThrowIfCancellationRequested();
-                    _log.MessageFailed(message.Publisher.Name, s_hub, exception);
-                }
+            try
+            {
+                await HandleAsync(message, stopping);
+            }
+            catch (Exception exception)
+            {
+                stopping.ThrowIfCancellationRequested();
+                _log.MessageFailed(message.Publisher.Name, s_hub, exception);
             }
         }
-        catch (OperationCanceledException)
+    }
+
+    private void ReportGap(string server)
+    {
+        if (!s_isBlazor && _audiences.HasClients)
         {
-            return; // the hub is disposed, or the host has failed to start
-        }
-        catch (Exception exception)
-        {
-            if (!stopping.IsCancellationRequested)
-            {
-                _log.ReceivingFailed(s_hub, exception);
-            }
+            _log.MayHaveMissed(server, s_hub);
         }
     }
 
@@ -174,41 +169,34 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
     /// <summary>Answers the group changes of other servers, in their order.</summary>
     private async Task AnswerAsync(CancellationToken stopping)
     {
-        try
+        await foreach ((HubNotice.GroupChange request, Task change) in _groupChanges.Reader.ReadAllAsync(stopping))
         {
-            await foreach ((HubNotice.GroupChange request, Task change) in _groupChanges.Reader.ReadAllAsync(stopping))
+            try
             {
+                string? error = null;
                 try
                 {
-                    string? error = null;
-                    try
-                    {
-                        await change;
-                    }
-                    catch (Exception exception)
-                    {
-                        error = exception.Message;
-                    }
-
-                    if (HubRequests.ServerOf(request.RequestId) is { } server)
-                    {
-                        await _bus.PublishAsync(_topics.Server(server), new HubNotice.Answer(request.RequestId, request.ConnectionId, error, null, default).ToBytes());
-                    }
-                }
-                catch (ObjectDisposedException)
-                {
-                    // The messenger has stopped. Its goodbye ends the other server's wait.
+                    await change;
                 }
                 catch (Exception exception)
                 {
-                    stopping.ThrowIfCancellationRequested();
-                    _log.AnswerFailed(request.ConnectionId, s_hub, exception);
+                    error = exception.Message;
+                }
+
+                if (HubRequests.ServerOf(request.RequestId) is { } server)
+                {
+                    await _bus.PublishAsync(_topics.Server(server), new HubNotice.Answer(request.RequestId, request.ConnectionId, error, null, default).ToBytes());
                 }
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The hub is disposed.
+            catch (ObjectDisposedException)
+            {
+                // The messenger has stopped. Its goodbye ends the other server's wait.
+            }
+            catch (Exception exception)
+            {
+                stopping.ThrowIfCancellationRequested();
+                _log.AnswerFailed(request.ConnectionId, s_hub, exception);
+            }
         }
     }
 

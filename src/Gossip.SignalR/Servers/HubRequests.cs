@@ -28,11 +28,12 @@ internal sealed class HubRequests : IAsyncDisposable
     /// <summary>Creates the requests of a server.</summary>
     /// <param name="isConnected">Whether a connection exists on any server.</param>
     /// <param name="time">The clock.</param>
-    public HubRequests(Func<string, bool> isConnected, TimeProvider time)
+    /// <param name="timerFailed">Reports a failure of the check for requests that get no answer.</param>
+    public HubRequests(Func<string, bool> isConnected, TimeProvider time, Action<Exception>? timerFailed = null)
     {
         _isConnected = isConnected;
         _time = time;
-        _timer = time.CreateTimer(_ => EndOrphans(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateGuardedTimer(_ => EndOrphans(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan, timerFailed);
     }
 
     /// <summary>The answer to a request whose connection has closed, or was lost with its server.</summary>

@@ -35,7 +35,8 @@ internal sealed class PendingProbe : IValueTaskSource<bool>, IDisposable
     {
         _timeProvider = timeProvider;
         _source = new ManualResetValueTaskSourceCore<bool> { RunContinuationsAsynchronously = !continuesInline };
-        _timer = timeProvider.CreateTimer(static probe => ((PendingProbe)probe!).TimeOut(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = timeProvider.CreateGuardedTimer(
+            static probe => ((PendingProbe)probe!).TimeOut(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The sequence number that the answer must have.</summary>

@@ -72,7 +72,7 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             return (StreamAnswer.None, null);
         }
 
-        using var deadline = new CancellationTokenSource(timeout, node.Timers);
+        using CancellationTokenSource deadline = node.Timers.CreateTimeout(timeout);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         Stream? stream = null;
         try

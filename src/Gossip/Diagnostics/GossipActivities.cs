@@ -15,7 +15,8 @@ internal sealed class GossipActivities(string nodeName)
     public const string PushPull = "gossip.push_pull";
     public const string Leave = "gossip.leave";
 
-    private static readonly ActivitySource Source = new(SourceName, typeof(GossipActivities).Assembly.GetName().Version?.ToString(3));
+    private static readonly GuardedActivitySource Source =
+        new(SourceName, typeof(GossipActivities).Assembly.GetName().Version?.ToString(3));
 
     public GuardedActivity StartJoin(int seeds) => Start(Join, ActivityKind.Internal).SetTag("gossip.join.seeds", seeds);
 
@@ -35,7 +36,7 @@ internal sealed class GossipActivities(string nodeName)
 
     public GuardedActivity StartLeave() => Start(Leave, ActivityKind.Internal);
 
-    private GuardedActivity Start(string name, ActivityKind kind) => GuardedActivity.Start(Source, name, kind).SetTag("gossip.node", nodeName);
+    private GuardedActivity Start(string name, ActivityKind kind) => Source.Start(name, kind).SetTag("gossip.node", nodeName);
 }
 
 /// <summary>
@@ -44,13 +45,16 @@ internal sealed class GossipActivities(string nodeName)
 /// </summary>
 internal readonly struct GuardedActivity(Activity? activity) : IDisposable
 {
+    /// <summary>The activity, if there is one. Only <see cref="Dispose"/> may end it.</summary>
+    public Activity? Value => activity;
+
     /// <summary>Starts an activity. If a listener fails, there is none.</summary>
-    public static GuardedActivity Start(ActivitySource source, string name, ActivityKind kind)
+    public static GuardedActivity Start<TState>(Func<TState, Activity?> start, TState state)
     {
         Activity? before = Activity.Current;
         try
         {
-            return new GuardedActivity(source.StartActivity(name, kind));
+            return new GuardedActivity(start(state));
         }
         catch (Exception)
         {
@@ -75,7 +79,9 @@ internal readonly struct GuardedActivity(Activity? activity) : IDisposable
     {
         try
         {
+#pragma warning disable RS0030 // this is the guard
             activity?.Dispose();
+#pragma warning restore RS0030
         }
         catch (Exception)
         {

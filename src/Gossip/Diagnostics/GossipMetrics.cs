@@ -43,7 +43,7 @@ internal sealed class GossipMetrics : IDisposable
         [DropReason.ForbiddenNetwork] = [TrafficKind.Unread, TrafficKind.Stream],
     };
 
-    private readonly Meter _meter;
+    private readonly GuardedMeter _meter;
     private readonly GuardedCounter _packets;
     private readonly GuardedCounter _packetBytes;
     private readonly GuardedCounter _sendFailures;
@@ -74,7 +74,7 @@ internal sealed class GossipMetrics : IDisposable
     public GossipMetrics(string nodeName, IEnumerable<KeyValuePair<string, object?>>? tags = null)
     {
         NodeName = nodeName;
-        _meter = new Meter(new MeterOptions(MeterName)
+        _meter = new GuardedMeter(new MeterOptions(MeterName)
         {
             Version = typeof(GossipMetrics).Assembly.GetName().Version?.ToString(3),
             Tags = [new("gossip.node", nodeName), .. tags ?? []],
@@ -213,20 +213,22 @@ internal sealed class GossipMetrics : IDisposable
 
     private GuardedTimeCounter TimeCounter(string name, string description) => new(_meter.CreateCounter<double>(name, "s", description));
 
-    private GuardedHistogram Histogram(string name, string description, double[] bounds) => new(_meter.CreateHistogram(
-        name, "s", description, tags: null, new InstrumentAdvice<double> { HistogramBucketBoundaries = bounds }));
+    private GuardedHistogram Histogram(string name, string description, double[] bounds) =>
+        _meter.CreateHistogram(name, "s", description, bounds);
 }
+
+#pragma warning disable RS0030 // these are the guards
 
 /// <summary>
 /// A counter that its listeners cannot harm. They are application code, and run within the call, in the middle of the protocol.
 /// </summary>
-internal readonly struct GuardedCounter(Counter<long> counter)
+internal readonly struct GuardedCounter(Counter<long>? counter)
 {
     public void Add(long delta, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         try
         {
-            counter.Add(delta, tags);
+            counter?.Add(delta, tags);
         }
         catch (Exception)
         {
@@ -237,13 +239,13 @@ internal readonly struct GuardedCounter(Counter<long> counter)
 }
 
 /// <inheritdoc cref="GuardedCounter"/>
-internal readonly struct GuardedTimeCounter(Counter<double> counter)
+internal readonly struct GuardedTimeCounter(Counter<double>? counter)
 {
     public void Add(TimeSpan time)
     {
         try
         {
-            counter.Add(time.TotalSeconds);
+            counter?.Add(time.TotalSeconds);
         }
         catch (Exception)
         {
@@ -254,13 +256,15 @@ internal readonly struct GuardedTimeCounter(Counter<double> counter)
 }
 
 /// <inheritdoc cref="GuardedCounter"/>
-internal readonly struct GuardedHistogram(Histogram<double> histogram)
+internal readonly struct GuardedHistogram(Histogram<double>? histogram)
 {
+    public bool Enabled => histogram is { Enabled: true };
+
     public void Record(double value, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         try
         {
-            histogram.Record(value, tags);
+            histogram?.Record(value, tags);
         }
         catch (Exception)
         {

@@ -9,7 +9,7 @@ namespace Gossip.Diagnostics;
 /// <summary>What a node reports about itself: its log, with a throttle for repeated messages, its metrics and its activities.</summary>
 internal sealed class NodeDiagnostics(GossipOptions options)
 {
-    private readonly GuardedLogger _logger = new(options.LoggerFactory.CreateLogger("Gossip"));
+    private readonly GuardedLogger _logger = options.LoggerFactory.CreateGuardedLogger("Gossip");
 
     public GossipLog Log => field ??= new(_logger);
 

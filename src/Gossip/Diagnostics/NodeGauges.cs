@@ -34,7 +34,7 @@ internal sealed class NodeGauges
 
     /// <param name="meter">The meter.</param>
     /// <param name="collected">Called whenever a listener collects the measurements.</param>
-    public void AddTo(Meter meter, Action collected)
+    public void AddTo(GuardedMeter meter, Action collected)
     {
         meter.CreateObservableUpDownCounter(
             "gossip.members",

@@ -27,7 +27,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         Channel.CreateBounded<(Frame, TaskCompletionSource?)>(MostWaiting);
 
     private readonly Wakeup _wake = new(frames.Loop is { } loop ? loop.Post : null);
-    private readonly CancellationTokenSource _aborted = new(Timeout.InfiniteTimeSpan, context.Time);
+    private readonly CancellationTokenSource _aborted = context.Time.CreateTimeout(Timeout.InfiniteTimeSpan);
     private readonly CancellationTokenSource _closeWanted = new();
     private readonly CancellationTokenSource _ended = new();
     private ILinkProtocol? _protocol;
@@ -228,7 +228,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
                 }
 
                 Send(new Frame(FrameKind.KeyOffer));
-                using var pause = new CancellationTokenSource(BetweenRenewals, context.Time);
+                using CancellationTokenSource pause = context.Time.CreateTimeout(BetweenRenewals);
                 await Completions.WhenCancelledAsync(_closeWanted.Token, _aborted.Token, pause.Token);
             }
         }

@@ -80,7 +80,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     /// <returns>The greeting; <see langword="null"/> if none came, which is how a node declines a second link.</returns>
     public async Task<Greeting?> GreetAsync(FrameStream frames, Member member, StreamRole role, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(node.Options.StreamTimeout, node.Time);
+        using CancellationTokenSource deadline = node.Time.CreateTimeout(node.Options.StreamTimeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         int port = SourcePort(frames, role);
         try

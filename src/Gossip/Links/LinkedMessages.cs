@@ -94,7 +94,8 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
         _patience?.Dispose();
         _patience = _unanswered.Count == 0
             ? null
-            : node.Time.CreateTimer(static link => ((Link)link!).Release(), link, node.Options.StreamTimeout, Timeout.InfiniteTimeSpan);
+            : node.Time.CreateGuardedTimer(
+                static link => ((Link)link!).Release(), link, node.Options.StreamTimeout, Timeout.InfiniteTimeSpan);
     }
 
     private bool IsRecent(long timestamp) => node.Time.GetElapsedTime(timestamp) < node.Options.ProbeTimeout;

@@ -272,7 +272,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     {
         if (partner.Link is not { IsOpen: true } && !cancellationToken.IsCancellationRequested)
         {
-            using var over = new CancellationTokenSource(pause, node.Time);
+            using CancellationTokenSource over = node.Time.CreateTimeout(pause);
             await Completions.WhenCancelledAsync(over.Token, partner.Changed, cancellationToken);
         }
     }

@@ -62,7 +62,7 @@ internal sealed class MemberStreams(NodeContext node, LinkHandshake handshake, E
 
     private async Task<Frame?> ReadOpeningAsync(FrameStream frames, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(node.Options.StreamTimeout, node.Time);
+        using CancellationTokenSource deadline = node.Time.CreateTimeout(node.Options.StreamTimeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         return await frames.ReadAsync(either.Token) is { Kind: FrameKind.Open } frame && !frames.KeyRemoved.IsCancellationRequested ? frame : null;
     }

@@ -18,7 +18,7 @@ internal sealed class MembershipActor(NodeContext node, MembershipMailbox mailbo
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         TimeSpan interval = ReapInterval(node.Options);
-        using ITimer reaping = node.Time.CreateTimer(
+        using ITimer reaping = node.Time.CreateGuardedTimer(
             static mailbox => ((MembershipMailbox)mailbox!).Post(new MembershipCommand.Reap()), mailbox, interval, interval);
         try
         {

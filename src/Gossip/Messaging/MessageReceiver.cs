@@ -136,7 +136,7 @@ internal sealed class MessageReceiver
         }
 
         // Shorter than the sender's timeout, so that the sender learns the reason.
-        using var deadline = new CancellationTokenSource(_options.StreamTimeout / 2, _options.TimeProvider);
+        using CancellationTokenSource deadline = _options.TimeProvider.CreateTimeout(_options.StreamTimeout / 2);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         TimeSpan began = _inbox.Now;
         Task posting = _inbox.PostAsync(new UserMessage(payload, source, Delivery.Reliable), either.Token);

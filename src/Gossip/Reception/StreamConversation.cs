@@ -195,7 +195,7 @@ internal sealed class StreamConversation(
     /// </summary>
     private async Task<Allowance.Share> WaitForTurnAsync(MessageStreamReader reader, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(node.Options.StreamTimeout / 2, node.Time);
+        using CancellationTokenSource deadline = node.Time.CreateTimeout(node.Options.StreamTimeout / 2);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Gossip.Scheduling;
 
 /// <summary>
@@ -17,11 +15,10 @@ internal sealed class Deadline : IDisposable
     /// <param name="timeProvider">The clock.</param>
     /// <param name="cancellationToken">Cancels the token earlier.</param>
     /// <param name="first">Called before the callbacks of the application, which may block.</param>
-    [SuppressMessage("Design", "CA1031", Justification = "The callbacks are the application's.")]
     public Deadline(TimeSpan timeout, TimeProvider timeProvider, CancellationToken cancellationToken, Action? first = null)
     {
         _first = first;
-        _timer = timeProvider.CreateTimer(static deadline => ((Deadline)deadline!).End(), this, timeout, Timeout.InfiniteTimeSpan);
+        _timer = timeProvider.CreateGuardedTimer(static deadline => ((Deadline)deadline!).End(), this, timeout, Timeout.InfiniteTimeSpan);
         _registration = cancellationToken.UnsafeRegister(
             static timer => ((ITimer)timer!).Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan), _timer);
     }
@@ -37,15 +34,7 @@ internal sealed class Deadline : IDisposable
 
     private void End()
     {
-        try
-        {
-            _first?.Invoke();
-            _source.Cancel();
-        }
-        catch (Exception)
-        {
-            // An application callback threw, or the source was already disposed. The other callbacks have been called all the same.
-            return;
-        }
+        _first?.Invoke();
+        _source.Cancel();
     }
 }

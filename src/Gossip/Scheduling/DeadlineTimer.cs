@@ -3,7 +3,8 @@ namespace Gossip.Scheduling;
 /// <summary>One timer for many deadlines. It is set to the earliest, given as a timestamp of the clock.</summary>
 internal sealed class DeadlineTimer(TimeProvider timeProvider, Action due) : IDisposable
 {
-    private readonly ITimer _timer = timeProvider.CreateTimer(static due => ((Action)due!)(), due, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    private readonly ITimer _timer =
+        timeProvider.CreateGuardedTimer(static due => ((Action)due!)(), due, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     /// <summary>Fires at a timestamp, or immediately if it has passed.</summary>
     public void Set(long timestamp)

@@ -23,19 +23,30 @@ internal sealed class Errands(Action<string, Exception> failed)
     {
         try
         {
-            while (await _new.Reader.WaitToReadAsync(cancellationToken))
-            {
-                while (_new.Reader.TryRead(out (string Name, Func<CancellationToken, Task> Run) errand))
-                {
-                    _underWay.Add(RunAsync(errand.Name, errand.Run, cancellationToken));
-                }
-            }
+            await DispatchAsync(cancellationToken, cancellationToken);
         }
         finally
         {
-            await _underWay.WhenAllAsync();
+            await WhenAllAsync();
         }
     }
+
+    /// <summary>Begins the errands as they come.</summary>
+    /// <param name="stopping">The token of the errands.</param>
+    /// <param name="cancellationToken">Ends only this loop.</param>
+    public async Task DispatchAsync(CancellationToken stopping, CancellationToken cancellationToken)
+    {
+        while (await _new.Reader.WaitToReadAsync(cancellationToken))
+        {
+            while (_new.Reader.TryRead(out (string Name, Func<CancellationToken, Task> Run) errand))
+            {
+                _underWay.Add(RunAsync(errand.Name, errand.Run, stopping));
+            }
+        }
+    }
+
+    /// <summary>Waits for the errands that have begun.</summary>
+    public Task WhenAllAsync() => _underWay.WhenAllAsync();
 
     private async Task RunAsync(string name, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
     {

@@ -63,7 +63,7 @@ internal sealed class FirstMerge(NodeContext node)
         }
 
         TimeSpan limit = TimeSpan.FromTicks(Math.Min(2 * node.Options.StreamTimeout.Ticks, Timestamps.LongestWait.Ticks));
-        using var deadline = new CancellationTokenSource(limit, node.Time);
+        using CancellationTokenSource deadline = node.Time.CreateTimeout(limit);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

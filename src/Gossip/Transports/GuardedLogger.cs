@@ -6,21 +6,50 @@ namespace Gossip.Transports;
 /// A logger that its providers cannot harm. They are application code, and run in the middle of the protocol. A provider that fails loses
 /// only its message.
 /// </summary>
-internal sealed class GuardedLogger(ILogger logger) : ILogger
+internal sealed class GuardedLogger : ILogger
 {
+    private readonly Func<ILogger> _create;
+    private ILogger? _logger;
+
+    /// <param name="create">Creates the application's logger. If it throws, it is called again for the next message.</param>
+    public GuardedLogger(Func<ILogger> create)
+    {
+        _create = create;
+        try
+        {
+            _logger = create();
+        }
+        catch (Exception)
+        {
+            return;
+        }
+    }
+
+    private ILogger Logger => _logger ??= _create();
+
     public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => logger.BeginScope(state);
+        where TState : notnull
+    {
+        try
+        {
+            return Logger.BeginScope(state) is { } scope ? new Scope(scope) : null;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
 
     public bool IsEnabled(LogLevel logLevel)
     {
         try
         {
-            return logger.IsEnabled(logLevel);
+            return Logger.IsEnabled(logLevel);
         }
         catch (Exception)
         {
-            // A provider that fails here would not write the message either.
-            return false;
+            // The other providers may still want the message. Their filters apply again when it is logged.
+            return true;
         }
     }
 
@@ -28,12 +57,27 @@ internal sealed class GuardedLogger(ILogger logger) : ILogger
     {
         try
         {
-            logger.Log(logLevel, eventId, state, exception, formatter);
+            Logger.Log(logLevel, eventId, state, exception, formatter);
         }
         catch (Exception)
         {
             // There is no log to report this to.
             return;
+        }
+    }
+
+    private sealed class Scope(IDisposable scope) : IDisposable
+    {
+        public void Dispose()
+        {
+            try
+            {
+                scope.Dispose();
+            }
+            catch (Exception)
+            {
+                return;
+            }
         }
     }
 }

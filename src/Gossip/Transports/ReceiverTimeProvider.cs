@@ -188,7 +188,7 @@ internal sealed class ReceiverTimeProvider(TimeProvider beneath) : TimeProvider
             if (_isSetBeneath || (isSet && !isOurs))
             {
                 _isSetBeneath = isSet && !isOurs;
-                _beneath ??= time.Beneath.CreateTimer(
+                _beneath ??= time.Beneath.CreateGuardedTimer(
                     static timer => ((ReceiverTimer)timer!).Fire(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                 _beneath.Change(_isSetBeneath ? dueTime : Timeout.InfiniteTimeSpan, period);
             }

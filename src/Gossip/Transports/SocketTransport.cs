@@ -34,7 +34,7 @@ public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
     {
         _options = options ?? new SocketTransportOptions();
         _options.Validate();
-        _logger = new GuardedLogger(_options.LoggerFactory.CreateLogger("Gossip.Transports"));
+        _logger = _options.LoggerFactory.CreateGuardedLogger("Gossip.Transports");
         ReceiverTime = new ReceiverTimeProvider(_options.TimeProvider);
         Loop = new SocketLoop(_options.TimeProvider);
         _stopped = _stopping.Token;

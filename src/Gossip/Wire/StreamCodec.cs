@@ -39,7 +39,7 @@ internal sealed class StreamCodec(
     public async Task DrainAsync(Stream stream, CancellationToken cancellationToken)
     {
         await stream.EndWritingAsync();
-        using var deadline = new CancellationTokenSource(stepTimeout, timeProvider);
+        using CancellationTokenSource deadline = timeProvider.CreateTimeout(stepTimeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         byte[] buffer = new byte[16 << 10];
         try

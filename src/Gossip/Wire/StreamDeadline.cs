@@ -71,7 +71,7 @@ internal sealed class StreamDeadline(TimeSpan stepTimeout, TimeProvider timeProv
     private async ValueTask<T> RunAsync<T>(
         TimeSpan timeout, Func<CancellationToken, ValueTask<T>> step, Func<string> fault, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(timeout, timeProvider);
+        using CancellationTokenSource deadline = timeProvider.CreateTimeout(timeout);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

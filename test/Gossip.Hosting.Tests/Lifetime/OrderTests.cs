@@ -107,7 +107,8 @@ public sealed class OrderTests
 
         await Eventually.Async(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Degraded);
         Assert.That((await health.CheckHealthAsync()).Entries["gossip"].Description, Does.Contain("The loop that prints has failed"));
-        Assert.That(_hosts.Log.Entries.Single(entry => entry.Id == 112).Text, Does.Contain("prints").And.Contain("No paper."));
+        await Eventually.Async(() => _hosts.Log.Entries.Any(entry => entry.Id == 113));
+        Assert.That(_hosts.Log.Entries.Single(entry => entry.Id == 113).Text, Does.Contain("prints").And.Contain("No paper."));
     }
 
     [Test]

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Running;
 using Gossip.Hosting.Storage;
+using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
@@ -21,7 +22,7 @@ public sealed class ExpiredEntryTests
         using var stop = new CancellationTokenSource();
         var registration = new Registration(store, new RegistryView(host.Services.GetRequiredKeyedService<ClusterAccessor>("")), report, time);
 
-        Task running = registration.RunAsync(host.Cluster(), stop.Token);
+        Task running = registration.RunAsync(host.Cluster(), new Supervisor("the cluster", time, hosts.Log), stop.Token);
         await Eventually.Async(() => registration.Rounds == 1);
         time.Advance(Sightings.Interval);
         await Eventually.Async(() => registration.Rounds == 2);

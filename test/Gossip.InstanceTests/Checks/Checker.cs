@@ -218,7 +218,7 @@ internal sealed class Checker
         {
             Fail(Rule.LossIsLogged, $"{line.Instance} has saved after it stated: {failure.Text}");
         }
-        else if (line.Level >= LogLevel.Error && line.Text.Contains("   at ", StringComparison.Ordinal) && line.Id < 2 * LogLine.OfCache)
+        else if (line.Level >= LogLevel.Error && line.Text.Contains("   at ", StringComparison.Ordinal) && line.IsOfPart)
         {
             Fail(Rule.ServiceReturns, $"A part of {line.Instance} has failed: {line.Text}");
         }

@@ -12,7 +12,7 @@ namespace Gossip.InstanceTests.Scripts;
 internal sealed record Run(Violation? Violation, IReadOnlyCollection<Excuse> Excuses, double Seconds, long Events)
 {
     /// <summary>Blocks. Only for the main thread of a process that has called <see cref="VirtualClock.TakeThreadPool"/>.</summary>
-    public static Run Of(Script script, TextWriter? trace = null)
+    public static Run Of(Script script, TextWriter? trace = null, bool hasBrokenLogger = false)
     {
         // The runtime keeps each meter, and with it the process that was killed before it could dispose it.
         HashSet<Meter> meters = [];
@@ -20,7 +20,7 @@ internal sealed record Run(Violation? Violation, IReadOnlyCollection<Excuse> Exc
         listener.Start();
 
         var clock = new VirtualClock();
-        using var site = new Site(script.Layout, script.Seed, clock, trace);
+        using var site = new Site(script.Layout, script.Seed, clock, trace) { HasBrokenLogger = hasBrokenLogger };
         var checker = new Checker(site);
         clock.Run(async () =>
         {

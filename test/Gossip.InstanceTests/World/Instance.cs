@@ -189,7 +189,7 @@ internal sealed class Instance
         HostApplicationBuilder builder =
             Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = "Shop" });
         IServiceCollection services = builder.Services;
-        services.AddSingleton<ILoggerFactory>(new InstanceLoggers(Log)).AddSingleton<IHostLifetime>(Server)
+        services.AddSingleton<ILoggerFactory>(new InstanceLoggers(Log, _site.HasBrokenLogger)).AddSingleton<IHostLifetime>(Server)
             .AddSingleton<Disk>(CreateDisk());
 
         // The host measures this in real time, so TimedHost takes its place.

@@ -42,6 +42,9 @@ internal sealed class Site : ISeedProvider, IDisposable
 
     public Layout Layout { get; }
 
+    /// <summary>Whether each instance has a second logger, which always throws.</summary>
+    public bool HasBrokenLogger { get; init; }
+
     public VirtualClock Clock { get; }
 
     public Random Random { get; }

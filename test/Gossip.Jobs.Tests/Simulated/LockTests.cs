@@ -50,6 +50,19 @@ public sealed class LockTests
         Assert.That(application.Minutes, Is.EqualTo(new[] { 1, 2 }));
     }
 
+    [Test]
+    public void A_service_that_throws_after_a_lost_lock_runs_again()
+    {
+        using Application application = new Application(services => services.AddHostedServiceOnOneInstance<Service>(Guard)).With(1);
+        application.Work = _ => throw new IOException("The call was cancelled.");
+
+        Lose(application);
+        application.Advance(6);
+
+        Assert.That(application.Beginnings, Is.EqualTo(2));
+        Assert.That(application.Logged(317).Single(), Does.EndWith("The call was cancelled."));
+    }
+
     private void Guard(JobOptions job) => job.Lock = _ => _lock;
 
     private void Lose(Application application)

@@ -1,4 +1,6 @@
 using Gossip.Messaging.Links;
+using Gossip.Supervision;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Messaging.Tests.Maps;
@@ -210,7 +212,7 @@ public sealed class ExpiryTests
             Assert.That(reader.Map.Keys, Is.EqualTo(["key"]));
             using var stop = new CancellationTokenSource();
 
-            Task saving = reader.Exchange.SaveAsync(stop.Token);
+            Task saving = reader.Exchange.SaveAsync(new Supervisor("test", TimeProvider.System, NullLoggerFactory.Instance), stop.Token);
             Assert.That(options.File, Does.Not.Exist);
 
             await stop.CancelAsync();

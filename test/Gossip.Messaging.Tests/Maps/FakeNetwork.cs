@@ -152,7 +152,7 @@ internal sealed class FakeMember(FakeNetwork network, string name, ReplicatedMap
         Instance = (ulong)network.Random.NextInt64();
         Leases = IdleLeases.Create(this);
         Exchange = new MapExchange(
-            Instance, this, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(_logger, new Meter("test"), this))
+            Instance, this, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(_logger, new(new MeterOptions("test")), this))
         {
             Confirm = IdleLeases.Confirm(Leases),
         };

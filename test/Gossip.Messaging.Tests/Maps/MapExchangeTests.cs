@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
+using Gossip.Supervision;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -105,7 +106,7 @@ public sealed class MapExchangeTests
             int before = peer.Sent.Count;
             using var stopping = new CancellationTokenSource();
             Task compares = exchange.RunAsync(() => time, stopping.Token);
-            Task saves = exchange.SaveAsync(stopping.Token);
+            Task saves = exchange.SaveAsync(new Supervisor("test", time, NullLoggerFactory.Instance), stopping.Token);
 
             time.Advance(MapExchange.CompareInterval);
             Assert.That(peer.Sent, Has.Count.EqualTo(before + 1));
@@ -115,7 +116,7 @@ public sealed class MapExchangeTests
             await map.SetAsync("b", "2");
             await stopping.CancelAsync();
             Assert.That(async () => await compares, Throws.InstanceOf<OperationCanceledException>());
-            Assert.That(async () => await saves, Throws.InstanceOf<OperationCanceledException>());
+            await saves;
             Assert.That(Create(2, time).Map<string>("map", new ReplicatedMapOptions { File = path }), Has.Count.EqualTo(2));
         }
         finally
@@ -173,7 +174,7 @@ public sealed class MapExchangeTests
     private RecordingPeer _peer = new(0);
 
     private static MapExchange Create(ulong instance, TimeProvider time) =>
-        new(instance, time, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new Meter("test"), time))
+        new(instance, time, HostServices.Standalone, new TextSerializer(), new MapDiagnostics(NullLogger.Instance, new(new MeterOptions("test")), time))
         {
             Confirm = IdleLeases.Confirm(IdleLeases.Create(time)),
         };

@@ -37,6 +37,7 @@ internal sealed record DeclaredMessage(string Key, LogLevel Level, string Text)
     private static string CategoryOf(string path) => path.Split('/') switch
     {
         [_, "Gossip", "Transports", ..] => "Gossip.Transports",
+        [_, "Gossip", "Supervision", ..] => "Gossip.Hosting",
         [_, "Gossip.Tls", ..] => "Gossip.Transports.Tls",
         [_, "Gossip.Messaging", ..] => "Gossip",
         [_, "Gossip.Caching" or "Gossip.Caching.Hybrid" or "Gossip.Caching.Output", ..] => "Gossip.Caching.*",

@@ -1,4 +1,4 @@
-namespace Gossip.Hosting.Order;
+namespace Gossip.Scheduling;
 
 /// <summary>
 /// Keeps work off the caller's <see cref="SynchronizationContext"/>, because a desktop application may block that while its host starts

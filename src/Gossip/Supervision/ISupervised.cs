@@ -1,0 +1,7 @@
+namespace Gossip.Supervision;
+
+/// <summary>Gives the packages the supervisor of a messenger, without a public name and without its other internals.</summary>
+internal interface ISupervised
+{
+    Supervisor Supervisor { get; }
+}
