@@ -40,8 +40,14 @@ public sealed class CancellationTests
                 token.Register(() => throw new IOException(Cancelled));
             }
 
-            await Task.WhenAny(application.DelayAsync(50, token));
-            throw new IOException(Cancelled);
+            try
+            {
+                await application.DelayAsync(50, token);
+            }
+            catch (OperationCanceledException)
+            {
+                throw new IOException(Cancelled);
+            }
         };
         application.AdvanceTo(1, 1);
 
@@ -57,7 +63,7 @@ public sealed class CancellationTests
     {
         using Application application = new Application(services => services.AddHostedServiceOnOneInstance<SlowToFail>()).With(1);
 
-        Assert.That(application.Holder.StopJob, Throws.TypeOf<IOException>());
+        Assert.That(application.Holder.StopJob, Throws.InnerException.TypeOf<IOException>());
         Assert.That(application.Logged(113), Is.Empty, "It is no failure of a loop.");
     }
 

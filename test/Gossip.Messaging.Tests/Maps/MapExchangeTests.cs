@@ -105,6 +105,9 @@ public sealed class MapExchangeTests
             exchange.Receive(peer, peer.Sent[0].Span); // it has the same map
             int before = peer.Sent.Count;
             using var stopping = new CancellationTokenSource();
+
+            // Without the test runner's context, both loops continue within each call that advances the clock.
+            SynchronizationContext.SetSynchronizationContext(null);
             Task compares = exchange.RunAsync(() => time, stopping.Token);
             Task saves = exchange.SaveAsync(new Supervisor("test", time, NullLoggerFactory.Instance), stopping.Token);
 
