@@ -81,7 +81,7 @@ public static class GossipHybridCacheExtensions
             : ServiceDescriptor.Singleton<HybridCache>(provider => provider.GetRequiredClusterService<GossipHybridCache>(own));
         services.OpenWithMessenger((provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own), cluster);
         services.TryAddSingleton(provider =>
-            new TagRaceCheck(provider.GetRequiredService<ILoggerFactory>().CreateLogger<GossipHybridCache>()));
+            new TagRaceCheck(provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger<GossipHybridCache>()));
         FrameworkCheck.Add(services, cache);
     }
 }

@@ -109,7 +109,7 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
         services.AddSingleton(provider => new FormerKeyCheck(
             application,
             provider.GetRequiredService<LoginKeys>().Folder,
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Gossip.AspNetCore")));
+            provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore")));
         HostedPart.Add(services, Options.DefaultName, (provider, part) =>
             part.On(HostStep.OpenParts, provider.GetRequiredService<LoginKeys>().CheckFormerKeys));
     }

@@ -4,6 +4,7 @@ using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -14,7 +15,7 @@ namespace Gossip.AspNetCore.Sharing;
 /// <summary>Logs once what the instances share, and what they do not.</summary>
 internal sealed partial class StartMessage(IServiceProvider services, ILoggerFactory loggers)
 {
-    private readonly ILogger _logger = loggers.CreateLogger("Gossip.AspNetCore");
+    private readonly GuardedLogger _logger = loggers.CreateGuardedLogger("Gossip.AspNetCore");
 
     /// <param name="services">The services.</param>
     /// <param name="application">The application.</param>
