@@ -30,6 +30,7 @@ internal sealed class MembershipEffects(
         if (withholds)
         {
             announcements.Forget(name);
+            node.Flood.Withheld++;
             _hasWithheld = true;
         }
 

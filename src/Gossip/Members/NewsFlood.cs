@@ -33,6 +33,9 @@ internal sealed class NewsFlood(MemberTable table, GossipOptions options)
     /// <summary>When the latest change of a flood came.</summary>
     public long? LastChange { get; private set; }
 
+    /// <summary>How many joins, returns and moves this node has left to batches. Accusations can cause a flood without any.</summary>
+    public long Withheld { get; set; }
+
     /// <summary>Whether this node is fetching a batch.</summary>
     public bool IsFetching { get; set; }
 

@@ -1,6 +1,6 @@
 namespace Gossip.Members;
 
-/// <summary>The kinds of work that a node starts beyond memberlist's own. They share the <see cref="WorkBudget"/> equally.</summary>
+/// <summary>The kinds of work that a node starts beyond memberlist's own. They take turns at the <see cref="WorkBudget"/>.</summary>
 internal enum WorkKind : byte
 {
     /// <summary>A ping to a member that this node has not heard of since its own long pause.</summary>

@@ -1,15 +1,13 @@
 namespace Gossip.Members;
 
 /// <summary>
-/// Decides which work starts next while the <see cref="WorkBudget"/> is short. Each kind has a line, and the kind that has spent the least
-/// goes first, so none starves (start-time fair queueing).
+/// Decides which work starts next while the <see cref="WorkBudget"/> is short. Each kind has a line, and the lines take turns, so
+/// none starves.
 /// </summary>
 internal sealed class WorkLines(WorkBudget budget)
 {
-    private readonly List<Line> _lines = [];
-
-    /// <summary>What the kind that was served last had spent before. A kind saves nothing up while it has no work.</summary>
-    private long _level;
+    /// <summary>The lines that have requests, in the order of their turns.</summary>
+    private readonly OrderedDictionary<WorkKind, Queue<WorkRequest>> _lines = [];
 
     /// <summary>The number of requests that wait. Any thread may read it.</summary>
     public int Count { get; private set; }
@@ -19,15 +17,13 @@ internal sealed class WorkLines(WorkBudget budget)
 
     public void Add(WorkKind kind, WorkRequest request)
     {
-        Line? line = _lines.Find(other => other.Kind == kind);
-        if (line is null)
+        if (!_lines.TryGetValue(kind, out Queue<WorkRequest>? line))
         {
-            line = new Line(kind);
-            _lines.Add(line);
+            line = [];
+            _lines.Add(kind, line);
         }
 
-        line.Spent = Math.Max(line.Spent, _level);
-        line.Waiting.Enqueue(request);
+        line.Enqueue(request);
         Count++;
     }
 
@@ -35,31 +31,29 @@ internal sealed class WorkLines(WorkBudget budget)
     /// <returns>When to call it again; <see langword="null"/> if no request is left.</returns>
     public long? Serve()
     {
-        while (_lines.Where(other => other.Waiting.Count > 0).MinBy(other => other.Spent) is { } line)
+        while (_lines.Count > 0)
         {
-            bool isNeeded = line.Waiting.Peek().IsNeeded();
-            int cost = isNeeded ? budget.CostOf(line.Kind) : 0;
-            if (!budget.TrySpend(cost))
+            (WorkKind kind, Queue<WorkRequest> line) = _lines.GetAt(0);
+            bool isNeeded = line.Peek().IsNeeded();
+            int cost = budget.CostOf(kind);
+            if (isNeeded && !budget.TrySpend(cost))
             {
                 return budget.Due(cost);
             }
 
-            _level = line.Spent;
-            line.Spent += cost;
+            WorkRequest request = line.Dequeue();
             Count--;
-            line.Waiting.Dequeue().Answer(isNeeded);
+            _lines.RemoveAt(0);
+            if (line.Count > 0)
+            {
+                // A needless request does not use up the turn.
+                _lines.Insert(isNeeded ? _lines.Count : 0, kind, line);
+            }
+
+            request.Answer(isNeeded);
         }
 
         return null;
-    }
-
-    private sealed class Line(WorkKind kind)
-    {
-        public WorkKind Kind => kind;
-
-        public Queue<WorkRequest> Waiting { get; } = [];
-
-        public long Spent { get; set; }
     }
 }
 

@@ -129,12 +129,13 @@ internal sealed class ViewRepair(
             Differences.UnderWay.AddFetch();
         }
 
+        long withheld = Flood.Withheld;
         bool isAnswered = await FetchAsync(partner, isBatch: false, cancellationToken);
         if (!comparison.HasChanged(node.Table.Snapshot))
         {
             Differences.Remains(difference, isAnswered);
         }
-        else if (Flood.IsOn)
+        else if (Flood.Withheld > withheld)
         {
             Offer(node.Table.Digest);
         }
@@ -145,14 +146,14 @@ internal sealed class ViewRepair(
     private async Task FetchBatchAsync(NodeAddress partner, uint batch, CancellationToken cancellationToken)
     {
         uint before = node.Table.Digest;
-        long? lastArrival = Flood.LastChange;
+        long withheld = Flood.Withheld;
         if (before == batch || (await IsThereAsync(partner, cancellationToken) && await FetchAsync(partner, isBatch: true, cancellationToken)))
         {
             // A node that knew more than the batch has still to get that to its seed.
             Flood.Seed = node.Table.Digest == batch ? null : Flood.Seed;
 
             // Other news changes the digest too, but it is pushed.
-            if (before == batch || Flood.LastChange != lastArrival)
+            if (before == batch || Flood.Withheld > withheld)
             {
                 Offer(batch);
             }
@@ -175,12 +176,12 @@ internal sealed class ViewRepair(
     private async Task<bool> FetchAsync(NodeAddress partner, bool isBatch, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
+        long withheld = Flood.Withheld;
         Flood.IsFetching = isBatch;
         bool isAnswered = await pull.AskForDifferenceAsync(partner, salt: ++_requests, cancellationToken);
 
-        // In a flood, a fetch replaces hundreds of checks and updates. So it pays only if the nodes cannot keep up with that either.
-        bool keepsUp = isAnswered && node.Time.GetElapsedTime(started) < node.Options.StreamTimeout / 4;
-        if (!Flood.IsOn || !keepsUp)
+        // A batch replaces many updates, and each member is in only one. So it costs no budget.
+        if (Flood.Withheld - withheld <= NewsFlood.Few)
         {
             NextFetch.Use();
         }

@@ -120,15 +120,15 @@ public sealed class WorkBudgetTests
     }
 
     [Test]
-    public void Kinds_of_work_that_wait_get_equal_shares_whichever_came_first()
+    public void Kinds_of_work_that_wait_take_turns_whichever_came_first()
     {
         WorkBudget budget = NewBudget(1000);
         var lines = new WorkLines(budget);
         WorkKind[] kinds = Enum.GetValues<WorkKind>();
-        int[] spent = new int[kinds.Length];
+        int[] turns = new int[kinds.Length];
         foreach (WorkKind kind in kinds.SelectMany(kind => Enumerable.Repeat(kind, 500)))
         {
-            lines.Add(kind, new WorkRequest(() => true, _ => spent[(int)kind] += budget.CostOf(kind)));
+            lines.Add(kind, new WorkRequest(() => true, _ => turns[(int)kind]++));
         }
 
         long start = _time.GetTimestamp();
@@ -137,7 +137,7 @@ public sealed class WorkBudgetTests
             _time.Advance(_time.GetElapsedTime(_time.GetTimestamp(), due));
         }
 
-        Assert.That(spent, Has.All.EqualTo((64 + 800) / kinds.Length).Within(8));
+        Assert.That(turns, Has.All.EqualTo((64 + 800) / kinds.Sum(budget.CostOf)).Within(1));
     }
 
     [Test]
