@@ -1,3 +1,4 @@
+using Gossip;
 using Gossip.Caching.Hybrid;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Hybrid;
@@ -74,7 +75,7 @@ public static class GossipHybridCacheExtensions
             provider.GetRequiredClusterService<Messenger>(cluster),
             cache.ServiceKey,
             includeSet,
-            provider.GetRequiredService<ILogger<GossipHybridCache>>()));
+            provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger<GossipHybridCache>()));
         services[services.IndexOf(cache)] = cache.IsKeyedService
             ? ServiceDescriptor.KeyedSingleton<HybridCache>(
                 cache.ServiceKey, (provider, _) => provider.GetRequiredClusterService<GossipHybridCache>(own))
