@@ -60,6 +60,42 @@ internal sealed class CheckerTests
             + "start:b ready wait:0.037 term:b:0"),
         Does.StartWith("passed"));
 
+    [Test]
+    public Task A_split_brain_excuses_no_lost_removal_once_the_sides_have_met([Values("unmerged", "revive")] string bug) =>
+        CatchesAsync("seeds 1", bug, $"{Two} cut:b wait:20", Rule.CopiesAgree);
+
+    [Test]
+    public Task An_excused_instance_is_judged_again_once_it_must_have_the_write() =>
+        CatchesAsync("seeds 1", "unmerged", $"{Two} cut:b wait:20 heal wait:20 kill:ab", Rule.NoOldAnswer);
+
+    [Test]
+    public Task A_paused_instance_does_not_excuse_the_loss_of_a_complete_snapshot() => CatchesAsync(
+        "folder 3", "wipe", "start:abc ready wait:2 pause:c wait:4 term:ab gone start:b ready wait:2", Rule.StopKeepsSessions);
+
+    [Test]
+    public Task A_forged_reset_before_a_cut_excuses_nothing_after_the_cut() =>
+        CatchesAsync("seeds 1", "revive", $"{Two} reject:b heal cut:b wait:2.4", Rule.CopiesAgree);
+
+    [Test]
+    public Task A_partial_backlog_does_not_excuse_a_snapshot_without_removals() => CatchesAsync(
+        "own 6000316 container:abcde",
+        "partial",
+        "start:abe ready wait:2 pause:a wait:2.709 cut:a wait:2.895 kill:b heal term:e:8 term:a:5 gone",
+        Rule.NoOldAnswer);
+
+    [Test]
+    public Task The_stand_in_of_a_paused_instance_must_report_the_split_brain() => CatchesAsync(
+        "seeds-own 1", "mute", "start:a ready wait:2 cut:a start:b wait:4 sleep:a wait:17 resume wait:2", Rule.OldAnswerIsLogged);
+
+    [Test]
+    public async Task A_lost_write_does_not_excuse_the_loss_of_the_write_before_it()
+    {
+        const string Lost = "seeds 1 start:a ready wait:2 cut:e start:e ready wait:2 term:e gone heal wait:2 term:a gone start:a check";
+
+        Assert.That(await ResultAsync($"{Lost} deny:a:folder term:a gone allow"), Does.StartWith("passed").And.Contain("FolderFailed"));
+        Assert.That(await ResultAsync($"{Lost} bug:wipe term:a gone"), Does.StartWith($"{Rule.StopKeepsSessions}:"));
+    }
+
     private static async Task CatchesAsync(string layout, string bug, string steps, Rule rule)
     {
         Assert.That(await ResultAsync($"{layout} {steps}"), Does.StartWith("passed"));

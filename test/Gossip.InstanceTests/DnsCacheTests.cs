@@ -1,4 +1,3 @@
-using Gossip.InstanceTests.Scripts;
 using static Gossip.InstanceTests.ExplorerProcess;
 
 namespace Gossip.InstanceTests;
@@ -18,32 +17,4 @@ internal sealed class DnsCacheTests
     [Category("Medium")]
     public async Task Without_the_setting_they_break_a_rule() =>
         Assert.That(await ResultAsync($"seeds-none 1 bug:undeclared {TwoUpdates}"), Does.Not.StartWith("passed"));
-
-    [Test]
-    [Category("Long")]
-    [Category("Release")]
-    public async Task The_first_seeds_break_no_rule([Range(1, 100)] int seed) =>
-        Assert.That(await ResultAsync(Draw(seed)), Does.StartWith("passed"), Draw(seed));
-
-    [Test]
-    [Explorer]
-    public void Fresh_seeds_break_no_rule() => Seeds.Explore(seed =>
-    {
-        // The helper is synchronous, and this thread has nothing else to do.
-        if (!ResultAsync(Draw(seed)).GetAwaiter().GetResult().StartsWith("passed", StringComparison.Ordinal))
-        {
-            throw new InvalidOperationException(CommandAsync("shrink", Draw(seed)).GetAwaiter().GetResult());
-        }
-    });
-
-    /// <summary>
-    /// Returns the script of a seed, with a cache of up to 30 s. As in the manifest, the port bypasses a mesh: a proxy before an ended
-    /// seed looks like a wrong key.
-    /// </summary>
-    private static string Draw(int seed)
-    {
-        Script script = ScriptDrawer.Draw(seed);
-        IEnumerable<string> steps = script.Steps.Where(step => !step.StartsWith("mesh", StringComparison.Ordinal));
-        return $"{script with { Steps = [$"dns:{new Random(~seed).GetItems([2, 5, 15, 30], 1)[0]}", .. steps] }}";
-    }
 }

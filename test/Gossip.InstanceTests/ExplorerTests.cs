@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Gossip.InstanceTests.Checks;
 using static Gossip.InstanceTests.ExplorerProcess;
@@ -11,8 +12,17 @@ internal sealed partial class ExplorerTests
 
     [TestCase(120, Category = "Long")]
     [TestCase(600, Category = "Long,Release")]
-    public async Task The_first_seeds_break_no_rule(int seeds) =>
-        Assert.That(await CommandAsync("explore", "1", $"{seeds}"), Does.StartWith($"{seeds} of {seeds} seeds passed"));
+    public async Task The_first_seeds_reach_rare_states_and_break_no_rule(int seeds)
+    {
+        string output = await CommandAsync("explore", "1", $"{seeds}");
+
+        Assert.That(output, Does.StartWith($"{seeds} of {seeds} seeds passed"));
+        Assert.That(Runs("Takeover"), Is.AtLeast(seeds / 50));
+        Assert.That(Runs("started an instance during"), Is.AtLeast(seeds / 50));
+        Assert.That(Runs("had a DNS cache"), Is.EqualTo(seeds / 5));
+
+        int Runs(string what) => int.Parse(Regex.Match(output, $@"\d+(?= {what})").Value, CultureInfo.InvariantCulture);
+    }
 
     [Test]
     [Explorer]

@@ -100,7 +100,7 @@ internal sealed class FoundByExplorationTests
     [TestCase("own 700833 stealth:abcde start:e start:a ready wait:0.039 term:e:2 term:ad:8 after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file sleep:a wait:1.117 kill:e", "SaveElsewhere")]
     [TestCase("folder 701273 catchup:2 savetime:4 start:a ready start:d start:e wait:2.239 hang:abcde cut:a start:c ready kill:e term:c:8 "
-        + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "FolderFailed NoMajorityAtStop")]
+        + "after:abcde:file after:abcde:file check deny:d:folder term:d:0 term:a:0.3 gone", "NoMajorityAtStop")]
     [TestCase("folder 715520 slow busy start:a ready start:b ready wait:1.2 cut:b wait:21 start:c after:c:join term:abc:0 gone",
         "NoMajorityAtStop")]
     [TestCase("own 1200715 start:a start:c check reject:a wait:1.819 heal term:c:0 term:a:5 gone start:c",
@@ -115,7 +115,6 @@ internal sealed class FoundByExplorationTests
         "LoneStart")]
     [TestCase("folder 1708789 start:a start:e ready start:b ready cut:b term:a:2 gone heal wait:0.478 kill:e term:b:0.3",
         "NoMajorityAtStop")]
-    [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", "LoneStart")]
     [TestCase("folder 9 busy start:c cut:c start:e wait:1.178 kill:c check pause:e wait:0.538 wait:0.618 resume:e term:e:2 "
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
     [TestCase("registry 1901505 start:a ready start:b ready wait:1.2 sever:b:NotConnected wait:3.832 heal wait:1.231 term:ab:0.3 gone "
@@ -381,6 +380,25 @@ internal sealed class FoundByExplorationTests
         [Values("a", "ad")] string newcomers, [Values("term:b", "wait:6 term:b", "kill:b")] string end) => Assert.That(
         await ResultAsync($"registry 1 start:b ready wait:2 cut:{newcomers} start:{newcomers} wait:6 start:c wait:1 {end} wait:35 works:c"),
         Is.EqualTo("passed"));
+
+    [Test]
+    public Task A_lone_start_on_a_late_share_may_report_its_loss_before_it_answers() => PassesAsync(
+        $"registry 8200417 share stealth:abcde mesh:bc start:b ready wait:35 start:a after:a:load term:ba:8 {AfterFiles(6)} gone "
+        + "start:a start:b ready");
+
+    [Test]
+    public Task A_failed_folder_can_lose_the_value_that_has_outlasted_a_split_brain() => PassesAsync(
+        "seeds 8400098 slow stealth:abcde start:c ready start:a ready start:d ready wait:1.2 deny:abcde:folder wait:0.106 allow start:b "
+        + "after:b:load start:e after:abcde:file mute:e wait:21 heal wait:0.192 term:cadbe:0 gone start:d ready start:a ready start:b "
+        + "ready check kill:b wait:0.793 mute:a wait:1.07 heal wait:0.427 kill:d wait:2.086 deny:a:folder wait:0.089 term:a:0 gone "
+        + "allow gone start:a ready");
+
+    [Test]
+    public Task A_crash_of_all_can_lose_the_value_that_has_outlasted_a_split_brain() => PassesAsync(
+        "registry 8108599 busy latency:25 savetime:40 share start:a start:c ready wait:1.2 start:b after:b:load start:d wait:0.049 "
+        + "term:c:8 after:abcde:save term:abd:0.3 gone blackout:abcde:torn start:a ready start:b ready start:c ready wait:1.061 "
+        + "blackout:abcde start:a ready start:e ready check fill:a:folder wait:1.165 allow wait:0.015 start:b ready wait:0.468 fill:e "
+        + "wait:1.24 allow wait:0.042 term:aeb:2 gone blackout:abcde:torn start:a ready wait:1.178 blackout:abcde:torn start:e ready");
 
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 

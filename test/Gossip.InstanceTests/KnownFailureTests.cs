@@ -34,11 +34,7 @@ internal sealed class KnownFailureTests
         + "after:abcde:file after:abcde:file after:abcde:file term:adb:0 gone start:a ready", Rule.StopKeepsSessions)]
     [TestCase("registry 8106729 store container:a start:a ready start:b ready wait:1.2 start:c wait:1.065 pause:a wait:0.618 kill:b "
         + "wait:1.321 resume:a wait:3.941", Rule.ServiceGoesOn)]
-    [TestCase("registry 8108599 busy latency:25 savetime:40 share start:a start:c ready wait:1.2 start:b after:b:load start:d wait:0.049 "
-        + "term:c:8 after:abcde:save term:abd:0.3 gone blackout:abcde:torn start:a ready start:b ready start:c ready wait:1.061 "
-        + "blackout:abcde start:a ready start:e ready check fill:a:folder wait:1.165 allow wait:0.015 start:b ready wait:0.468 fill:e "
-        + "wait:1.24 allow wait:0.042 term:aeb:2 gone blackout:abcde:torn start:a ready wait:1.178 blackout:abcde:torn start:e ready",
-        Rule.StopKeepsSessions)]
+    [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", Rule.CopiesAgree)]
     [TestCase("folder 8104469 slow latency:10 savetime:40 container:abcde start:a ready start:e ready start:b ready wait:1.2 start:c "
         + "after:c:join term:e:0 wait:3.883 term:b:5 gone term:c:0 term:a:0.3 after:abcde:file after:abcde:file pause:c wait:0.657 "
         + "start:b ready wait:0.165 resume wait:0.039 kill:b wait:0.045 cut:c wait:0.443 heal wait:1.692 gone start:a ready",

@@ -15,7 +15,7 @@ internal static class Program
     private const string Usage = """
         explore FIRST COUNT [SHRUNK]   runs the scripts of these seeds, and shrinks so many of those that fail (default: 3)
         trace SEED | SCRIPT            prints all that happens in one run
-        digest FIRST COUNT             prints a hash of each seed's trace, to show that a change has altered no behaviour
+        digest FIRST COUNT             prints a hash of each seed's trace and its result, to show that a change has altered no behaviour
         shrink SEED | SCRIPT           prints the few steps that break the same rule
         serve                          answers each script of the standard input with one line; after "trace", with its trace
         """;
@@ -79,17 +79,20 @@ internal static class Program
             Console.WriteLine($"{runs.Count(run => run.Excuses.Contains(excuse)),8} {excuse}");
         }
 
+        Console.WriteLine("Of all runs:");
+        Console.WriteLine($"{runs.Count(run => run.HasStartInFault),8} started an instance during a partition or without its registry");
+        Console.WriteLine($"{runs.Count(run => run.HasCachedName),8} had a DNS cache");
         return failures == 0 ? 0 : 1;
     }
 
     private static string DigestOf(int seed)
     {
         using var trace = new StringWriter(CultureInfo.InvariantCulture);
-        trace.WriteLine(Run.Of(ScriptDrawer.Draw(seed), trace));
+        var run = Run.Of(ScriptDrawer.Draw(seed), trace);
 
         // The names of temporary and sealed files are random, and stack traces show the source.
         string text = Regex.Replace(trace.ToString(), @"\S+\.sealed\S*|\b\w{8}\.\w{3}\b|\n +at .*", "file");
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
+        return $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8)} {run}";
     }
 
     private static void Serve()

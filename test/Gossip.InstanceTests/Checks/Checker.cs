@@ -14,7 +14,10 @@ internal sealed class Checker
     private readonly Judge _judge;
     private readonly Reports _reports;
     private readonly Availability _availability;
-    private readonly HashSet<(Write Write, Instance? Reader, bool IsOld)> _excused = [];
+    private readonly HashSet<(Write Write, Instance? Reader, bool IsOld, bool IsHolder)> _excused = [];
+
+    /// <summary>The earlier write that was last shown in the place of each lost one.</summary>
+    private readonly Dictionary<Write, Write> _substitutes = [];
     private readonly List<(WrongAnswer Answer, List<Ground> Grounds)> _unreported = [];
     private double _firstLoss = double.MaxValue;
     private bool _isClosed;
@@ -26,7 +29,7 @@ internal sealed class Checker
         _judge = new Judge(site, _observer);
         _reports = new Reports(site, _observer, _judge);
         _availability = new Availability(site, _observer);
-        Bugs = new PlantedBugs(site);
+        Bugs = new PlantedBugs(site, _observer);
         site.Happened += Notice;
     }
 
@@ -44,6 +47,9 @@ internal sealed class Checker
 
     /// <inheritdoc cref="Observer.AreAllOne"/>
     public bool AreAllOne => _observer.AreAllOne;
+
+    /// <summary>Whether instances may serve without each other, or have only just met.</summary>
+    public bool IsDivided => _observer.Divisions.IsOn;
 
     public bool AwaitsReport => _unreported.Exists(open => !IsReported(open) && !LeavesNoTrace(open));
 
@@ -103,13 +109,29 @@ internal sealed class Checker
             return;
         }
 
-        // A write that is gone is judged once. While an instance still has it, each other one needs an exception of its own.
-        bool isFirst = _excused.Add((latest, null, value is not null));
-        bool isNewReader = _excused.Add((latest, reader, value is not null));
-        if (isFirst || (isNewReader && _observer.Divisions.IsOn && !Checks.Judge.IsGone(latest)))
+        Write? shown = value is { } number ? key.WriteOf(number) : null;
+        bool isGone = Checks.Judge.IsGone(latest);
+        if (shown is not null && isGone)
         {
-            Write? shown = value is { } number ? key.WriteOf(number) : null;
+            _substitutes[latest] = shown;
+        }
+
+        // A write that is gone is judged once. While an instance still has it, each other one needs an exception of its own, which ends
+        // when that one must have got the write too.
+        bool isFirst = _excused.Add((latest, null, shown is not null, false));
+        bool isNewReader = _excused.Add((latest, reader, shown is not null, latest.IsAt(reader)));
+        if (isFirst || (isNewReader && !isGone))
+        {
             JudgeWrong(new WrongAnswer(latest, reader, shown, _judge.FindSources(reader, latest), _site.Log.Count));
+        }
+    }
+
+    /// <summary>Checks the answers of all instances for a key, once they serve again and the visitors rest.</summary>
+    public void JudgeAtRest(Key key, IReadOnlyDictionary<Instance, int?> answers)
+    {
+        if (new Recovery(_judge).FindFault(key, answers) is { } fault)
+        {
+            Fail(Rule.CopiesAgree, fault);
         }
     }
 
@@ -147,6 +169,14 @@ internal sealed class Checker
     private void JudgeWrong(WrongAnswer answer)
     {
         List<Ground> grounds = [.. _judge.FindGrounds(answer)];
+        bool isSecondLoss = grounds is [] && !answer.IsOld && Checks.Judge.IsGone(answer.Write);
+        if (isSecondLoss && _substitutes.TryGetValue(answer.Write, out Write? substitute))
+        {
+            // That write's loss has been judged. Now the earlier one is lost too, which needs an exception of its own.
+            JudgeWrong(answer with { Write = substitute, Sources = _judge.FindSources(answer.Reader, substitute) });
+            return;
+        }
+
         if (grounds is not [var first, ..])
         {
             bool isLoss = !answer.IsOld && Checks.Judge.IsGone(answer.Write);

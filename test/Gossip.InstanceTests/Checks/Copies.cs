@@ -52,7 +52,7 @@ internal sealed class Copies(Site site)
     /// <param name="reader">The instance.</param>
     /// <param name="shown">The write.</param>
     /// <param name="findSources">See <see cref="Judge.FindSources"/>.</param>
-    public void Show(Instance reader, Write shown, Func<Instance, Write, HashSet<Instance>> findSources)
+    public void Show(Instance reader, Write shown, Func<Instance, Write, double, HashSet<Instance>> findSources)
     {
         if (!shown.IsAt(reader))
         {
@@ -63,7 +63,7 @@ internal sealed class Copies(Site site)
 
         // After a fault, the connection of one writer can deliver its backlog, while that of another never does.
         bool MayBeOvertaken(Write write) => write.Writer != shown.Writer
-            && write.KeptFrom.Keys.Where(shown.KeptFrom.ContainsKey).Any(parted => findSources(reader, write).Contains(parted));
+            && write.KeptFrom.Keys.Where(shown.KeptFrom.ContainsKey).Any(parted => findSources(reader, write, shown.Began).Contains(parted));
     }
 
     public void Learn(Instance instance, Predicate<Write> isLearned) =>

@@ -33,11 +33,14 @@ internal sealed class Judge(Site site, Observer observer)
         }
 
         bool mustHaveWrite = answer.Write.IsAt(answer.Reader) || Snapshots.Exists(snapshot => WasDueToLoad(snapshot, answer));
-        return mustHaveWrite ? FindRivals(answer) : FindDivisions(answer).Concat(FindLosses(answer));
+        return mustHaveWrite ? FindRivals(answer.Write, answer.Shown) : FindDivisions(answer).Concat(FindLosses(answer));
     }
 
     /// <summary>Returns the reader, and the instances without the write whose entries could reach it by network or folder.</summary>
-    public HashSet<Instance> FindSources(Instance reader, Write write)
+    /// <param name="reader">The instance that has answered.</param>
+    /// <param name="write">The write.</param>
+    /// <param name="since">Earlier contacts do not count.</param>
+    public HashSet<Instance> FindSources(Instance reader, Write write, double since = 0)
     {
         HashSet<Instance> sources = [reader];
         while (site.Instances.Find(IsFurtherSource) is { } further)
@@ -48,8 +51,8 @@ internal sealed class Judge(Site site, Observer observer)
         return sources;
 
         bool IsFurtherSource(Instance giver) => !sources.Contains(giver) && !write.IsAt(giver) && sources.Any(taker =>
-            observer.Copies.Between(taker, giver).LastReached >= 0
-            || Snapshots.Exists(snapshot => snapshot.Owners.Contains(giver) && snapshot.Readers.ContainsKey(taker)));
+            observer.Copies.Between(taker, giver).LastReached >= since
+            || Snapshots.Exists(snapshot => snapshot.Owners.Contains(giver) && snapshot.Readers.GetValueOrDefault(taker, -1) >= since));
     }
 
     /// <summary>Returns whether no instance that has a write takes requests any more.</summary>
@@ -71,10 +74,9 @@ internal sealed class Judge(Site site, Observer observer)
         && snapshot.Placed <= answer.Reader.Started && !answer.Reader.Machine.Folder.Failures.Overlaps(answer.Reader.Started, Now);
 
     /// <summary>If two sides write one key at almost the same time, their clocks decide which write is the last.</summary>
-    private IEnumerable<Ground> FindRivals(WrongAnswer answer)
+    public IEnumerable<Ground> FindRivals(Write write, Write? shown)
     {
-        Write write = answer.Write;
-        bool hasRival = write.Key.Writes.Any(rival => (answer.IsOld ? rival == answer.Shown : rival.IsRemoval)
+        bool hasRival = write.Key.Writes.Any(rival => (shown is null ? rival.IsRemoval : rival == shown)
             && !write.ReturnedWith(rival.Writer) && Math.Abs(write.Began - rival.Began) < TimeToWrite);
         return observer.Divisions.All
             .Where(division => hasRival && division.Began <= write.Returned && write.Returned <= LastWriteOf(division))

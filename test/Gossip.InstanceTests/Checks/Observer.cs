@@ -1,4 +1,5 @@
 using Gossip.InstanceTests.World;
+using Microsoft.Extensions.Logging;
 
 namespace Gossip.InstanceTests.Checks;
 
@@ -213,6 +214,12 @@ internal sealed class Observer
         if (moment is "signal" or "end")
         {
             Observe();
+        }
+
+        // An instance can report a fault before the next observation.
+        if (moment == "log" && _site.Log[^1].Level >= LogLevel.Error)
+        {
+            ForEachPair(ObserveFaults);
         }
 
         if (moment == "end")

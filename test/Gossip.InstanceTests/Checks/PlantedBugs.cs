@@ -4,7 +4,7 @@ using Gossip.Messaging;
 namespace Gossip.InstanceTests.Checks;
 
 /// <summary>The bugs that tests plant. Each makes the instances misbehave for a cause that the checker does not see.</summary>
-internal sealed class PlantedBugs(Site site)
+internal sealed class PlantedBugs(Site site, Observer observer)
 {
     private KeyValuePair<string, StoredFile>[] _first = [];
 
@@ -47,6 +47,27 @@ internal sealed class PlantedBugs(Site site)
         {
             throw new MapBehindException("A planted bug.");
         }
+    }
+
+    /// <summary>
+    /// Called with each answer. With "unmerged" an instance never gets the removals that a fault has kept from it. With "revive" all
+    /// lose those when the sides have met. With "partial" an instance lacks the removals from before its start.
+    /// </summary>
+    public int? ChangeAnswer(Instance reader, Key key, int? value)
+    {
+        if (key.Writes is not [{ IsRemoval: false } login, { IsRemoval: true } logout] || key.Latest != logout)
+        {
+            return value;
+        }
+
+        bool isLost = site.Bug switch
+        {
+            "unmerged" => logout.KeptFrom.ContainsKey(reader) && login.ReturnedWith(reader),
+            "revive" => logout.KeptFrom.Count > 0 && !observer.Divisions.IsOn && observer.AreAllOne,
+            "partial" => logout.Returned < reader.Started,
+            _ => false,
+        };
+        return isLost ? login.Number : value;
     }
 
     /// <summary>

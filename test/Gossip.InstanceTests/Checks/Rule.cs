@@ -18,6 +18,9 @@ internal enum Rule
     /// <summary>When the faults end, all instances serve and write again.</summary>
     ServiceReturns,
 
+    /// <summary>They then give the same answers, and have each write that one of them has had.</summary>
+    CopiesAgree,
+
     /// <summary>While a fault lasts, the instances serve that the table of availability names.</summary>
     ServiceGoesOn,
 

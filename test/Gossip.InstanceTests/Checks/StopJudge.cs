@@ -44,7 +44,7 @@ internal sealed class StopJudge(Site site, Observer observer)
             return Excuse.FolderFailed;
         }
 
-        if (saved.Exists(snapshot => snapshot.Placed >= stop && snapshot.OutdatedBy is null))
+        if (saved.Exists(snapshot => snapshot.Placed >= stop && (snapshot.OutdatedBy is null || WasPassedOver(snapshot))))
         {
             return null;
         }
@@ -63,6 +63,11 @@ internal sealed class StopJudge(Site site, Observer observer)
     private static bool HasOutlastedOwners(Snapshot snapshot, double stop) =>
         Array.Exists(snapshot.Owners, owner => !(owner.Ended < stop))
         && (snapshot.Removed is null || Array.TrueForAll(snapshot.Owners, owner => owner.Ended < snapshot.Removed));
+
+    /// <summary>Returns whether an instance has outdated a snapshot unread, which its working folder had at its start.</summary>
+    private bool WasPassedOver(Snapshot snapshot) =>
+        snapshot.OutdatedBy is { } next && next.Started >= snapshot.Placed && !snapshot.Readers.ContainsKey(next)
+        && !next.Machine.Folder.Failures.Overlaps(next.Started, observer.Of(next).FirstServed ?? Now);
 
     private static bool IsElsewhere(Snapshot snapshot, Instance reader) =>
         !snapshot.IsIn(reader) || (snapshot.OutdatedBy is { } first && !snapshot.IsIn(first));

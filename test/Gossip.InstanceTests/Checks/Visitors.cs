@@ -22,6 +22,14 @@ internal sealed class Visitors(Site site, Checker checker)
     /// <summary>The instances that lack the one key which is otherwise never written again.</summary>
     private readonly HashSet<Instance> _lackOrder = [];
 
+    /// <summary>The instance of each request that is under way.</summary>
+    private readonly List<Instance> _asked = [];
+
+    /// <summary>Whether the visitors begin no requests.</summary>
+    public bool Rest { get; set; }
+
+    public bool AwaitAnswers => _asked.Exists(instance => !instance.HasEnded);
+
     public bool HasWorkedSince(Instance instance, double time) =>
         _read.GetValueOrDefault(instance, -1) >= time && _written.GetValueOrDefault(instance, -1) >= time;
 
@@ -29,6 +37,34 @@ internal sealed class Visitors(Site site, Checker checker)
         RepeatAsync(instance, ReadAllAsync, _read, first: 0, closing),
         RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing),
         RepeatAsync(instance, LogInOrOutAsync, succeeded: [], first: 0.05, closing));
+
+    /// <summary>Reads each key on all instances.</summary>
+    public Task CompareCopiesAsync() => Task.WhenAll(checker.Keys.Select(CompareAsync));
+
+    private async Task CompareAsync(Key key)
+    {
+        Dictionary<Instance, int?> answers = [];
+        foreach (Instance instance in site.Running.ToList())
+        {
+            try
+            {
+                answers[instance] = await ReadAsync(instance, key);
+            }
+            catch (MapBehindException exception)
+            {
+                checker.Fail(Rule.ServiceReturns, $"{instance} has stopped serving again. {exception.Message}");
+                return;
+            }
+        }
+
+        checker.JudgeAtRest(key, answers);
+    }
+
+    private async Task<int?> ReadAsync(Instance instance, Key key)
+    {
+        byte[]? value = await instance.Cache.GetAsync(key.Name);
+        return checker.Bugs.ChangeAnswer(instance, key, value is null ? null : BitConverter.ToInt32(value));
+    }
 
     private async Task RepeatAsync(
         Instance instance, Func<Instance, Task> request, Dictionary<Instance, double> succeeded, double first, CancellationToken closing)
@@ -43,7 +79,14 @@ internal sealed class Visitors(Site site, Checker checker)
                 return;
             }
 
+            if (Rest)
+            {
+                pause = 0.25;
+                continue;
+            }
+
             double began = site.Clock.Now;
+            _asked.Add(instance);
             try
             {
                 checker.Bugs.ThrowIfRefused(instance);
@@ -61,6 +104,7 @@ internal sealed class Visitors(Site site, Checker checker)
                 checker.Fail(Rule.ServiceReturns, $"A request to {instance} threw {exception}");
             }
 
+            _asked.Remove(instance);
             pause = 0.5 * instance.Random.NextDouble();
         }
     }
@@ -70,10 +114,10 @@ internal sealed class Visitors(Site site, Checker checker)
         foreach (Key key in checker.Keys.ToArray())
         {
             Write? latest = key.Latest;
-            byte[]? value = await instance.Cache.GetAsync(key.Name);
+            int? value = await ReadAsync(instance, key);
             if (!instance.HasEnded)
             {
-                checker.Judge(instance, key, latest, value is null ? null : BitConverter.ToInt32(value));
+                checker.Judge(instance, key, latest, value);
             }
 
             if (key == checker.Order && value is null)

@@ -199,6 +199,8 @@ internal sealed class Operator(Site site, Checker checker)
     {
         if (machine.Running is null)
         {
+            bool lacksRegistry = site.Layout.HasRegistry && machine.Registry.Failures.IsOn;
+            site.HasStartInFault |= lacksRegistry || site.Running.Any(other => other.Machine.Side != machine.Side);
             checker.Bugs.ChangeFolder(machine);
             machine.Latest = new Instance(site, machine, hasStore, _visitors.VisitAsync);
             site.Instances.Add(machine.Latest);
@@ -264,6 +266,8 @@ internal sealed class Operator(Site site, Checker checker)
                 $"{string.Join(", ", stuck)} neither ended nor served {TimeToRecover} s after the faults. Links: {links}.");
         }
 
+        await CompareCopiesAsync();
+
         // A loss can be logged a moment after the start.
         await UntilAsync(() => !checker.AwaitsReport, seconds: 20);
         checker.Conclude();
@@ -281,6 +285,22 @@ internal sealed class Operator(Site site, Checker checker)
 
             return _stopped.All(instance => instance.HasEnded) && Wanted.All(Works) && checker.AreAllOne;
         }
+    }
+
+    private async Task CompareCopiesAsync()
+    {
+        _visitors.Rest = true;
+        if (!await UntilAsync(() => !_visitors.AwaitAnswers && !checker.IsDivided && checker.AreAllOne, TimeToRecover))
+        {
+            checker.Fail(Rule.ServiceReturns, $"The instances have not come to rest in {TimeToRecover} s.");
+        }
+
+        if (checker.Violation is null)
+        {
+            await _visitors.CompareCopiesAsync();
+        }
+
+        _visitors.Rest = false;
     }
 
     private async Task AimAsync(Machine[] machines, string moment)

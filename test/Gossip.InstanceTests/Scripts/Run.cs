@@ -11,6 +11,11 @@ namespace Gossip.InstanceTests.Scripts;
 /// <param name="Events">The timers that have fired.</param>
 internal sealed record Run(Violation? Violation, IReadOnlyCollection<Excuse> Excuses, double Seconds, long Events)
 {
+    /// <inheritdoc cref="Site.HasStartInFault"/>
+    public bool HasStartInFault { get; init; }
+
+    public bool HasCachedName { get; init; }
+
     /// <summary>Blocks. Only for the main thread of a process that has called <see cref="VirtualClock.TakeThreadPool"/>.</summary>
     public static Run Of(Script script, TextWriter? trace = null)
     {
@@ -31,7 +36,11 @@ internal sealed record Run(Violation? Violation, IReadOnlyCollection<Excuse> Exc
         });
 
         meters.ToList().ForEach(meter => meter.Dispose());
-        return new Run(checker.Violation, checker.Excuses, clock.Now, clock.Events);
+        return new Run(checker.Violation, checker.Excuses, clock.Now, clock.Events)
+        {
+            HasStartInFault = site.HasStartInFault,
+            HasCachedName = site.Name is not null,
+        };
     }
 
     /// <summary>Leaves out steps for as long as the same rule is broken.</summary>

@@ -9,6 +9,9 @@ namespace Gossip.InstanceTests.Scripts;
 /// </summary>
 internal sealed class ScriptDrawer
 {
+    /// <summary>One seed in so many has each of these. The numbers are prime, so that all combinations occur.</summary>
+    private const int CachedNameRarity = 5, TakeoverRarity = 23, StartInFaultRarity = 31;
+
     private readonly Random _random;
     private readonly List<string> _steps = [];
     private readonly List<Action> _moves = [];
@@ -32,6 +35,12 @@ internal sealed class ScriptDrawer
     {
         Layout layout = Layout.All[Pick(0, 0, 0, 0, 1, 1, 1, 1, 2, 2, 3, 3, 3, 4, 5, 6)];
         bool hasStore = Chance(0.12);
+        bool hasTakeover = seed % TakeoverRarity == 0;
+        if (hasTakeover)
+        {
+            layout = Pick([.. Layout.All.Where(one => one.HasRegistry)]);
+        }
+
         AddSometimes("store", hasStore ? 1 : 0);
         AddSometimes("slow", 0.25);
         AddSometimes("busy", 0.3);
@@ -47,6 +56,16 @@ internal sealed class ScriptDrawer
 
         // Some clusters are old enough for each instance to have seen the others renew their entries.
         _steps.Add(Chance(0.15) ? $"wait:{Pick(6, 11, 17, 35)}" : "wait:1.2");
+        if (hasTakeover)
+        {
+            TakeOver();
+        }
+
+        if (seed % StartInFaultRarity == 0)
+        {
+            StartInFault(layout);
+        }
+
         for (int episodes = Pick(1, 1, 2); episodes > 0; episodes--)
         {
             if (hasStore && Chance(0.2))
@@ -58,7 +77,51 @@ internal sealed class ScriptDrawer
             AddSometimes("check", episodes > 1 ? 1 : 0);
         }
 
+        if (seed % CachedNameRarity == 1)
+        {
+            AddCachedName();
+        }
+
         return new Script(layout, seed, _steps);
+    }
+
+    /// <summary>As in the manifest, the port then bypasses a mesh: a proxy before an ended seed looks like a wrong key.</summary>
+    private void AddCachedName()
+    {
+        _steps.RemoveAll(step => step.StartsWith("mesh", StringComparison.Ordinal));
+        _steps.Insert(0, $"dns:{Pick(2, 5, 15, 30)}");
+    }
+
+    /// <summary>The majority reaches neither the youngest instance nor the registry, for about the give-up time or longer.</summary>
+    private void TakeOver()
+    {
+        if (_running.Length == 1)
+        {
+            StartOne();
+            _steps.AddRange(["ready", "wait:1.2"]);
+        }
+
+        Begin($"{Pick("cut", "cut", "mute")}:{_running[^1]}", "heal");
+        AddSometimes(Wait(3), 0.5);
+        Begin($"{Pick("deny", "deny", "hang")}:{_running[..^1]}:registry", "allow");
+        _steps.Add($"wait:{Pick(17, 22, 26, 26)}");
+    }
+
+    /// <summary>An instance starts alone on its side of a partition, beside another, or without the registry.</summary>
+    private void StartInFault(Layout layout)
+    {
+        string machine = One(Free);
+        if (layout.HasRegistry && Chance(0.5))
+        {
+            Begin($"{Pick("deny", "hang")}:{Pick(machine, Site.MachineNames)}:registry", "allow");
+        }
+        else
+        {
+            Begin($"cut:{Pick(machine, machine + One(_running), One(_running))}", "heal");
+        }
+
+        _running += machine;
+        _steps.AddRange([Wait(3), $"start:{machine}", Wait(Pick(2, 8, 25))]);
     }
 
     private void ChooseMachines()

@@ -90,6 +90,9 @@ internal sealed class Site : ISeedProvider, IDisposable
     /// <summary>The seeds of new instances, if DNS has a cache.</summary>
     public CachedName? Name { get; set; }
 
+    /// <summary>Whether an instance has started while it was cut off from another, or from the registry.</summary>
+    public bool HasStartInFault { get; set; }
+
     public bool IsBusy { get; set; }
 
     public bool HasSlowDisks { get; set; }
