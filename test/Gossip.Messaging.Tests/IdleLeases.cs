@@ -12,10 +12,10 @@ internal static class IdleLeases
     public static Func<MapReplica, MapParts, MapConsistency> Confirm(Leases leases) =>
         (replica, parts) => new ConfirmedMap(replica, parts, leases);
 
-    public static Leases Create(TimeProvider time)
+    public static Leases Create(TimeProvider time, bool seedsListAll = false)
     {
-        var context = new MessengerContext(
-            new GossipOptions { TimeProvider = time }, new MessengerOptions(), HostServices.Standalone, TaskScheduler.Default, randomSeed: 1);
+        var node = new GossipOptions { TimeProvider = time, SeedsListAll = seedsListAll };
+        var context = new MessengerContext(node, new MessengerOptions(), HostServices.Standalone, TaskScheduler.Default, randomSeed: 1);
         var peers = new Peers(time, "");
         return new Leases(context, peers, new Mesh(context, peers) { ClusterEnded = () => { }, SelfLeft = () => { }, IsStarting = () => false });
     }

@@ -26,7 +26,7 @@ internal sealed class ConfirmedMap : MapConsistency
         var coverage = new Coverage();
         Replica = replica;
         _parts = parts;
-        _reportsEarlierEntries = leases.CanBeReplaced && map.Options.AffectsReadiness;
+        _reportsEarlierEntries = leases.Admission.CanBeReplaced && map.Options.AffectsReadiness;
         _quorum = new Quorum(leases, $"the map '{map.Name}'", map.Options.Scope, sharesData: true)
         {
             Capacity = map.Options.MaximumMemory ?? 0,

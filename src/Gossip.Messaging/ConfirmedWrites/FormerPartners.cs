@@ -100,7 +100,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
 
         TellNames();
         _behindReason = FindBehindReason();
-        _isNew &= (_behindReason ?? verdict.BehindReason) is not null;
+        _isNew &= _behindReason is not null || verdict.Obstacle is not null;
         return _all.Count > 0;
     }
 
@@ -151,7 +151,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     private void Talk(Partner partner, MapLink link, Verdict verdict, MapLoading loading)
     {
         MapDialogue dialogue = link.Dialogue;
-        partner.IsAwaited |= dialogue.Answer(isCurrent: verdict.BehindReason is null && _behindReason is null);
+        partner.IsAwaited |= dialogue.Answer(isCurrent: verdict.Obstacle is null && _behindReason is null);
         partner.IsNeeded &= dialogue.AnsweredTerm != partner.Term;
         bool waitsForLoad = !partner.IsAwaited && loading.Holds(link);
         if (verdict.Awake - partner.Asked > Contact.Beat && !waitsForLoad)

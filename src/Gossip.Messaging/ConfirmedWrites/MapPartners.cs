@@ -17,9 +17,9 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     private long _verdictUntil;
     private long _currentUntil;
     private bool _isStarted;
-    private string? _settledGap;
-    private string? _settledUnwitnessedGap;
-    private string? _reportedReplacement;
+    private int? _settledGap;
+    private int? _settledUnwitnessedGap;
+    private int? _reportedReplacement;
 
     /// <summary>The latest verdict under which this copy was current.</summary>
     private Verdict? _served;
@@ -37,16 +37,16 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     public long CurrentUntil => Volatile.Read(ref _currentUntil);
 
     /// <summary>Why this copy is behind, if it is. Can be read from any thread.</summary>
-    public string BehindReason => quorum.Verdict.BehindReason ?? Former.BehindReason
+    public string BehindReason => quorum.Verdict.Obstacle?.Describe() ?? Former.BehindReason
         ?? "This instance was paused, and compares its copy with the others.";
 
     /// <summary>Whether the verdict has a <see cref="Verdict.Gap"/> that is neither closed nor reported.</summary>
-    public bool HasGap => !ReferenceEquals(Verdict.Gap, _settledGap);
+    public bool HasGap => Verdict.Gap?.Number != _settledGap;
 
     public void CloseGap()
     {
-        _settledGap = Verdict.Gap;
-        _settledUnwitnessedGap = Verdict.UnwitnessedGap;
+        _settledGap = Verdict.Gap?.Number;
+        _settledUnwitnessedGap = Verdict.UnwitnessedGap?.Number;
     }
 
     /// <summary>
@@ -54,9 +54,9 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     /// </summary>
     public void ReportGap()
     {
-        if (!ReferenceEquals(Verdict.UnwitnessedGap, _settledUnwitnessedGap) && _map.Options.AffectsReadiness)
+        if (Verdict.UnwitnessedGap?.Number != _settledUnwitnessedGap && _map.Options.AffectsReadiness)
         {
-            quorum.Report.MayLackWrites(Verdict.UnwitnessedGap!);
+            quorum.Report.MayLackWrites(Verdict.UnwitnessedGap!.Description);
         }
 
         CloseGap();
@@ -116,25 +116,25 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
 
         Follow();
         TalkWithAll();
-        if (Verdict.BehindReason is not null)
+        if (Verdict.Obstacle is not null)
         {
             TalkWithAll(); // an answer may have given this copy its majority, which calls for another comparison
         }
 
         ReportReplacement();
         Publish(FindCurrentUntil());
-        quorum.Report.Update(Verdict.BehindReason ?? Former.BehindReason, Verdict.Awake);
+        quorum.Report.Update(Verdict.Obstacle?.Describe() ?? Former.BehindReason, Verdict.Awake);
     }
 
     /// <summary>No snapshot settles this, and others may answer from this copy as soon as they are linked with it.</summary>
     private void ReportReplacement()
     {
-        bool isNews = !ReferenceEquals(Verdict.Replacement, _reportedReplacement);
+        bool isNews = Verdict.Replacement?.Number != _reportedReplacement;
         bool hasCopy = _map.HasServed || _map.Contents.Shared.Count > 0;
-        _reportedReplacement = Verdict.Replacement;
+        _reportedReplacement = Verdict.Replacement?.Number;
         if (isNews && hasCopy && _map.Options.AffectsReadiness)
         {
-            quorum.Report.MayLackWrites(Verdict.Replacement!);
+            quorum.Report.MayLackWrites(Verdict.Replacement!.Description);
         }
     }
 
@@ -185,7 +185,7 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     private void Talk(in Seat seat, MapLink link)
     {
         MapDialogue dialogue = link.Dialogue;
-        dialogue.Answer(Verdict.BehindReason is null);
+        dialogue.Answer(Verdict.Obstacle is null);
         bool waitsForLoad = dialogue.AnsweredTerm is null && parts.Loading.Holds(link);
         if (seat.IsStarted && !waitsForLoad)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.ConfirmedWrites;
 
@@ -29,12 +30,10 @@ internal sealed class MapWithdrawal(MapParts parts, MapPartners partners, Covera
         _largest = largest;
         _isLoading = false;
 
-        string theirs = largest is > 0 and < long.MaxValue ? $", with a limit of {largest:N0}" : "";
-        _map.Withdrawal = $"This instance cannot hold the map '{_map.Name}': its MaximumMemory is {limit:N0} bytes, "
-            + $"and other instances hold more than twice as much{theirs}. They keep their entries, and this instance tries again later. "
-            + "Give it the same limit and enough memory.";
+        var obstacle = new Obstacle.NoRoom(_map.Name, limit, largest);
+        _map.Withdrawal = obstacle.Describe();
         _map.Diagnostics.Withdrawn(_map.Withdrawal);
-        partners.Quorum.Withdraw(_map.Withdrawal);
+        partners.Quorum.Withdraw(obstacle);
         Discard();
     }
 

@@ -28,35 +28,24 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
 
-    public FirstContact FirstContact { get; } = new(context, peers, mesh);
+    public Admission Admission { get; } = new(context, peers, mesh);
+
+    public Admission FirstContact => Admission;
 
     public QuorumLog Log => context.QuorumLog;
-
-    /// <inheritdoc cref="MessengerOptions.ServeWhenCutOff"/>
-    public bool GoesOnAlone => context.Options.ServeWhenCutOff;
-
-    /// <inheritdoc cref="IRunningInstances.IsListed"/>
-    public bool IsListed => Registry?.IsListed ?? true;
-
-    /// <summary>
-    /// Whether new instances look for this one, and start as the first if they find none. In Development, a pause is a debugger's.
-    /// </summary>
-    public bool CanBeReplaced => !GoesOnAlone && !context.Options.IsDevelopment
-        && (Registry is not null || context.NodeOptions is not { Seeds.Count: 0, SeedProvider: null, PeerStore: null });
-
-    /// <inheritdoc cref="IRunningInstances.Lapses"/>
-    public (int Count, bool IsExpired) Lapses => Registry?.Lapses ?? (0, true);
 
     /// <summary>Whether this process has never served some shared data. Can be read from any thread.</summary>
     public bool HasNewCopy => Array.Exists(_quorums, quorum => quorum.Verdict.IsNewCopy);
 
     /// <summary>Whether giving up a peer would be a guess that lets this instance serve.</summary>
-    public bool WouldGuess => Registry is null && !GoesOnAlone && Array.Exists(_quorums, quorum => quorum.Verdict.BehindReason is not null);
+    public bool WouldGuess => Registry is null && !GoesOnAlone && Array.Exists(_quorums, quorum => quorum.Verdict.Obstacle is not null);
 
     /// <summary>The connections whose peers read statuses.</summary>
     public IReadOnlyList<Connection> Connections => _connections;
 
     private bool IsDraining => (Self.Birth & Status.Draining) != 0;
+
+    private bool GoesOnAlone => Admission.GoesOnAlone;
 
     private IRunningInstances? Registry => context.Options.Registry;
 
@@ -66,37 +55,6 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
 
     /// <inheritdoc cref="RunningClock.Read"/>
     public long Read() => _clock.Read();
-
-    /// <summary>Says which members a new instance has to meet before it knows which may be running.</summary>
-    public string? FindUnmet() => !mesh.IsOpen ? "This instance has stopped before it first served."
-        : context.HasNode && mesh.FindUnmet() is [_, ..] names
-            ? $"This instance is new, and waits for a link with {string.Join(", ", names)}."
-            : null;
-
-    /// <inheritdoc cref="IRunningInstances.NotReadyReason"/>
-    public string? FindUnregistered() => GoesOnAlone ? null : Registry?.NotReadyReason;
-
-    /// <summary>
-    /// Says which earlier instances of the registry may have the entries, for a new one that has met only new ones. The registry admits it
-    /// as soon as one of those has joined the others, although that one may never have got their entries.
-    /// </summary>
-    public string? FindUnmetElders()
-    {
-        if (GoesOnAlone || Registry is not { } registry)
-        {
-            return null;
-        }
-
-        string[] unmet = [.. registry.Elders.Where(name => IsUnlinked(name) && !peers.All.Any(peer => peer.Member.Name == name))];
-        return unmet is [] ? null
-            : $"This instance has met only new ones. It waits for a link with {string.Join(", ", unmet)}, which the registry lists.";
-    }
-
-    /// <summary>Says that an instance which was paused for long has to meet those that the registry lists.</summary>
-    public string? FindStandIn() => Registry is { } registry && (!registry.IsListed || registry.Names.Any(IsUnlinked))
-        ? "This instance was paused for long. It waits until it has renewed its entry in the registry, "
-            + "and reaches the instances that are listed there."
-        : null;
 
     /// <inheritdoc cref="MessengerContext.TellGoneOn"/>
     public void TellGoneOn(string what, List<string> without) => context.TellGoneOn(what, without);
@@ -338,7 +296,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     {
         Debug.Assert(_gate.IsHeldByCurrentThread, "The clock and the contacts are guarded by the lock.");
         long? paused = _clock.Advance();
-        if (Registry is not null && !GoesOnAlone && (!IsListed || _clock.Now - paused > Contact.LongPause))
+        if (Registry is not null && !GoesOnAlone && (!Registry.IsListed || _clock.Now - paused > Contact.LongPause))
         {
             // A peer that was given up may reach the registry again, and give up this process in turn. [UnlistedCountsAgain]
             foreach (Peer peer in peers.All.Where(peer => peer.End is null or PeerEnd.OutOfReach))
@@ -452,12 +410,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh) :
     /// </summary>
     private bool AwaitsHeir() =>
         !GoesOnAlone && Registry is { } registry
-        && (registry.Heirs.Any(IsUnlinked) || Array.Exists(_quorums, quorum => quorum.AwaitsSupport(_clock.Now)));
-
-    /// <summary>A link can stay open for a long time across a partition, so a silent one does not count.</summary>
-    private bool IsUnlinked(string name) =>
-        name != context.Name && peers.FindConnection(name) is not { IsSettled: true, Peer.Contact.IsSilent: false }
-        && !mesh.HasNoMessenger(name);
+        && (registry.Heirs.Any(Admission.IsUnlinked) || Array.Exists(_quorums, quorum => quorum.AwaitsSupport(_clock.Now)));
 
     private bool IsShared(Peer peer)
     {

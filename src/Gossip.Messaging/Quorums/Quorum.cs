@@ -14,9 +14,9 @@ namespace Gossip.Messaging.Quorums;
 /// <param name="sharesData">Whether <see cref="CatchUp"/> and <see cref="Offer"/> are needed.</param>
 internal sealed class Quorum(Leases leases, string what, MessageScope scope, bool sharesData)
 {
-    private readonly MajorityRule _rule = new(leases.GoesOnAlone)
+    private readonly MajorityRule _rule = new(leases.Admission.GoesOnAlone)
     {
-        LongestService = sharesData && leases.CanBeReplaced ? Contact.LongPause : long.MaxValue,
+        LongestService = sharesData && leases.Admission.CanBeReplaced ? Contact.LongPause : long.MaxValue,
     };
 
     private readonly Dictionary<Voter, Peer> _peers = [];
@@ -28,17 +28,18 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     /// <summary>The instances that were given up while this one was not current.</summary>
     private readonly HashSet<Peer> _givenUp = [];
-    private volatile Verdict _verdict = new() { BehindReason = "This instance has not started." };
+    private volatile Verdict _verdict = new() { Obstacle = new Obstacle.NotStarted() };
     private ReadOnlyMemory<byte> _told;
     private long? _wasCurrent;
 
     /// <summary>When this instance began to serve, if it had looked for others and found none that had served.</summary>
     private long? _servedAsFirst;
     private bool _isStarted;
-    private string? _withdrawal;
-    private string? _gap;
-    private string? _unwitnessedGap;
-    private string? _replacement;
+    private Obstacle.NoRoom? _withdrawal;
+    private int _lastGapNumber;
+    private Gap? _gap;
+    private Gap? _unwitnessedGap;
+    private Gap? _replacement;
 
     /// <summary>A pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
     private LongPause? _absence;
@@ -61,7 +62,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>The time by the clock of the verdicts.</summary>
     public long Now => leases.Read();
 
-    private Seating Seating => field ??= new Seating(_rule, _peers, leases.GoesOnAlone);
+    private Admission Admission => leases.Admission;
+
+    private Seating Seating => field ??= new Seating(_rule, _peers, Admission.GoesOnAlone);
 
     /// <summary>Sends this instance's status, and takes in those that have arrived.</summary>
     public void Open() => leases.Open(this);
@@ -70,7 +73,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     public void Start() => leases.Change(this, () => _isStarted = true);
 
     /// <summary>This instance has never served and has no copy, so the others need not count it.</summary>
-    public void Withdraw(string reason) => leases.Change(this, () => _withdrawal = reason);
+    public void Withdraw(Obstacle.NoRoom reason) => leases.Change(this, () => _withdrawal = reason);
 
     /// <summary>This instance has a copy again, and takes part as a newcomer.</summary>
     public void Rejoin() => leases.Change(this, () => _withdrawal = null);
@@ -139,14 +142,14 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>Judges the first status of a peer. A newcomer sends that before it serves.</summary>
     private bool HasServedApart(Peer peer, Status first)
     {
-        if (leases.FirstContact.HasGuessed && first.Is(OwnState.Serving) && Now < _verdict.CurrentUntil)
+        if (Admission.HasGuessed && first.Is(OwnState.Serving) && Now < _verdict.CurrentUntil)
         {
             return true;
         }
 
         // One side can stop serving as soon as a third instance names the other.
         bool hasServed = first.Is(OwnState.Voting) || first.Is(OwnState.Serving);
-        return hasServed && _servedAsFirst is { } since && leases.FirstContact.MayHaveRunFor(peer, Now - since);
+        return hasServed && _servedAsFirst is { } since && Admission.MayHaveRunFor(peer, Now - since);
     }
 
     /// <summary>A peer tells when it has served while the two were apart.</summary>
@@ -176,17 +179,17 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         _rule.Resume(since, now);
 
         // The entry may have been renewed again before the pause is noticed.
-        bool wasUnlisted = leases.Lapses is var lapses && (lapses.IsExpired || lapses.Count != _lapses);
+        bool wasUnlisted = Admission.Lapses is var lapses && (lapses.IsExpired || lapses.Count != _lapses);
         if (now - since > _rule.LongestService && wasUnlisted)
         {
-            _absence ??= new LongPause(now - since, [.. _rule.Voters]);
+            _absence ??= new LongPause(++_lastGapNumber, now - since, [.. _rule.Voters]);
         }
     }
 
     /// <summary>A peer is about to be given up.</summary>
     internal void GiveUp(Peer peer)
     {
-        if (_verdict.BehindReason is not null && Includes(peer))
+        if (_verdict.Obstacle is not null && Includes(peer))
         {
             _givenUp.Add(peer);
         }
@@ -211,28 +214,16 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         (long now, _rule.Self) = (clock.Now, leases.Self);
         Observe(clock);
         bool isNew = _rule.Vote == VoteState.New;
-        string? unmet = isNew ? leases.FindUnmet() : null;
         bool mayBeFirst = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting));
-        string? unfound = mayBeFirst ? leases.FirstContact.FindDoubt(_isStarted) : null;
-        string? unregistered = isNew ? leases.FindUnregistered() : null;
-        unregistered ??= mayBeFirst ? leases.FindUnmetElders() : null;
-        if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
+        FollowAbsence(now);
+        Obstacle? obstacle = ServiceRule.Decide(new ServiceFacts
         {
-            // That one knows of all newcomers. But it may not have loaded their snapshot yet, so this one looks for it too.
-            _gap = _absence.Description;
-            _replacement = _absence.IsWitnessed(now) ? _replacement : _gap;
-            _absence = null;
-        }
-        else if (_absence is { HasNoPeer: true })
-        {
-            _replacement = _absence.Description;
-        }
-
-        _lapses = leases.Lapses.Count;
-        string? replaced = _absence is null || unregistered is not null ? null : leases.FindStandIn();
-        string? doubt = _withdrawal ?? unmet ?? unfound ?? replaced
-            ?? (_isStarted ? unregistered : "This instance is still loading what the others have.");
-        _rule.Decide(now, clock.RunsUntil, leases.IsListed, mayServe: doubt is null);
+            Withdrawal = _withdrawal,
+            IsLoaded = _isStarted,
+            Newcomer = isNew ? Admission.ObserveNewcomer(mayBeFirst, _isStarted) : null,
+            MayHaveStandIn = _absence is not null && Admission.DiffersFromRegistry,
+        });
+        _rule.Decide(now, clock.RunsUntil, Admission.IsListed, mayServe: obstacle is null);
         bool isCurrent = _rule.Service == ServiceState.Serving;
         _service.Note(isCurrent, now);
         if (isCurrent)
@@ -242,7 +233,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             NoteGap(now);
         }
 
-        if (isCurrent && mayBeFirst && leases.CanBeReplaced)
+        if (isCurrent && mayBeFirst && Admission.CanBeReplaced)
         {
             _servedAsFirst = now;
         }
@@ -251,19 +242,34 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         _verdict = (sharesData ? Seating.Describe(now) : new Verdict { Serving = FindServing(now) }) with
         {
             CurrentUntil = isCurrent ? _rule.ServedUntil : 0,
-            BehindReason = isCurrent ? null : doubt ?? Explain(now),
-            AwaitsRegistry = doubt is not null && ReferenceEquals(doubt, unregistered),
+            Obstacle = isCurrent ? null : obstacle ?? ServiceRule.Decide(ObserveVotes(now)),
             Gap = _gap,
             Replacement = _replacement,
             UnwitnessedGap = _unwitnessedGap,
             IsNewCopy = sharesData && _rule.Vote == VoteState.New,
-            IsListed = leases.IsListed,
+            IsListed = Admission.IsListed,
             BehindFor = unsure > Contact.Lease / 2 && _rule.Voters.Exists(voter => voter.IsYieldedTo) ? long.MaxValue : unsure,
             Awake = clock.Awake,
             RunsUntil = clock.RunsUntil,
             Pauses = clock.Pauses,
         };
         TellChange(now, isCurrent);
+    }
+
+    private void FollowAbsence(long now)
+    {
+        _lapses = Admission.Lapses.Count;
+        if (_absence is not null && _rule.Voters.Exists(voter => voter.Supports(now) && voter.HasServedSincePause))
+        {
+            // That one knows of all newcomers. But it may not have loaded their snapshot yet, so this one looks for it too.
+            _gap = _absence.Gap;
+            _replacement = _absence.IsWitnessed(now) ? _replacement : _gap;
+            _absence = null;
+        }
+        else if (_absence is { HasNoPeer: true })
+        {
+            _replacement = _absence.Gap;
+        }
     }
 
     private Peer[] FindServing(long now) =>
@@ -282,13 +288,13 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     {
         if (_absence is not null)
         {
-            _gap = _absence.Description;
+            _gap = _absence.Gap;
             _replacement = _gap;
         }
         else if (_rule.Outlived.Count > 0)
         {
             string names = string.Join(", ", _rule.Outlived.Select(voter => _peers[voter].Member.Name));
-            _gap = $"{names} may have served without it, and ended before the two had compared their entries.";
+            _gap = new Gap(++_lastGapNumber, $"{names} may have served without it, and ended before the two had compared their entries.");
             bool wereAllNew = _rule.Outlived.TrueForAll(voter => voter.HasEndedAsNew);
             if (!wereAllNew && !_rule.Voters.Exists(voter => voter.Supports(now) && HasWritesOfOutlived(voter)))
             {
@@ -348,26 +354,15 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private bool IsReachedByAnother(Voter voter, long now) =>
         _rule.Voters.Exists(witness => witness.Seen.IsInTouch(now) && witness.Said.Has(voter.Instance, Regard.Reached));
 
-    private string Explain(long now)
+    private VoteFacts ObserveVotes(long now) => new(_rule.Service, Admission.IsListed)
     {
-        if (_rule.Service == ServiceState.CatchingUp)
-        {
-            return $"This instance compares its copy with {Names(voter => voter.Supports(now) && !voter.IsCaughtUp)}.";
-        }
+        Uncompared = Names(voter => voter.Supports(now) && !voter.IsCaughtUp),
+        YieldedTo = Names(voter => voter.IsYieldedTo),
+        Missing = Names(voter => _rule.Counts(voter) && !voter.Supports(now)),
+        Strangers = _rule.StrangerCount,
+    };
 
-        if (Names(voter => voter.IsYieldedTo) is [_, ..] yieldedTo)
-        {
-            return $"This instance has lost its connection with {yieldedTo} at its own end, which looks like a crash from there. "
-                + "It waits until they are connected again.";
-        }
-
-        string missing = Names(voter => _rule.Counts(voter) && !voter.Supports(now));
-        string others = _rule.StrangerCount == 0 ? "" : $"{(missing.Length > 0 ? " and " : "")}{_rule.StrangerCount} more that it has no link with";
-        return $"This instance is not in touch with most instances that may be running{(leases.IsListed ? "" : ", and cannot renew its entry in the registry")}. "
-            + $"It waits for {missing}{others}.";
-
-        string Names(Func<Voter, bool> condition) => string.Join(", ", _rule.Voters.Where(condition).Select(voter => _peers[voter].Member.Name));
-    }
+    private string[] Names(Func<Voter, bool> condition) => [.. _rule.Voters.Where(condition).Select(voter => _peers[voter].Member.Name)];
 
     private Voter? Find(Peer peer) => _rule.Find(peer.Instance) is { } voter && _peers[voter] == peer ? voter : null;
 

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.Messaging.Quorums;
 
 /// <summary>
-/// Holds back the start of an instance with <see cref="GossipOptions.SeedsListAll"/>, whatever it shares. The instance passes when it has
-/// met one that has passed, or all <see cref="ListedInstances"/>. It tells its peers of that with an empty message.
+/// Holds back the start of an instance with <see cref="GossipOptions.SeedsListAll"/>, whatever it shares. It tries all
+/// <see cref="ListedInstances"/> until the <see cref="ServiceRule"/> lets it pass, and tells its peers of that with an empty message.
 /// </summary>
 internal sealed partial class SeedCheck(MessengerContext context, Peers peers, Mesh mesh) : IExchange
 {
@@ -19,15 +19,18 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
 
     /// <summary>Only for the messenger's own loops and errands.</summary>
     private readonly ListedInstances _listed = new();
-    private volatile string? _doubt = context.NodeOptions.SeedsListAll ? "This instance has not looked up its seeds yet." : null;
+    private volatile Obstacle? _obstacle = context.NodeOptions.SeedsListAll ? new Obstacle.NotLookedUp() : null;
     private volatile bool _hasMetServing;
     private volatile bool _hasGuessed;
     private bool _isLookingUp;
     private bool _hasLogged;
     private TimeSpan _warned;
 
-    /// <summary>Why this instance has not passed, as sentences; <see langword="null"/> if it has. Can be read from any thread.</summary>
-    public string? Doubt => _doubt;
+    /// <summary>Why this instance has not passed; <see langword="null"/> if it has. Can be read from any thread.</summary>
+    public Obstacle? Obstacle => _obstacle;
+
+    /// <summary>The same, as sentences.</summary>
+    public string? Doubt => _obstacle?.Describe();
 
     /// <summary>Whether it has passed only because the time ran out.</summary>
     public bool HasGuessed => _hasGuessed;
@@ -35,7 +38,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
     /// <summary>Returns when this instance has passed, or is no longer starting.</summary>
     public async Task RunAsync(Func<bool> isStarting, CancellationToken cancellationToken)
     {
-        if (_doubt is null)
+        if (_obstacle is null)
         {
             return;
         }
@@ -43,7 +46,6 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         context.Node.LookForSeeds();
         while (isStarting() && !TryPass())
         {
-            Report();
             Ask();
             await peers.Changes.UntilAsync(() => _hasMetServing || !isStarting(), Interval, context.Time, cancellationToken);
         }
@@ -53,7 +55,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
     {
         lock (_gate)
         {
-            if (context.NodeOptions.SeedsListAll && _doubt is null)
+            if (context.NodeOptions.SeedsListAll && _obstacle is null)
             {
                 TellPassed(connection);
             }
@@ -85,7 +87,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
 
     private void MeetServing(Peer peer)
     {
-        if (peer.IsOfApplication && _doubt is not null)
+        if (peer.IsOfApplication && _obstacle is not null)
         {
             _hasMetServing = true;
             peers.Changes.Announce();
@@ -99,34 +101,34 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
             Settled(connection); // it may have begun to serve since
         }
 
-        if (_hasMetServing || HasMetAll())
+        SeedFacts facts = _listed.Observe(context.Cluster.LocalMember.EndPoint, peers.Age) with
         {
-            Pass();
+            HasMetServing = _hasMetServing,
+            IsUnregistered = context.Options.Registry?.NotReadyReason is not null,
+            Unmet = mesh.FindUnmet(),
+        };
+        if (ServiceRule.Decide(facts) is { } obstacle)
+        {
+            _obstacle = obstacle;
+            Report(obstacle.Describe());
+            return false;
         }
-        else if (MayGiveUp())
+
+        if (ServiceRule.GivesUp(facts))
         {
             _hasGuessed = true;
-            StartsWithout(context.Logger, _listed.MissingNames, ListedInstances.Limit.TotalSeconds);
-            Pass();
+            StartsWithout(context.Logger, ObstacleTexts.NameSome(facts.Missing), ListedInstances.Limit.TotalSeconds);
         }
 
-        return _doubt is null;
-    }
-
-    /// <summary>A restarted container keeps its address, so an old answer can list it. The others then need a moment to find it.</summary>
-    private bool HasMetAll() => _listed.HaveAllAnswered && mesh.FindUnmet() is [] && peers.Age >= FirstContact.TimeToBeFound;
-
-    private bool MayGiveUp()
-    {
-        bool mayOthersRun = _listed.IsRejected(peers.Age) || context.Options.Registry?.NotReadyReason is not null;
-        return !mayOthersRun && !_listed.HaveAllAnswered && _listed.IsOverdue(peers.Age);
+        Pass();
+        return true;
     }
 
     private void Pass()
     {
         lock (_gate)
         {
-            _doubt = null;
+            _obstacle = null;
             foreach (Connection connection in peers.Connections)
             {
                 TellPassed(connection);
@@ -134,20 +136,17 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         }
     }
 
-    private void Report()
+    private void Report(string reason)
     {
-        string links = mesh.FindUnmet() is [_, ..] names ? $" It waits for a link with {string.Join(", ", names)}." : "";
-        string doubt = _listed.Explain(context.Cluster.LocalMember.EndPoint) + links;
-        _doubt = doubt;
         if (peers.Age - _warned >= BetweenWarnings)
         {
             _warned = peers.Age;
-            StillWaits(context.Logger, Math.Round(_warned.TotalSeconds), doubt);
+            StillWaits(context.Logger, Math.Round(_warned.TotalSeconds), reason);
         }
-        else if (!_hasLogged && peers.Age >= FirstContact.TimeToBeFound)
+        else if (!_hasLogged && peers.Age >= ServiceRule.TimeToBeFound)
         {
             _hasLogged = true;
-            context.QuorumLog.WaitsToBeFound(doubt);
+            context.QuorumLog.WaitsToBeFound(reason);
         }
     }
 
@@ -178,7 +177,7 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         try
         {
             _listed.Hear(await context.Node.LookUpSeedsAsync(stopping), peers.Age);
-            if (_doubt is not null)
+            if (_obstacle is not null)
             {
                 TryListed();
             }

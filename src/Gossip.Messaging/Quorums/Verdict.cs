@@ -8,28 +8,28 @@ internal sealed record Verdict
     /// <summary>Until then, this instance has every confirmed write, and may serve.</summary>
     public long CurrentUntil { get; init; }
 
-    /// <summary>Why it is behind, as a sentence; <see langword="null"/> if it is current.</summary>
-    public string? BehindReason { get; init; }
+    /// <summary>Why it is behind; <see langword="null"/> if it is current.</summary>
+    public Obstacle? Obstacle { get; init; }
 
-    /// <summary>Why it may have lacked writes when it last began to serve, as a sentence. Each such event has its own object.</summary>
-    public string? Gap { get; init; }
+    /// <summary>Why it may have lacked writes when it last began to serve.</summary>
+    public Gap? Gap { get; init; }
 
     /// <summary>
     /// The latest <see cref="Gap"/> that no other instance has ruled out. A supporter that serves has all writes, or has its own gap.
     /// </summary>
-    public string? UnwitnessedGap { get; init; }
+    public Gap? UnwitnessedGap { get; init; }
 
-    /// <summary>Describes the latest <see cref="LongPause"/> for which no peer can vouch. Each has its own object.</summary>
-    public string? Replacement { get; init; }
+    /// <summary>The gap of the latest <see cref="LongPause"/> for which no peer can vouch.</summary>
+    public Gap? Replacement { get; init; }
 
     /// <summary>Whether this instance has a copy of data, and has never served it.</summary>
     public bool IsNewCopy { get; init; }
 
-    /// <inheritdoc cref="Leases.IsListed"/>
+    /// <inheritdoc cref="Admission.IsListed"/>
     public bool IsListed { get; init; } = true;
 
     /// <summary>Whether it waits only for the registry, which may take for ever.</summary>
-    public bool AwaitsRegistry { get; init; }
+    public bool AwaitsRegistry => Obstacle is Obstacle.Unregistered or Obstacle.UnmetElders;
 
     /// <summary>
     /// For how long it has not been current, also while its process was paused. For ever if another is about to take it for ended, because

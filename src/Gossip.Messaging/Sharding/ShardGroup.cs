@@ -125,15 +125,15 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public void Follow()
     {
         Verdict? verdict = Quorum?.Verdict;
-        Quorum?.Report.Update(_isAvailable ? verdict!.BehindReason : null, verdict!.Awake);
+        Quorum?.Report.Update(_isAvailable ? verdict!.Obstacle?.Describe() : null, verdict!.Awake);
         ExpectRetirements(verdict);
         bool takesPart = _isAvailable && !(verdict?.BehindFor > pause.Ticks * 4 / 5);
-        if (takesPart == _self.TakesPart && _isCurrent == (verdict?.BehindReason is null))
+        if (takesPart == _self.TakesPart && _isCurrent == (verdict?.Obstacle is null))
         {
             return;
         }
 
-        _isCurrent = verdict?.BehindReason is null;
+        _isCurrent = verdict?.Obstacle is null;
         if (takesPart != _self.TakesPart)
         {
             _reservations.Add(takesPart ? All : []);
@@ -313,7 +313,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     {
         foreach (ShardMember member in _others)
         {
-            if (verdict is not { BehindReason: null } || !member.TakesPart || verdict.Serving.Contains(member.Connection!.Peer))
+            if (verdict is not { Obstacle: null } || !member.TakesPart || verdict.Serving.Contains(member.Connection!.Peer))
             {
                 member.RetirementDue = null;
             }

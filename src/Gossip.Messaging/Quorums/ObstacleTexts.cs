@@ -1,0 +1,80 @@
+using System.Diagnostics;
+
+namespace Gossip.Messaging.Quorums;
+
+/// <summary>Puts each <see cref="Obstacle"/> into sentences, for the log, the health check and exceptions.</summary>
+internal static class ObstacleTexts
+{
+    private const int MostNamed = 5;
+    private const string FoundNone = "This instance has found no other that serves.";
+
+    public static string Describe(this Obstacle obstacle) => obstacle switch
+    {
+        Obstacle.NotLookedUp => "This instance has not looked up its seeds yet.",
+        Obstacle.Unlisted(var own, var answer, var members) =>
+            $"The seeds do not list this instance, {own}, so they may lack others too. {Quote(answer)} "
+            + "A DNS cache can explain that for half a minute. Otherwise, check that the name lists instances that are not ready."
+            + Links(members),
+        Obstacle.Rejected(var failure, var members) =>
+            $"A listed instance is running, but joining it failed. Check that both have the same key and ClusterName. {failure}"
+            + Links(members),
+        Obstacle.Unreached(var addresses, var members) =>
+            $"The seeds also list {NameSome(addresses)}, which this instance does not reach. "
+            + $"It waits for {ListedInstances.Limit.TotalSeconds:0} s, or for as long as a registry lists them. "
+            + $"Check firewalls and network policies.{Links(members)}",
+        Obstacle.AllNew(var members) => FoundNone + Links(members),
+        Obstacle.SilentSeeds(var limit) => $"No seed has answered. {Until(limit)}",
+        Obstacle.Unfound(var limit) => $"{FoundNone} {Until(limit)}",
+        Obstacle.NotStarted => "This instance has not started.",
+        Obstacle.NoRoom room => DescribeRoom(room),
+        Obstacle.Stopped => "This instance has stopped before it first served.",
+        Obstacle.Unmet(var members) => $"This instance is new, and waits for a link with {Name(members)}.",
+        Obstacle.Replaced => "This instance was paused for long. It waits until it has renewed its entry in the registry, "
+            + "and reaches the instances that are listed there.",
+        Obstacle.Loading => "This instance is still loading what the others have.",
+        Obstacle.Unregistered(var explanation) => explanation,
+        Obstacle.UnmetElders(var members) =>
+            $"This instance has met only new ones. It waits for a link with {Name(members)}, which the registry lists.",
+        Obstacle.CatchingUp(var members) => $"This instance compares its copy with {Name(members)}.",
+        Obstacle.Yielded(var members) =>
+            $"This instance has lost its connection with {Name(members)} at its own end, which looks like a crash from there. "
+            + "It waits until they are connected again.",
+        Obstacle.NoMajority minority => DescribeMinority(minority),
+        _ => throw new UnreachableException(),
+    };
+
+    /// <summary>Names the first few, and counts the rest.</summary>
+    public static string NameSome(string[] all) =>
+        Name(all.Take(MostNamed)) + (all.Length > MostNamed ? $" and {all.Length - MostNamed} more" : "");
+
+    private static string Name(IEnumerable<string> all) => string.Join(", ", all);
+
+    private static string Links(string[] members) => members is [] ? "" : $" It waits for a link with {Name(members)}.";
+
+    private static string Until(TimeSpan limit) =>
+        $"It waits until {limit.TotalSeconds:0} s after its start, in case others are running and have entries.";
+
+    private static string Quote(SeedAnswer? answer) => answer switch
+    {
+        null => "There is no answer yet.",
+        { Failures: [var failure, ..] } => failure.Error.Message,
+        _ => $"They list {NameSome([.. answer.Others.Select(other => $"{other.EndPoint}")])}.",
+    };
+
+    private static string DescribeRoom(Obstacle.NoRoom room)
+    {
+        string theirs = room.LargestLimit is > 0 and < long.MaxValue ? $", with a limit of {room.LargestLimit:N0}" : "";
+        return $"This instance cannot hold the map '{room.Map}': its MaximumMemory is {room.Limit:N0} bytes, "
+            + $"and other instances hold more than twice as much{theirs}. They keep their entries, and this instance tries again later. "
+            + "Give it the same limit and enough memory.";
+    }
+
+    private static string DescribeMinority(Obstacle.NoMajority minority)
+    {
+        string entry = minority.IsListed ? "" : ", and cannot renew its entry in the registry";
+        string separator = minority.Members is [] ? "" : " and ";
+        string strangers = minority.Strangers == 0 ? "" : $"{separator}{minority.Strangers} more that it has no link with";
+        return $"This instance is not in touch with most instances that may be running{entry}. "
+            + $"It waits for {Name(minority.Members)}{strangers}.";
+    }
+}
