@@ -115,7 +115,9 @@ public sealed class RegistryStorage
         }
         catch (InvalidDataException exception)
         {
-            return new RegistryDocument(id) { Fault = exception.Message };
+            string? command = _store.FindDeleteCommand(_scope, id);
+            string advice = command is null ? "" : $" If it is left from a former installation, run: {command}";
+            return new RegistryDocument(id) { Fault = exception.Message + advice };
         }
     }
 

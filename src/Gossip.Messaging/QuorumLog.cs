@@ -42,9 +42,8 @@ internal sealed partial class QuorumLog(ILogger logger)
         227,
         LogLevel.Error,
         "This instance and {Member} have both served {What} without knowing of each other, so they may have given old answers. They now merge their "
-        + "entries, and the last write of each key wins. Set Gossip:Registry to rule that out. If that is a network share, check "
-        + "that it lists new files immediately")]
-    public partial void ServedApart(string member, string what);
+        + "entries, and the last write of each key wins. {Advice}")]
+    public partial void ServedApart(string member, string what, string advice);
 
     [LoggerMessage(
         228,
@@ -57,9 +56,9 @@ internal sealed partial class QuorumLog(ILogger logger)
         250,
         LogLevel.Error,
         "Split-brain: this instance and {Member} have both served {What} for about {Seconds} s without reaching each other. They may have "
-        + "given old answers, or run a job twice. The last write of each key now wins. Set Gossip:Registry, and let firewalls between the "
-        + "instances drop packets instead of rejecting them")]
-    public partial void SplitBrain(string member, string what, double seconds);
+        + "given old answers, or run a job twice. The last write of each key now wins. Let firewalls between the "
+        + "instances drop packets instead of rejecting them. {Advice}")]
+    public partial void SplitBrain(string member, string what, double seconds, string advice);
 
     [LoggerMessage(
         251,

@@ -3,6 +3,7 @@ using Gossip.AspNetCore.Settings;
 using Gossip.Caching.Distributed;
 using Gossip.DataProtection;
 using Gossip.Hosting;
+using Gossip.Hosting.Registry;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
@@ -48,7 +49,8 @@ internal static class StopOfAll
                 : $"Logins may end: {registry.Description} has failed at the start. The log says why.";
         }
 
-        string cure = application.Options.Alone ? "Gossip:KeyFolder to a lasting folder"
+        bool hasRegistry = services.GetClusterService<RegistryView>("") is { IsUsed: true };
+        string cure = application.Options.Alone || hasRegistry ? "Gossip:KeyFolder to a lasting folder"
             : services.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.Keyring is null ? "Gossip:Registry and a key, or Gossip:KeyFolder to a volume"
             : "Gossip:Registry, or Gossip:KeyFolder to a volume";
         return services.GetService<LoginKeys>() switch

@@ -48,5 +48,8 @@ internal sealed class KubernetesDocuments(LeaseApi api) : IDocumentStore
     public Task RemoveAsync(string scope, string id, CancellationToken cancellationToken) =>
         api.DeleteAsync(SetOf(scope), id, cancellationToken);
 
+    /// <inheritdoc />
+    public string FindDeleteCommand(string scope, string id) => $"kubectl delete lease {LeaseJson.NameOf(SetOf(scope), id)}";
+
     private static string SetOf(string scope) => $"data-{scope}";
 }

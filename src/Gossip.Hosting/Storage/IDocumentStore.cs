@@ -21,6 +21,9 @@ internal interface IDocumentStore
     /// <summary>Deletes a document, if it exists.</summary>
     Task RemoveAsync(string scope, string id, CancellationToken cancellationToken);
 
+    /// <summary>Returns the command with which an operator deletes a document, if there is one.</summary>
+    string? FindDeleteCommand(string scope, string id) => null;
+
     /// <summary>Makes all that was read survive a power failure. A folder shows a document before its writer has flushed it.</summary>
     Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

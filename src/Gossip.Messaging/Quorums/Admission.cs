@@ -35,6 +35,9 @@ internal sealed class Admission(MessengerContext context, Peers peers, Mesh mesh
     /// <summary>Whether the registry lacks this instance, or lists one that is not linked.</summary>
     public bool DiffersFromRegistry => Registry is { } registry && (!registry.IsListed || registry.Names.Any(IsUnlinked));
 
+    /// <inheritdoc cref="ObstacleTexts.AdviseOnRegistry"/>
+    public string RegistryAdvice => ObstacleTexts.AdviseOnRegistry(Registry is not null);
+
     private IRunningInstances? Registry => context.Options.Registry;
 
     /// <summary>Returns the facts of an instance that has never served. If it may be the first, that begins its search.</summary>

@@ -13,7 +13,8 @@ internal static class ObstacleTexts
         Obstacle.NotLookedUp => "This instance has not looked up its seeds yet.",
         Obstacle.Unlisted(var own, var answer, var members) =>
             $"The seeds do not list this instance, {own}, so they may lack others too. {Quote(answer)} "
-            + "A DNS cache can explain that for half a minute. Otherwise, check that the name lists instances that are not ready."
+            + "A DNS cache can explain that for half a minute. Otherwise, check that the name lists instances that are not ready. "
+            + "A command or a Job is never listed, so it waits until an instance serves."
             + Links(members),
         Obstacle.Rejected(var failure, var members) =>
             $"A listed instance is running, but joining it failed. Check that both have the same key and ClusterName. {failure}"
@@ -42,6 +43,11 @@ internal static class ObstacleTexts
         Obstacle.NoMajority minority => DescribeMinority(minority),
         _ => throw new UnreachableException(),
     };
+
+    /// <summary>Says what keeps instances from serving without each other.</summary>
+    public static string AdviseOnRegistry(bool hasRegistry) => hasRegistry
+        ? "Check that all instances reach the same registry, that it lists new entries immediately, and that AloneStatus is not Healthy"
+        : "Set Gossip:Registry, so that instances know of those that they do not reach";
 
     /// <summary>Names the first few, and counts the rest.</summary>
     public static string NameSome(string[] all) =>

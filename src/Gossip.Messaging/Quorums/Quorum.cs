@@ -132,7 +132,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
             if (sharesData && HasServedApart(peer, status))
             {
-                leases.Log.ServedApart(peer.Member.Name, what);
+                leases.Log.ServedApart(peer.Member.Name, what, Admission.RegistryAdvice);
             }
         }
 
@@ -157,7 +157,8 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     {
         if (_service.FindOverlap(periods) is > 0 and var overlap && Find(peer) is not null)
         {
-            leases.Log.SplitBrain(peer.Member.Name, what, Math.Ceiling(TimeSpan.FromTicks(overlap).TotalSeconds));
+            double seconds = Math.Ceiling(TimeSpan.FromTicks(overlap).TotalSeconds);
+            leases.Log.SplitBrain(peer.Member.Name, what, seconds, Admission.RegistryAdvice);
         }
     }
 

@@ -117,7 +117,8 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         if (ServiceRule.GivesUp(facts))
         {
             _hasGuessed = true;
-            StartsWithout(context.Logger, ObstacleTexts.NameSome(facts.Missing), ListedInstances.Limit.TotalSeconds);
+            string advice = ObstacleTexts.AdviseOnRegistry(context.Options.Registry is not null);
+            StartsWithout(context.Logger, ObstacleTexts.NameSome(facts.Missing), ListedInstances.Limit.TotalSeconds, advice);
         }
 
         Pass();
@@ -207,7 +208,6 @@ internal sealed partial class SeedCheck(MessengerContext context, Peers peers, M
         256,
         LogLevel.Error,
         "Starting without {Addresses}, which the seeds list, after {Seconds} s without an answer. If they are running, this instance "
-        + "lacks their sessions and logins. Check the network and the key. A Gossip:Registry that all instances use rules that out, "
-        + "unless AloneStatus is Healthy")]
-    private static partial void StartsWithout(ILogger logger, string addresses, double seconds);
+        + "lacks their sessions and logins. In that case, check the network and the key. {Advice}")]
+    private static partial void StartsWithout(ILogger logger, string addresses, double seconds, string advice);
 }

@@ -13,8 +13,8 @@ internal sealed class FolderSharing(ulong self, SnapshotFolder folder)
 
     /// <summary>Says that the folders are separate, and what to do; <see langword="null"/> if that has never been seen.</summary>
     public string? Warning => !HasMark() ? null
-        : "The instances save to separate folders and have no registry, so an old snapshot can undo removals, such as logouts. Set Gossip:Registry and a key. "
-            + $"Or give all one folder. If they have one by now, delete {Mark}.";
+        : "The instances save to separate folders and have no registry or no key, so an old snapshot can undo removals, such as logouts. "
+            + $"Add what is missing, or give all one folder. If they have one by now, delete {Mark}.";
 
     /// <summary>Stays, because the next instance in this folder may run without ever meeting the others.</summary>
     private string Mark => $"{folder.Snapshot}.separate";

@@ -135,7 +135,7 @@ internal sealed class KeptWrites(MapState map, SnapshotRule rule, SnapshotPartne
         {
             string end = ended.Peer.End == PeerEnd.Crashed ? "was killed" : "has ended";
             return $"All instances are stopping, and one that saves to another folder {end}. "
-                + "One folder for all, or Gossip:Registry, prevents this.";
+                + "No registry has recorded which snapshot is newer. One folder for all prevents this.";
         }
 
         return map.Clock.Age - since > Contact.Patience

@@ -32,8 +32,9 @@ internal sealed class KubernetesSite(KubernetesCluster cluster) : IDeployment, I
             """);
     }
 
-    /// <summary>Makes the name server cache its present answer for the seeds, which is the worst moment for a new pod.</summary>
-    public Task LookUpSeedsAsync() => cluster.RunAsync("busybox nslookup shop-nodes.default.svc.cluster.local 198.19.0.1 | grep shop");
+    /// <summary>Makes the name server cache a denial of the seeds, which is the worst moment for a new pod.</summary>
+    public Task LookUpSeedsAsync() => cluster.RunAsync(
+        "until busybox nslookup -type=a shop-nodes.default.svc.cluster.local 198.19.0.1 | grep NXDOMAIN; do sleep 1; done");
 
     public async Task ApplyAsync(string registry = "none")
     {

@@ -89,6 +89,15 @@ public sealed partial class ManifestTests
     }
 
     [Test]
+    public void A_pod_has_a_day_to_open_its_port()
+    {
+        V1Probe probe = Container.StartupProbe;
+
+        Assert.That(probe.TcpSocket.Port.Value, Is.EqualTo($"{WebPort}"));
+        Assert.That(probe.PeriodSeconds * probe.FailureThreshold, Is.EqualTo(TimeSpan.SecondsPerDay));
+    }
+
+    [Test]
     public void A_pod_has_time_to_say_goodbye_and_to_drain()
     {
         using IHost pod = BuildPod();

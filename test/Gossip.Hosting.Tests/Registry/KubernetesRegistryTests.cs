@@ -208,6 +208,10 @@ public sealed class KubernetesRegistryTests : IDisposable
     }
 
     [Test]
+    public void The_command_that_deletes_a_document_names_its_Lease() =>
+        Assert.That(_store.Documents.FindDeleteCommand("keys", "a"), Is.EqualTo("kubectl delete lease gossip-data-keys-a"));
+
+    [Test]
     public async Task Removing_what_is_gone_succeeds()
     {
         _server.Answer(404);

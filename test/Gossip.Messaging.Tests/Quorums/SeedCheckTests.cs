@@ -64,6 +64,20 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
     }
 
     [Test]
+    public void A_command_ends_the_wait_of_an_instance_only_if_it_lacks_the_setting([Values] bool hasSetting)
+    {
+        Instance waiting = Start();
+        _answer = [waiting.Node.EndPoint, IPEndPoint.Parse("10.9.9.1:7946")];
+        _instances.Advance(5);
+
+        Instance command = Start(options => options with { SeedsListAll = hasSetting });
+        _instances.Advance(50);
+
+        Assert.That((IsReady(waiting), IsReady(command)), Is.EqualTo((!hasSetting, !hasSetting)));
+        Assert.That(Logged(command, StillWaits), hasSetting ? Has.One.Contains("A command or a Job is never listed") : Is.Empty);
+    }
+
+    [Test]
     public void Meeting_another_application_is_not_enough()
     {
         StartServing();
@@ -102,7 +116,7 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
         List(old, next);
 
         Assert.That(_instances.AwaitReady(next), Is.InRange(120, 123));
-        Assert.That(Logged(next, StartsWithout), Has.One.Contains($"{old.Node.EndPoint}"));
+        Assert.That(Logged(next, StartsWithout), Has.One.Contains($"{old.Node.EndPoint}").And.Contains("Set Gossip:Registry"));
     }
 
     [Test]
@@ -119,6 +133,7 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
         Assert.That(IsReady(next), Is.False);
         _instances.Advance(30);
         Assert.That(IsReady(next), Is.EqualTo(!hasEntry));
+        Assert.That(Logged(next, StartsWithout), Has.Length.EqualTo(hasEntry ? 0 : 1).And.None.Contains("Gossip:Registry"));
     }
 
     [Test]

@@ -106,17 +106,23 @@ spec:
               valueFrom:
                 secretKeyRef: { name: gossip-web-app, key: GOSSIP_KEY }
             - { name: Gossip__Seeds, value: gossip-web-app-nodes }
-            - { name: Gossip__SeedsListAll, value: "true" } # so a pod can tell a cached DNS answer from a current one
+            # So a pod can tell a cached DNS answer from a current one. It can hold a start for minutes, so it needs the startupProbe.
+            - { name: Gossip__SeedsListAll, value: "true" }
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: { fieldPath: metadata.namespace }
             # Keeps the pods of other namespaces out. Do not add or change it in a running deployment: new pods could not join the old ones.
+            # A second environment in this namespace needs another name, or its entries in a registry keep these pods from starting.
             - { name: Gossip__ClusterName, value: "gossip-web-app.$(POD_NAMESPACE)" }
             - { name: Gossip__DrainTime, value: "00:00:05" } # requests still come for a moment after a pod begins to stop
             - { name: Gossip__KeyFolder, value: /keys }
 ##if (registry == "kubernetes")
 #            - { name: Gossip__Registry, value: kubernetes }
 #endif
+          startupProbe: # allows a day. A pod does not listen while it waits for the others, and a restart would begin that wait again.
+            tcpSocket: { port: 8080 }
+            periodSeconds: 2
+            failureThreshold: 43200
           readinessProbe:
             httpGet: { path: /health, port: 8080 }
             periodSeconds: 2
