@@ -400,6 +400,15 @@ internal sealed class FoundByExplorationTests
         + "blackout:abcde start:a ready start:e ready check fill:a:folder wait:1.165 allow wait:0.015 start:b ready wait:0.468 fill:e "
         + "wait:1.24 allow wait:0.042 term:aeb:2 gone blackout:abcde:torn start:a ready wait:1.178 blackout:abcde:torn start:e ready");
 
+    [Test]
+    public Task A_side_of_a_split_brain_can_write_just_after_the_other_has_read_its_journal() =>
+        PassesAsync("seeds 9100265 busy start:a ready start:c ready wait:1.2 reject:a wait:2.483 heal term:ac:5 gone");
+
+    [Test]
+    public Task A_process_that_has_closed_its_ports_hands_nothing_over() => PassesAsync(
+        "none 9100595 slow busy latency:10 container:ae start:a ready wait:1.2 pause:a wait:0.054 term:a:0 wait:0.233 resume:a wait:0.02 "
+        + "start:e after:e:join");
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

@@ -41,6 +41,10 @@ internal sealed class KnownFailureTests
         Rule.StopKeepsSessions)]
     [TestCase("registry 8109738 busy savetime:40 share loadtime:16 start:c ready wait:1.2 term:c:8 wait:0.014 start:a after:a:load "
         + "start:b ready start:d after:d:join wait:0.074 term:abd:0 wait:0.011 gone start:a start:b ready", Rule.NoFalseAlarm)]
+    [TestCase("none 1 start:e ready start:a ready wait:1.2 mute:a deny:e:registry wait:17 term:e:0 wait:0.25 allow wait:0.222 start:b "
+        + "wait:8 term:a:0 wait:21", Rule.NoOldAnswer)]
+    [TestCase("registry 9101095 share start:a ready start:b ready wait:1.2 start:c after:c:load pause:c wait:0.294 start:e after:e:join "
+        + "wait:0.107 resume wait:21 term:abce:0 gone start:a after:a:file pause:a start:e wait:1.883", Rule.StopKeepsSessions)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

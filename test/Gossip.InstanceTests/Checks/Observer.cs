@@ -148,7 +148,9 @@ internal sealed class Observer
             return;
         }
 
-        bool hasCopy = (Of(other).FirstServed ?? Of(other).TookOver) is not null;
+        // A process outlasts its ports by a moment.
+        bool hasClosed = other is { Signalled: not null, Server.IsOpen: false, Transport.IsDown: true };
+        bool hasCopy = !hasClosed && (Of(other).FirstServed ?? Of(other).TookOver) is not null;
         if (other.Serves || (hasCopy && bond.PartedSince is null))
         {
             Copies.Follow(one, other);
@@ -204,9 +206,9 @@ internal sealed class Observer
     {
         Of(instance).TookOver = Now;
 
-        // In a split-brain, the other side adds to the journals without regard to this one.
-        double until = Divisions.IsOn ? snapshot.Readers[instance] : Now;
-        Copies.Learn(instance, write => snapshot.Has(write) && write.Returned <= until);
+        // In a split-brain, the other side adds to the journals without regard to this one, even in the moment of the read.
+        double until = Divisions.IsOn ? snapshot.Readers[instance] : double.MaxValue;
+        Copies.Learn(instance, write => snapshot.Has(write) && write.Returned < until);
     }
 
     private void Notice(Instance instance, string moment)
