@@ -90,8 +90,8 @@ internal static class Program
         using var trace = new StringWriter(CultureInfo.InvariantCulture);
         var run = Run.Of(ScriptDrawer.Draw(seed), trace);
 
-        // The names of temporary and sealed files are random, and stack traces show the source.
-        string text = Regex.Replace(trace.ToString(), @"\S+\.sealed\S*|\b\w{8}\.\w{3}\b|\n +at .*", "file");
+        // The names of entries, temporary files and sealed files are random, and stack traces show the source.
+        string text = Regex.Replace(trace.ToString(), @"\S+\.(sealed|json)\S*|\b\w{8}\.\w{3}\b|\n +at .*", "file");
         return $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8)} {run}";
     }
 
