@@ -64,7 +64,7 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
     }
 
     [Test]
-    public void A_command_ends_the_wait_of_an_instance_only_if_it_lacks_the_setting([Values] bool hasSetting)
+    public void Only_a_command_without_the_setting_and_sessions_ends_the_wait([Values] bool hasSetting)
     {
         Instance waiting = Start();
         _answer = [waiting.Node.EndPoint, IPEndPoint.Parse("10.9.9.1:7946")];
@@ -73,7 +73,8 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
         Instance command = Start(options => options with { SeedsListAll = hasSetting });
         _instances.Advance(50);
 
-        Assert.That((IsReady(waiting), IsReady(command)), Is.EqualTo((!hasSetting, !hasSetting)));
+        bool startsAsFirst = !hasSetting && !hasSessions;
+        Assert.That((IsReady(waiting), IsReady(command)), Is.EqualTo((startsAsFirst, startsAsFirst)));
         Assert.That(Logged(command, StillWaits), hasSetting ? Has.One.Contains("A command or a Job is never listed") : Is.Empty);
     }
 
