@@ -27,7 +27,7 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh, SeedCheck s
     public bool IsLinked => _isLinked;
 
     /// <summary>What the start waits for.</summary>
-    public string Missing => seeds.Doubt is { } doubt ? $"its seeds. {doubt.TrimEnd('.')}"
+    public string Missing => seeds.Obstacle is { } obstacle ? $"its seeds. {obstacle.Describe().TrimEnd('.')}"
         : _isLinked && Loads is [_, ..] loads ? string.Join("; ", loads.Select(Describe)) : MissingLinks;
 
     private string MissingLinks => context.HasNode && mesh.FindUnmet() is [_, ..] names ? $"a link with {string.Join(", ", names)}" : "its seeds";

@@ -208,6 +208,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <inheritdoc cref="Snapshots.SnapshotStop.Hurry"/>
     internal void Hurry() => _parts.Snapshots.Hurry();
 
+    /// <inheritdoc cref="MessengerParts.ReportCancelledStart"/>
+    internal void ReportCancelledStart() => _parts.ReportCancelledStart();
+
     internal void Attach(Cluster cluster) => _parts.Start(cluster.AsMessengerNode());
 
     internal static void CheckScope(MessageScope scope)

@@ -21,6 +21,9 @@ internal sealed class MessengerParts
     /// <summary>How long the links may take to close, after the peers have confirmed everything or the time for that is over.</summary>
     private static readonly TimeSpan TimeToClose = TimeSpan.FromSeconds(2);
 
+    /// <summary>A start that ends sooner was not held by Gossip. Kubernetes' default liveness probe gives up after 20 to 30 s.</summary>
+    private static readonly TimeSpan LongStart = TimeSpan.FromSeconds(10);
+
     private readonly CancellationTokenSource _ending = new();
     private readonly Confirmations _confirmations;
     private readonly Leases _leases;
@@ -41,9 +44,10 @@ internal sealed class MessengerParts
             IsStarting = () => Life!.State == MessengerState.Starting || _leases!.HasNewCopy,
         };
         Snapshots = new MapSnapshots(context);
-        Peers.Exchanges[ExchangeKind.Leases] = _leases = new Leases(context, Peers, Mesh);
-        Peers.Exchanges[ExchangeKind.SeedCheck] = _leases.FirstContact.Seeds;
-        Life = new LifeCycle(context, Mesh, _leases.FirstContact.Seeds);
+        var admission = new Admission(context, Peers, Mesh);
+        Peers.Exchanges[ExchangeKind.Leases] = _leases = new Leases(context, Peers, Mesh, admission);
+        Peers.Exchanges[ExchangeKind.SeedCheck] = admission.Seeds;
+        Life = new LifeCycle(context, Mesh, admission.Seeds);
         Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
@@ -140,6 +144,15 @@ internal sealed class MessengerParts
         Context.Host.StartAside("files of maps", stopping => Maps.SaveAsync(Context.Supervisor, stopping));
         Mesh.Start();
         Context.StartLoop("starts the messenger", Life.RunAsync);
+    }
+
+    /// <summary>The host has stopped waiting for the messenger. A platform that does so at each start keeps the instance down.</summary>
+    public void ReportCancelledStart()
+    {
+        if (Peers.Age >= LongStart)
+        {
+            Context.QuorumLog.StartCancelled(Math.Round(Peers.Age.TotalSeconds), NotReadyReason ?? $"It waits for {Life.Missing}.");
+        }
     }
 
     public void ThrowIfClosing() => ObjectDisposedException.ThrowIf(_isClosing, typeof(Messenger));

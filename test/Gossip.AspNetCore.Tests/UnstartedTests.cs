@@ -166,6 +166,20 @@ public sealed class UnstartedTests
         Assert.That(apps.Warnings, Is.Empty);
     }
 
+    [Test]
+    [Category("Medium")]
+    public async Task The_manuals_command_fails_while_no_instance_serves()
+    {
+        await using var apps = new Applications();
+        WebApplication other = await apps.StartAsync(AddCache, apps.Production());
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { ApplicationName = "Absent" });
+        builder.Configuration.AddCommandLine(
+            [.. apps.Production(other), "Logging:LogLevel:Default=None", "Gossip:SeedsListAll=true", "StartupTimeoutSeconds=2"]);
+
+        await Assert.ThatAsync(
+            () => Command.RunAsync(builder, ["clear-cache"]).WaitAsync(Patience.Limit), Throws.InstanceOf<OperationCanceledException>());
+    }
+
     private static void AddCache(WebApplicationBuilder builder) => builder.AddGossip().Services.AddDistributedMemoryCache();
 
     private static ServiceProvider Second(IServiceCollection services) => services.BuildServiceProvider();

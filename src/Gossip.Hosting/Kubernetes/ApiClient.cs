@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Gossip.Hosting.Kubernetes;
 
@@ -18,8 +18,11 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
     private string? _authorities;
     private bool _isDisposed;
 
-    /// <summary>How long the last answer took. A first attempt gets that much more time, so that a slow server is asked once.</summary>
-    private long _lastTicks;
+    /// <summary>
+    /// How long the last answer to each method took. A first attempt gets that much more time, so that a slow server is asked once.
+    /// An admission webhook delays only some methods.
+    /// </summary>
+    private readonly ConcurrentDictionary<HttpMethod, TimeSpan> _lastTimes = new();
 
     public string Namespace => field ??= account.ReadNamespace();
 
@@ -29,7 +32,7 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
     {
         HttpClient client = GetClient(silent: null);
         using CancellationTokenSource deadline =
-            time.CreateTimeout(TimeForFirstAttempt + TimeSpan.FromTicks(Volatile.Read(ref _lastTicks)));
+            time.CreateTimeout(TimeForFirstAttempt + _lastTimes.GetValueOrDefault(method));
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
@@ -61,14 +64,14 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
             long began = time.GetTimestamp();
             using HttpResponseMessage response = await client.SendAsync(request, cancellationToken);
             byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            Volatile.Write(ref _lastTicks, time.GetElapsedTime(began).Ticks);
+            _lastTimes[method] = time.GetElapsedTime(began);
             return new ApiAnswer(response.StatusCode, body, response.Headers.RetryAfter?.Delta);
         }
         catch (HttpRequestException exception)
         {
             cancellationToken.ThrowIfCancellationRequested();
             string advice = exception.HttpRequestError == HttpRequestError.SecureConnectionError
-                ? $"Its certificate must name that address, and come from a root CA in {account.Folder}."
+                ? $"Its certificate must name that address, and come from a CA in {account.Folder}."
                 : "If a network policy restricts egress, allow the API server.";
             throw new HttpRequestException(
                 $"The API server, {account.Server}, was not reached: {exception.GetBaseException().Message.TrimEnd('.')}. {advice}",
@@ -104,25 +107,14 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
         }
     }
 
-    private static SocketsHttpHandler CreateHandler(string authorities)
+    private static SocketsHttpHandler CreateHandler(string authorities) => new()
     {
-        // Kubernetes has no revocation of certificates.
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.ImportFromPem(authorities);
-        return new SocketsHttpHandler
-        {
-            SslOptions = { CertificateChainPolicy = policy },
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            ActivityHeadersPropagator = null, // or each renewal would be a trace of the application
-        };
-    }
+        SslOptions = new TrustAnchors(authorities).CreateOptions(),
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        UseProxy = false,
+        ActivityHeadersPropagator = null, // or each renewal would be a trace of the application
+    };
 }
 
 /// <summary>A response of the API server.</summary>

@@ -70,8 +70,16 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
             await OpenAsync(cancellationToken);
         }
 
-        await Messenger.WaitUntilReadyAsync(cancellationToken);
-        await Messenger.WaitForRoomAsync(cancellationToken);
+        try
+        {
+            await Messenger.WaitUntilReadyAsync(cancellationToken);
+            await Messenger.WaitForRoomAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            Messenger.ReportCancelledStart();
+            throw;
+        }
     }
 
     /// <inheritdoc />

@@ -23,6 +23,7 @@ internal static class Command
             command.Configuration.AddConfiguration(builder.Configuration);
             command.Configuration["Gossip:NodeName"] = $"command-{Guid.NewGuid():N}";
             command.Configuration["Gossip:SparePorts"] = "50";
+            command.Configuration["StartupTimeoutSeconds"] ??= "60";
             command.AddGossip().Services.AddDistributedMemoryCache();
 
             using IHost host = command.Build();

@@ -22,7 +22,7 @@ internal sealed class ApiServer : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentQueue<(int Status, string Body, string Header)> _answers = new();
     private readonly Task _serving;
-    private volatile X509Certificate2? _certificate;
+    private volatile SslStreamCertificateContext? _certificate;
 
     public ApiServer()
     {
@@ -51,11 +51,17 @@ internal sealed class ApiServer : IAsyncDisposable
     {
         using var authority = new TestAuthority();
         using X509Certificate2 issued = authority.IssueFor(new X500DistinguishedName("CN=api"), names => names.AddIpAddress(address));
-
-        // Windows cannot serve with a key that is only in memory.
-        _certificate?.Dispose();
-        _certificate = X509CertificateLoader.LoadPkcs12(issued.Export(X509ContentType.Pkcs12), password: null);
+        Present(issued);
         return authority.Certificate.ExportCertificatePem();
+    }
+
+    /// <summary>Sets the certificate, and the issuers that are sent with it.</summary>
+    public void Present(X509Certificate2 certificate, params X509Certificate2[] issuers)
+    {
+        // Windows cannot serve with a key that is only in memory.
+        X509Certificate2 stored = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+        _certificate?.TargetCertificate.Dispose();
+        _certificate = SslStreamCertificateContext.Create(stored, [.. issuers], offline: true);
     }
 
     public async ValueTask DisposeAsync()
@@ -64,7 +70,7 @@ internal sealed class ApiServer : IAsyncDisposable
         await _serving;
         _listener.Dispose();
         _stopping.Dispose();
-        _certificate?.Dispose();
+        _certificate?.TargetCertificate.Dispose();
     }
 
     private async Task ServeAsync()
@@ -75,7 +81,7 @@ internal sealed class ApiServer : IAsyncDisposable
             {
                 using TcpClient client = await _listener.AcceptTcpClientAsync(_stopping.Token);
                 await using var stream = new SslStream(client.GetStream());
-                var options = new SslServerAuthenticationOptions { ServerCertificate = _certificate };
+                var options = new SslServerAuthenticationOptions { ServerCertificateContext = _certificate };
                 await stream.AuthenticateAsServerAsync(options, _stopping.Token);
                 Requests.Enqueue(await ReadAsync(stream));
                 (int status, string body, string header) = _answers.TryDequeue(out var answer) ? answer : (500, "", "Server: test");

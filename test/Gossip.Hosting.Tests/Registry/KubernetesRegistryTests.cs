@@ -145,6 +145,19 @@ public sealed class KubernetesRegistryTests : IDisposable
         Assert.That(_server.Requests, Has.Count.EqualTo(seconds.Length + repeats));
     }
 
+    [Test]
+    public async Task A_fast_list_does_not_shorten_the_time_for_a_slow_write()
+    {
+        foreach ((HttpMethod method, int seconds) in new[] { (HttpMethod.Patch, 2), (HttpMethod.Get, 0), (HttpMethod.Patch, 4) })
+        {
+            _server.BeforeAnswer = () => _deadlines.Advance(TimeSpan.FromSeconds(seconds));
+            _server.Answer(200);
+            await _client.SendAsync(method, Leases, [.. "{}"u8], default);
+        }
+
+        Assert.That(_server.Requests, Has.Count.EqualTo(3));
+    }
+
     [TestCase(3, true)]
     [TestCase(4, false)]
     public async Task A_renewal_that_conflicts_is_repeated_a_few_times(int conflicts, bool succeeds)
@@ -206,6 +219,10 @@ public sealed class KubernetesRegistryTests : IDisposable
             Throws.TypeOf<IOException>().With.Message.Contains("a Lease holds"));
         Assert.That(_server.Requests.Single(), Has.Length.LessThan(256 * 1024));
     }
+
+    [Test]
+    public void The_command_that_deletes_a_document_names_its_Lease() =>
+        Assert.That(_store.Documents.FindDeleteCommand("keys", "a"), Is.EqualTo("kubectl delete lease gossip-data-keys-a"));
 
     [Test]
     public async Task Removing_what_is_gone_succeeds()
