@@ -162,7 +162,10 @@ public sealed class GossipMetricsTests : IDisposable
         _recorder.Observe();
 
         string[] alerts =
-            ["gossip.false_alarms 0 ", "gossip.messages.dropped 0 ", "gossip.broadcasts.missed 0", "gossip.broadcasts.wait.time 0"];
+        [
+            "gossip.false_alarms 0 ", "gossip.messages.dropped 0 ", "gossip.broadcasts.missed 0", "gossip.broadcasts.wait.time 0",
+            "gossip.work.delayed 0 ",
+        ];
         Assert.That(_measured.Where(line => !alerts.Any(zero => line.StartsWith(zero, StringComparison.Ordinal))), Is.EquivalentTo(
         [
             "gossip.members 2 gossip.state=alive", "gossip.members 1 gossip.state=suspect", "gossip.members 1 gossip.state=failed",
@@ -174,6 +177,7 @@ public sealed class GossipMetricsTests : IDisposable
             "gossip.health.score 3", "gossip.queue.length 4 gossip.queue=bounded", "gossip.queue.length 5 gossip.queue=unbounded",
             "gossip.queue.capacity 10 gossip.queue=bounded", "gossip.inbox.age 12", "gossip.ping.active 6", "gossip.indirect_ping.active 7",
             "gossip.stream.active 8", "gossip.link.active 8", "gossip.watch.active 4", "gossip.stream.memory 9", "gossip.push_pull.active 10",
+            "gossip.work.budget 1", "gossip.state.size 13 gossip.direction=sent", "gossip.state.size 14 gossip.direction=received",
             "gossip.transport.drops 2 gossip.kind=packet", "gossip.transport.drops 7 gossip.kind=connection",
             "gossip.transport.errors 3 gossip.kind=packet", "gossip.transport.errors 8 gossip.kind=connection",
         ]));
