@@ -153,7 +153,7 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(
         37,
         LogLevel.Warning,
-        "The state {Owner} has {Size} bytes, of which {ApplicationSize} are the application's. Above {Limit} bytes, a push/pull leaves "
+        "The state of {Owner} has {Size} bytes, of which {ApplicationSize} are the application's. Above {Limit} bytes, a push/pull leaves "
             + "the application's state out. Make the state of the StateExchange smaller{LeftOut}")]
     public partial void StateNearsLimit(string owner, long size, int applicationSize, int limit, LeftOut leftOut);
 

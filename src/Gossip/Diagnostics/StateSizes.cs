@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using Gossip.Wire;
 
 namespace Gossip.Diagnostics;
@@ -12,18 +13,20 @@ internal sealed class StateSizes(NodeDiagnostics diagnostics)
     private long _sent;
     private long _received;
 
-    public void NoteSent(long members, int application) => _sent = Check("of this node", members, application);
+    public void NoteSent(long members, int application) => _sent = Check(sender: null, members, application);
 
-    public void NoteReceived(PushPullState state) => _received = Check("of another node", state.NodeRecords.Length, state.UserState.Length);
+    public void NoteReceived(PushPullState state, IPEndPoint sender) =>
+        _received = Check(sender, state.NodeRecords.Length, state.UserState.Length);
 
     /// <summary>Returns both sizes. Any thread may call it.</summary>
     public IEnumerable<Measurement<long>> Measure() => [new(_sent, MetricTags.Sent), new(_received, MetricTags.Received)];
 
-    private long Check(string owner, long members, int application)
+    private long Check(IPEndPoint? sender, long members, int application)
     {
         long size = members + application;
         if (size > NearLimit && diagnostics.Throttle.Allows(LogCause.StateNearsLimit, out LeftOut leftOut))
         {
+            string owner = sender is null ? "this node" : $"the node at {sender}";
             diagnostics.Log.StateNearsLimit(owner, size, application, WireLimits.MaximumUserState, leftOut);
         }
 

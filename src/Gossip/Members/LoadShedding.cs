@@ -11,6 +11,9 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     /// <summary>For a late node, an accusation costs as much as this many other changes.</summary>
     private const int CostOfAccusation = 4;
 
+    /// <summary>For a strained node, a join costs as much as this many. A few are still no flood.</summary>
+    private const int CostOfArrival = 8;
+
     /// <summary>This many of a node's few links can break together without a sign that hundreds of members have ended.</summary>
     private const int FewLinks = 2;
 
@@ -81,7 +84,7 @@ internal sealed class LoadShedding(GossipOptions options, MemberTable table, New
     /// Counts a member that joins, returns or moves. A strained node handles a wave so slowly that it would not notice the flood.
     /// </summary>
     /// <returns>Whether the update is left to a batch.</returns>
-    public bool NoteArrival(int together) => flood.Add(IsStrained ? NewsFlood.Few + 1 : together);
+    public bool NoteArrival(int together) => flood.Add(together, IsStrained ? CostOfArrival : 1);
 
     /// <summary>Counts the queued accusations towards a flood, if they are a burden to this node.</summary>
     public void NoteAccusations(int queued)

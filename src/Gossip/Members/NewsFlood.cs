@@ -57,8 +57,9 @@ internal sealed class NewsFlood(MemberTable table, GossipOptions options)
     /// Counts a member that joins, returns or moves. Withheld changes count too, so a flood lasts for as long as they come too fast.
     /// </summary>
     /// <param name="together">The number of changes that have come with it.</param>
+    /// <param name="weight">How many times each of them counts.</param>
     /// <returns>Whether it is part of a flood.</returns>
-    public bool Add(int together)
+    public bool Add(int together, int weight = 1)
     {
         if (!options.Rules.RepairViews || Math.Max(table.Count, together) <= Few)
         {
@@ -72,7 +73,8 @@ internal sealed class NewsFlood(MemberTable table, GossipOptions options)
         }
 
         long latest = Time.After(now, (Few * options.GossipInterval) + ((_isSource ? StepsOfBatch : StepsRemembered) * (Step + _lag)));
-        _forgotten = together > Few ? latest : Math.Min(Time.After(Math.Max(_forgotten, now), options.GossipInterval), latest);
+        long withThis = Time.After(Math.Max(_forgotten, now), weight * options.GossipInterval);
+        _forgotten = together * weight > Few ? latest : Math.Min(withThis, latest);
         LastChange = IsOn ? now : LastChange;
         return LastChange == now;
     }

@@ -17,7 +17,7 @@ internal sealed class WorkBudget(GossipOptions options, MemberTable table)
 
     private const double TokensPerPeriod = 8;
 
-    /// <summary>In tokens. The bucket is never smaller, so all work can start, and a few crashes are known as soon as ever.</summary>
+    /// <summary>In tokens. The bucket is never smaller, so all work can start.</summary>
     private const int HighestCost = 8;
 
     /// <summary>An exchange costs a token for this many members.</summary>

@@ -139,7 +139,7 @@ internal sealed class PushPullExchange(
             writer => writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken));
         PushPullState state = await ReadAnswerAsync(reader, cancellationToken);
         activity.SetTag("gossip.members.received", state.Header.NodeCount);
-        node.Diagnostics.StateSizes.NoteReceived(state);
+        node.Diagnostics.StateSizes.NoteReceived(state, destination.EndPoint);
         List<RemoteMember> received = members.Read(state);
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
@@ -168,7 +168,7 @@ internal sealed class PushPullExchange(
         bool asksOnlyForMembers = !join && state.Header.NodeCount == 0 && state.UserState.IsEmpty;
         if (!asksOnlyForMembers)
         {
-            node.Diagnostics.StateSizes.NoteReceived(state);
+            node.Diagnostics.StateSizes.NoteReceived(state, connection.Source);
             localState = await _application.GetLocalStateAsync(join, cancellationToken);
         }
 

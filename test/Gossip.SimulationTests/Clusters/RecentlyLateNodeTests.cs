@@ -44,6 +44,24 @@ public sealed class RecentlyLateNodeTests
     }
 
     [Test]
+    [Category("Medium")]
+    public void After_repeated_stalls_a_crash_beside_a_join_is_known_within_a_second()
+    {
+        using VirtualCluster cluster = Start(40, wasLate: false);
+        for (int i = 0; i < 8; i++)
+        {
+            MakeLate(cluster);
+            cluster.Advance(TimeSpan.FromSeconds(2));
+        }
+
+        cluster.Nodes[^1].Crash(CrashKind.ProcessLost);
+        VirtualNode newcomer = cluster.AddNode();
+        cluster.Run(() => newcomer.JoinAsync(cluster.Nodes[0]));
+
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(1)), $"seed {Seed}");
+    }
+
+    [Test]
     [Category("Long")]
     [Category("Release")]
     public void Nodes_that_were_late_follow_a_mass_restart_at_a_much_lower_rate()

@@ -45,7 +45,8 @@ public sealed class LoadSheddingTests
             load.NoteLateness(TimeSpan.FromSeconds(1));
         }
 
-        Assert.That((load.LowestHealthScore, load.NoteArrival(together: 1), load.AsksSeed), Is.EqualTo((yields ? 3 : 0, yields, !yields)));
+        Assert.That(load.NoteArrival(together: 1), Is.False, "a single join is no flood");
+        Assert.That((load.LowestHealthScore, load.NoteArrival(together: 5), load.AsksSeed), Is.EqualTo((yields ? 3 : 0, yields, !yields)));
     }
 
     [TestCase(251, 29, true, ExpectedResult = true)]
