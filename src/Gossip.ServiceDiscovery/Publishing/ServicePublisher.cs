@@ -90,7 +90,8 @@ internal sealed class ServicePublisher(
     {
         await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
         {
-            if (string.Equals(change.Member.Name, cluster.LocalMember.Name, StringComparison.Ordinal) && !_isWithdrawn && !IsPublished(change.Member.Metadata))
+            bool isLocal = string.Equals(change.Member.Name, cluster.LocalMember.Name, StringComparison.Ordinal);
+            if (isLocal && !_isWithdrawn && !IsPublished(change.Member.Metadata))
             {
                 await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
             }

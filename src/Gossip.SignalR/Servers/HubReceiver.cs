@@ -185,7 +185,9 @@ internal sealed class HubReceiver<THub> : IAsyncDisposable
 
                 if (HubRequests.ServerOf(request.RequestId) is { } server)
                 {
-                    await _bus.PublishAsync(_topics.Server(server), new HubNotice.Answer(request.RequestId, request.ConnectionId, error, null, default).ToBytes());
+                    await _bus.PublishAsync(
+                        _topics.Server(server),
+                        new HubNotice.Answer(request.RequestId, request.ConnectionId, error, null, default).ToBytes());
                 }
             }
             catch (ObjectDisposedException)
