@@ -115,7 +115,8 @@ internal sealed class SaveFailureTests
         HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
         await Eventually.Async(async () =>
             (await health.CheckHealthAsync()).Entries.Values.Single() is { Status: HealthStatus.Degraded, Description: { } text }
-            && text.Contains("a map has failed", StringComparison.Ordinal));
+            && text.Contains("keeps the snapshot of the map", StringComparison.Ordinal)
+            && text.Contains("has failed. Restart this instance", StringComparison.Ordinal));
         await host.StopAsync();
     }
 
