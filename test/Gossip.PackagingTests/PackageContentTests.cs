@@ -54,9 +54,8 @@ public sealed class PackageContentTests
     {
         using ZipArchive package = await LocalFeed.OpenAsync(id);
         string section = Repository.Read("docs/operations/upgrading.md").Split("\n## From ")[1].Trim();
-        string withoutLinks = Regex.Replace(section, @"\[([^\]]+)\]\([^)]+\)", "$1");
 
-        Assert.That(Value(LocalFeed.Metadata(package), "releaseNotes"), Is.EqualTo($"Upgrading from {withoutLinks}"));
+        Assert.That(Value(LocalFeed.Metadata(package), "releaseNotes"), Is.EqualTo($"Upgrading from {WithoutLinks(section)}"));
     }
 
     [Test]
@@ -92,6 +91,30 @@ public sealed class PackageContentTests
 
         Assert.That(Regex.Matches(text, @"\]\(([^)]+)\)").Select(link => link.Groups[1].Value), Has.All.StartWith("https://"));
         Assert.That(text, Does.Not.Contain("nuget.org/packages"));
+    }
+
+    [TestCaseSource(nameof(Packages))]
+    public async Task Packing_changes_only_the_links_of_a_README(string id)
+    {
+        using ZipArchive package = await LocalFeed.OpenAsync(id);
+        using var reader = new StreamReader(package.GetEntry("README.md")!.Open());
+
+        Assert.That(WithoutLinks(await reader.ReadToEndAsync()), Is.EqualTo(WithoutLinks(Repository.Read($"src/{Project(id)}/README.md"))));
+    }
+
+    [Test]
+    public async Task The_tool_has_a_notice_for_each_library_that_it_bundles()
+    {
+        using ZipArchive package = await LocalFeed.OpenAsync(Tool);
+        using var reader = new StreamReader(package.GetEntry("THIRD-PARTY-NOTICES.txt")!.Open());
+        string notices = await reader.ReadToEndAsync();
+        IEnumerable<string> bundled =
+            from entry in package.Entries
+            where Path.GetExtension(entry.Name) == ".dll" && !entry.Name.StartsWith("Gossip.", StringComparison.Ordinal)
+            select entry.Name;
+
+        Assert.That(Regex.Matches(notices, @"\S+\.dll").Select(name => name.Value), Is.EquivalentTo(bundled.Distinct()));
+        Assert.That(Regex.Matches(notices, @"notices/\S+").Select(name => name.Value), Is.EquivalentTo(Below(package, "notices/")));
     }
 
     [TestCaseSource(nameof(Libraries))]
@@ -185,6 +208,8 @@ public sealed class PackageContentTests
     [TestCaseSource(nameof(Packages))]
     public void A_package_compiles_no_files_of_another(string id) =>
         Assert.That(Items(id, "Compile"), Has.None.Contains(".."));
+
+    private static string WithoutLinks(string text) => Regex.Replace(text, @"\[([^\]]+)\]\([^)]+\)", "$1").Trim();
 
     private static PEHeaders Headers(ZipArchive package, string name)
     {
