@@ -1,9 +1,11 @@
-# Publishes a tag that .ci/tag has made. The environment "release" needs the variable NUGET_FEED and the secret NUGET_API_KEY.
+# Publishes a tag that .ci/tag has made. Started by hand, it is a dry run, which needs no tag and publishes nothing.
+# src/README.md lists the settings of the environment "release". A policy for trusted publishing names this file.
 name: Release
 
 on:
   push:
     tags: ['v*']
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -14,7 +16,8 @@ jobs:
     timeout-minutes: 5
     steps:
       - uses: actions/checkout@v5
-      - run: .ci/publish check "$GITHUB_REF_NAME"
+      - if: github.event_name == 'push'
+        run: .ci/publish check "$GITHUB_REF_NAME"
 
   test-and-pack:
     needs: check
@@ -25,16 +28,32 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     environment: release
+    permissions:
+      contents: read
+      id-token: write # for trusted publishing
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
           path: artifacts/packages
-      - run: .ci/publish push "$GITHUB_REF_NAME" "$NUGET_FEED"
+      - run: .ci/publish dry-run
+      - run: .ci/publish settings
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}
+          NUGET_USER: ${{ vars.NUGET_USER }}
           NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+      # Gets a key that lasts an hour. A dry run does this too, which tests the policy.
+      - if: vars.NUGET_USER != ''
+        id: login
+        uses: NuGet/login@v1
+        with:
+          user: ${{ vars.NUGET_USER }}
+      - if: github.event_name == 'push'
+        run: .ci/publish push "$GITHUB_REF_NAME" "$NUGET_FEED"
+        env:
+          NUGET_FEED: ${{ vars.NUGET_FEED }}
+          NUGET_API_KEY: ${{ steps.login.outputs.NUGET_API_KEY || secrets.NUGET_API_KEY }}

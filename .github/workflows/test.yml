@@ -42,7 +42,7 @@ jobs:
       - run: dotnet test
       - run: dotnet test --filter "TestCategory=Medium&TestCategory!=Long&TestCategory!=Exhaustive"
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: test-results-${{ matrix.system }}-${{ matrix.sdk }}
           path: artifacts/test-results
@@ -56,7 +56,7 @@ jobs:
         with:
           dotnet-version: 10.0.x
       - run: dotnet pack src
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: artifacts/packages

@@ -60,9 +60,56 @@ public sealed class ReleaseScriptTests
         await _clone.RunAsync("git tag v1.9.0; .ci/publish check v1.9.0; NUGET_API_KEY=key .ci/publish push v1.9.0 feed");
 
         IEnumerable<string> pushes = ScratchClone.PublishedIds.Select(
-            id => $"dotnet nuget push artifacts/packages/{id}.1.9.0.nupkg --source feed --skip-duplicate --api-key key");
+            id => $"dotnet nuget push artifacts/packages/{id}.1.9.0.nupkg --source feed --skip-duplicate --api-key key --no-symbols");
         Assert.That(_clone.Calls, Is.EqualTo(pushes).And.None.Contains("/Gossip.1.9.0"));
     }
+
+    [Test]
+    public async Task A_repeated_push_completes_missing_symbols()
+    {
+        await using MockFeed feed = await MockFeed.StartAsync();
+        await _clone.RunAsync($"""
+            rm artifacts/bin/dotnet artifacts/packages/*
+            echo package > artifacts/packages/Core.1.9.0.nupkg
+            echo symbols > artifacts/packages/Core.1.9.0.snupkg
+            echo Core > .ci/packages
+            echo '{feed.Configuration}' > nuget.config
+            git add .; git commit -m Feed; git tag v1.9.0
+            """);
+        string push = $"HOME=$PWD/artifacts NUGET_API_KEY={MockFeed.Key} .ci/publish push v1.9.0 {feed.Address}";
+
+        feed.RefusesSymbols = true;
+        await _clone.FailAsync(push);
+        Assert.That(feed.Files, Is.EquivalentTo(["packages/package"]));
+
+        feed.RefusesSymbols = false;
+        await _clone.RunAsync(push);
+        Assert.That(feed.Files, Is.EquivalentTo(["packages/package", "symbols/symbols"]));
+    }
+
+    [Test]
+    public async Task A_dry_run_needs_no_tag_and_pushes_only_to_a_temporary_folder()
+    {
+        await _clone.RunAsync("mkdir scratch; TMPDIR=scratch NUGET_FEED=feed .ci/publish dry-run");
+
+        Assert.That(_clone.Calls, Has.Length.EqualTo(ScratchClone.PublishedIds.Count()).And.All.Contains("--source scratch/"));
+        Assert.That(await _clone.RunAsync("git tag; ls scratch"), Is.Empty);
+    }
+
+    [TestCase("NUGET_FEED=https://api.nuget.org/v3/index.json NUGET_USER=user")]
+    [TestCase("NUGET_FEED=feed NUGET_USER= NUGET_API_KEY=key")]
+    public async Task Trusted_publishing_or_a_key_is_enough(string settings)
+    {
+        await _clone.RunAsync($"{settings} .ci/publish settings");
+
+        Assert.That(_clone.Calls, Is.Empty);
+    }
+
+    [TestCase("NUGET_API_KEY=key", "NUGET_FEED is empty")]
+    [TestCase("NUGET_FEED=feed", "There is no key")]
+    [TestCase("NUGET_FEED=feed NUGET_USER=user NUGET_API_KEY=key", "NUGET_FEED is 'feed'")]
+    public async Task Settings_that_cannot_publish_are_refused(string settings, string reason) =>
+        Assert.That(await _clone.FailAsync($"{settings} .ci/publish settings"), Does.Contain(reason));
 
     [TestCase("git tag v2.0.0", "check v2.0.0", "has the version 1.9.0")]
     [TestCase("git tag v2.0.0", "push v2.0.0 feed", "has the version 1.9.0")]
@@ -70,6 +117,8 @@ public sealed class ReleaseScriptTests
     [TestCase("echo >> Directory.Build.props", "push v1.9.0 feed", "Commit or remove")]
     [TestCase("rm artifacts/packages/*Templates*", "push v1.9.0 feed", "Templates.1.9.0.nupkg is missing")]
     [TestCase("touch artifacts/packages/New.1.9.0.nupkg", "push v1.9.0 feed", "New.1.9.0.nupkg is no package")]
+    [TestCase("rm artifacts/packages/*Templates*", "dry-run", "Templates.1.9.0.nupkg is missing")]
+    [TestCase("", "dry-run feed", "Write .ci/publish")]
     [TestCase("", "push v1.9.0 ''", "NUGET_FEED")]
     public async Task After_a_mistake_nothing_is_pushed(string mistake, string arguments, string reason)
     {

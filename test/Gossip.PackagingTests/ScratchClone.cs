@@ -52,7 +52,7 @@ internal sealed class ScratchClone
     public async Task<string> RunAsync(string commands)
     {
         (int exitCode, string output, string errors) = await BashAsync(commands);
-        Assert.That(exitCode, Is.Zero, errors);
+        Assert.That(exitCode, Is.Zero, output + errors);
         return output;
     }
 
@@ -72,6 +72,8 @@ internal sealed class ScratchClone
         start.Environment["PATH"] = $"{_folder}/artifacts/bin:{Environment.GetEnvironmentVariable("PATH")}";
         start.Environment["SCRIPTS"] = Path.Combine(Repository.Root, ".ci");
         start.Environment["GIT_CONFIG_NOSYSTEM"] = "1";
+        start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        start.Environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
         return ChildProcess.RunAsync(start, Patience.Limit);
     }
 }
