@@ -52,7 +52,13 @@ internal sealed class CacheParts : IDisposable
         _folderTells = file is { Keyring: null, HasTraces: true };
         _isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
         bool trustsSave = settings.Store != CacheStoreRole.Shared || file?.HasFormerSave == true;
-        Memory = new GossipDistributedCache(Context.Messenger, settings, file);
+        ReplicatedMapOptions mapOptions = GossipDistributedCache.MapOptionsOf(settings, file);
+        if (settings.Store == CacheStoreRole.None)
+        {
+            mapOptions.RequireBeforeUse("It waits until no other instance keeps the entries in a backing store.", WaitForMemoryAsync);
+        }
+
+        Memory = new GossipDistributedCache(Context.Messenger, settings, mapOptions);
         MemoryRecord = RegistryStorage.Create(services, $"distributed cache has entries 1\n{application}", cluster) is { } ofMemory
             ? new(ofMemory, () => file?.Keyring is null && Memory.Map.Count > 0, ReportLost) { IsNeverDue = file?.Keyring is not null }
             : null;
@@ -105,18 +111,13 @@ internal sealed class CacheParts : IDisposable
     public void Open()
     {
         _unusedFile?.SetAside(Context.Log);
-        if (Store is not null)
-        {
-            Store.Open();
-            return;
-        }
-
-        Context.Messenger.RequireBeforeReady(
-            "the distributed cache",
-            async stopping => _hasMetStore = await Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping).ConfigureAwait(false));
+        Store?.Open();
     }
 
     public void Dispose() => _writes.Dispose();
+
+    private async Task WaitForMemoryAsync(CancellationToken stopping) =>
+        _hasMetStore |= await Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping).ConfigureAwait(false);
 
     /// <summary>Returns what a call would wait for now. The parts in front of a store have their own spans.</summary>
     private CacheWait? FindWait(bool isWrite)

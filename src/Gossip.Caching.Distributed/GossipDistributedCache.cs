@@ -5,12 +5,21 @@ using Microsoft.Extensions.Caching.Distributed;
 namespace Gossip.Caching.Distributed;
 
 /// <summary>The framework's distributed cache on a replicated map with confirmed writes: every instance has every entry.</summary>
-internal sealed class GossipDistributedCache(Messenger messenger, GossipDistributedCacheOptions settings, CacheFile? file) : IBufferDistributedCache
+internal sealed class GossipDistributedCache(Messenger messenger, GossipDistributedCacheOptions settings, ReplicatedMapOptions mapOptions)
+    : IBufferDistributedCache
 {
     /// <summary>Metrics and the dashboard show the cache by this name.</summary>
     public const string MapName = "IDistributedCache";
 
-    private readonly ReplicatedMap<ReadOnlyMemory<byte>> _map = messenger.Map<ReadOnlyMemory<byte>>(MapName, new ReplicatedMapOptions
+    private readonly ReplicatedMap<ReadOnlyMemory<byte>> _map = messenger.Map<ReadOnlyMemory<byte>>(MapName, mapOptions);
+
+    private readonly long _surelyFits = Math.Min(ReplicatedMapOptions.MaximumValueLength, Math.Min(settings.MaximumValueLength, settings.MaximumMemory / 3));
+
+    public ReplicatedMap<ReadOnlyMemory<byte>> Map => _map;
+
+    public StoredValues Values => field ??= new StoredValues(_map);
+
+    public static ReplicatedMapOptions MapOptionsOf(GossipDistributedCacheOptions settings, CacheFile? file) => new ReplicatedMapOptions
     {
         Scope = MessageScope.Application,
         ConfirmWrites = true,
@@ -22,13 +31,7 @@ internal sealed class GossipDistributedCache(Messenger messenger, GossipDistribu
         FileKeyring = file?.Keyring,
         SaveOnlyAtStop = true,
         AffectsReadiness = settings.Store == CacheStoreRole.None,
-    }.EvictAsCache(StoredKeys.IsRemovedTag));
-
-    private readonly long _surelyFits = Math.Min(ReplicatedMapOptions.MaximumValueLength, Math.Min(settings.MaximumValueLength, settings.MaximumMemory / 3));
-
-    public ReplicatedMap<ReadOnlyMemory<byte>> Map => _map;
-
-    public StoredValues Values => field ??= new StoredValues(_map);
+    }.EvictAsCache(StoredKeys.IsRemovedTag);
 
     public byte[]? Get(string key) => Values.Read(StoredKeys.Of(key)).ToArray();
 

@@ -249,7 +249,12 @@ internal sealed class MessengerParts
     {
         await FetchAsync(map, stopping);
         map.TakePart();
-        await map.CaughtUp.UntilAsync(() => !map.IsBehind || map.StaysBehind || map.HasEnded, stopping);
+        if (map.Options.Precondition is { } precondition)
+        {
+            Context.Errands.Start("waiting until a map may be used", token => precondition.MeetAsync(map, token));
+        }
+
+        await map.CaughtUp.UntilAsync(() => map.IsUsable || (map.IsBehind && map.StaysBehind) || map.HasEnded, stopping);
     }
 
     private void Drain()

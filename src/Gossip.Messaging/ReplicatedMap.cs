@@ -57,7 +57,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// Whether this copy may lack a confirmed write: it is new, its process was paused, or it is not in touch with most members that have the map. Always false without
     /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>.
     /// </summary>
-    public bool IsBehind => _replica.IsBehind;
+    public bool IsBehind => !_replica.IsUsable;
 
     /// <summary>
     /// Whether this copy had no entries when it was first served; <see langword="null"/> until then, and without
@@ -136,7 +136,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         ArgumentNullException.ThrowIfNull(key);
         cancellationToken.ThrowIfCancellationRequested();
         long age = _replica.Clock.Age;
-        return _replica.IsBehindAt(age) ? ReadLaterAsync(key, cancellationToken) : new(Use(key, age));
+        return _replica.IsUsableAt(age) ? new(Use(key, age)) : ReadLaterAsync(key, cancellationToken);
     }
 
     /// <summary>Like <see cref="ReadAsync"/>, but blocks the thread while this copy <see cref="IsBehind"/>.</summary>
@@ -148,7 +148,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     {
         ArgumentNullException.ThrowIfNull(key);
         long age = _replica.Clock.Age;
-        if (_replica.IsBehindAt(age))
+        if (!_replica.IsUsableAt(age))
         {
             ThrowUnless(_replica.CaughtUp.Until(IsDoneWaiting, _replica.Options.CatchUpTimeout, _time));
             age = _replica.Clock.Age;

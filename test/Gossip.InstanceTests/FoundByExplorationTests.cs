@@ -409,6 +409,13 @@ internal sealed class FoundByExplorationTests
         "none 9100595 slow busy latency:10 container:ae start:a ready wait:1.2 pause:a wait:0.054 term:a:0 wait:0.233 resume:a wait:0.02 "
         + "start:e after:e:join");
 
+    [TestCase("none 1 store start:c ready bare:e cut:e wait:21")]
+    [TestCase("registry 1 store start:a ready start:c ready wait:2 bare:e cut:e wait:21")]
+    [TestCase("none 1 store start:c ready wait:2 deny:e:registry bare:e wait:21")]
+    [TestCase("none 1 store start:c ready wait:2 bare:e after:e:link wait:0.05 cut:e wait:45")]
+    [TestCase("seeds 1 store dns:1 start:c ready bare:e cut:e wait:21")]
+    public Task An_instance_without_the_store_waits_for_the_move_also_after_a_fault(string script) => PassesAsync(script);
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

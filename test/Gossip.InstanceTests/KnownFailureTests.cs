@@ -5,8 +5,8 @@ using static Gossip.InstanceTests.ExplorerProcess;
 namespace Gossip.InstanceTests;
 
 /// <summary>
-/// Failures that need several faults together. docs/reference/guarantees.md names each limit. If a script passes because its cause is
-/// fixed, move it to <see cref="FoundByExplorationTests"/>, and remove the limit there.
+/// Failures that need several faults together. docs/design/combined-faults.md names each limit. If a script passes because its cause
+/// is fixed, move it to <see cref="FoundByExplorationTests"/>, and remove the limit there.
 /// </summary>
 [Category("Medium")]
 internal sealed class KnownFailureTests
@@ -35,6 +35,8 @@ internal sealed class KnownFailureTests
     [TestCase("registry 8106729 store container:a start:a ready start:b ready wait:1.2 start:c wait:1.065 pause:a wait:0.618 kill:b "
         + "wait:1.321 resume:a wait:3.941", Rule.ServiceGoesOn)]
     [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", Rule.CopiesAgree)]
+    [TestCase("registry 1 store start:c ready wait:2 bare:e after:e:link wait:0.05 pause:c wait:21", Rule.NoOldAnswer)]
+    [TestCase("seeds-own 9102888 latency:25 start:a start:b wait:1.2 cut:a start:c ready wait:0.52 wait:0.28 term:c:2", Rule.NoOldAnswer)]
     [TestCase("folder 8104469 slow latency:10 savetime:40 container:abcde start:a ready start:e ready start:b ready wait:1.2 start:c "
         + "after:c:join term:e:0 wait:3.883 term:b:5 gone term:c:0 term:a:0.3 after:abcde:file after:abcde:file pause:c wait:0.657 "
         + "start:b ready wait:0.165 resume wait:0.039 kill:b wait:0.045 cut:c wait:0.443 heal wait:1.692 gone start:a ready",

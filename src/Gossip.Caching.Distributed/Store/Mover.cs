@@ -36,7 +36,7 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
         ? entries.Mover == roster.Self
         : roster.Others.All(other => other.Id == default || other.Id.CompareTo(roster.Self) > 0);
 
-    /// <summary>Holds up the start of an instance without a store until all others use memory.</summary>
+    /// <summary>Holds up an instance without a store until all others use memory.</summary>
     /// <returns>Whether one of them has a store.</returns>
     public static async Task<bool> WaitForMemoryAsync(Messenger messenger, TimeProvider time, StoreLog log, CancellationToken stopping)
     {

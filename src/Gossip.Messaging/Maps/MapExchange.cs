@@ -136,7 +136,7 @@ internal sealed class MapExchange(
     {
         foreach (MapReplica replica in Replicas.Where(replica => replica.Discards > 0))
         {
-            await replica.CaughtUp.UntilAsync(() => !replica.IsBehind || replica.HasEnded, cancellationToken);
+            await replica.CaughtUp.UntilAsync(() => replica.IsUsable || replica.HasEnded, cancellationToken);
         }
     }
 

@@ -33,6 +33,7 @@ internal sealed partial class MapReplica
         _map = map;
         _map.IsLocked = () => _gate.IsHeldByCurrentThread;
         Scope = map.Options.Scope;
+        _unmet = map.Options.Precondition;
         _links = new MapLinks(map);
         _entries = new MapEntries(map, _links);
         _loading = new MapLoading(map, _links);
@@ -65,10 +66,10 @@ internal sealed partial class MapReplica
     public bool IsBehind => IsBehindAt(Clock.Age);
 
     /// <inheritdoc cref="MapConsistency.BehindReason"/>
-    public string? BehindReason => _consistency.BehindReason;
+    public string? BehindReason => _unmet is { } unmet && !IsBehind ? unmet.Reason : _consistency.BehindReason;
 
     /// <summary>Why the instance is not ready on account of this map; <see langword="null"/> if it is.</summary>
-    public string? WaitReason => Options.AffectsReadiness ? _consistency.WaitReason : null;
+    public string? WaitReason => Options.AffectsReadiness ? _consistency.WaitReason ?? _unmet?.Reason : null;
 
     /// <inheritdoc cref="MapState.Discards"/>
     public int Discards => _map.Discards;
@@ -79,7 +80,7 @@ internal sealed partial class MapReplica
     /// <summary>Whether the messenger has stopped.</summary>
     public bool HasEnded => _hasEnded;
 
-    /// <summary>Announces that <see cref="IsBehind"/> or <see cref="HasEnded"/> has changed.</summary>
+    /// <summary>Announces that <see cref="IsBehind"/>, <see cref="IsUsable"/> or <see cref="HasEnded"/> has changed.</summary>
     public Changes CaughtUp { get; } = new();
 
     public MapStatistics Statistics => Read(() => new MapStatistics
@@ -89,8 +90,8 @@ internal sealed partial class MapReplica
         Bytes = _map.Contents.Memory,
         Capacity = _consistency.Capacity,
         Usage = _map.Contents.Shared.Kinds?.Usage,
-        IsBehind = IsBehind,
-        BehindReason = IsBehind ? BehindReason : null,
+        IsBehind = !IsUsable,
+        BehindReason = IsUsable ? null : BehindReason,
         Evicted = _map.Contents.Lapses.Evicted,
         Expired = _map.Contents.Lapses.Expired,
         RefusedWrites = Interlocked.Read(ref _refusedWrites),

@@ -35,7 +35,7 @@ public sealed partial class ReadmeLinksTests
     public void Every_path_that_a_page_names_exists(string page) =>
         Assert.That(NamedPath().Matches(Repository.Read(page)).Select(match => match.Groups[1].Value).Where(path => !Repository.Has(path)), Is.Empty);
 
-    /// <summary>A reader follows a link, and cannot follow a name. Pages inside packages are read where links to the repository do not work.</summary>
+    /// <summary>A reader follows a link, and cannot follow a name.</summary>
     [TestCaseSource(nameof(Pages))]
     public void A_page_links_the_pages_that_it_mentions(string page) =>
         Assert.That(MentionedPage().Matches(Repository.Read(page)).Select(match => match.Value), Is.Empty);
