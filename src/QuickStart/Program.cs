@@ -33,8 +33,10 @@ try
 
     Directory.CreateDirectory(folder);
     Console.WriteLine($"Creating a shop in {folder}. This takes a minute or two.");
-    ProcessStartInfo pack = Step.Dotnet(root, "pack", "src", "--verbosity", "quiet", "-p:Precompile=false", "-p:RunAnalyzers=false");
-    ProcessStartInfo build = Step.Dotnet(folder, "build", "--verbosity", "quiet");
+    string[] quickly = ["--verbosity", "quiet", "-p:RunAnalyzers=false"];
+    ProcessStartInfo pack = Step.Dotnet(
+        root, ["pack", "src/QuickStart/Packages/Shop.slnf", .. quickly, "-p:Precompile=false", "-p:EnablePackageValidation=false"]);
+    ProcessStartInfo build = Step.Dotnet(folder, ["build", .. quickly]);
     if (!await RunAsync("[1/3] Packing Gossip", $"The packages in {packages} were not built.", pack)
         || !await CreateApplicationAsync()
         || !await RunAsync("[3/3] Building the shop", "The application was not built.", build))

@@ -52,6 +52,12 @@ internal sealed class Step(string title)
             // A build process that stays for reuse would keep the output open.
             command.Environment["MSBUILDDISABLENODEREUSE"] = "1";
             command.Environment["DOTNET_CLI_USE_MSBUILD_SERVER"] = "0";
+
+            // The compiler takes most of the time. It ends too soon to gain from being optimized by profile, or from frequent collections.
+            command.Environment["DOTNET_TieredPGO"] = "0";
+            command.Environment["DOTNET_gcServer"] = "0";
+            command.Environment["DOTNET_gcConcurrent"] = "0";
+            command.Environment["DOTNET_GCgen0size"] = "0x4000000";
             using Process process = Process.Start(command)!;
             string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
             await process.WaitForExitAsync();

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace Gossip.PackagingTests;
 
@@ -54,6 +56,19 @@ public sealed partial class QuickStartTests
             Is.SupersetOf(new[] { "MyShop.csproj", "Instance.cs", "compose.yaml", "kubernetes.yaml" }));
         string readme = await File.ReadAllTextAsync(Path.Combine(parent, "MyShop", "README.md"));
         Assert.That(readme, Does.Contain("`Instance.cs`").And.Contain("## The key"));
+    }
+
+    [Test]
+    public void The_command_packs_the_template_and_exactly_what_the_shop_references()
+    {
+        JsonNode filter = JsonNode.Parse(Repository.Read("src/QuickStart/Packages/Shop.slnf"))!;
+        IEnumerable<string> packed = filter["solution"]!["projects"]!.AsArray().Select(path => Path.GetFileNameWithoutExtension($"{path}"));
+
+        Assert.That(packed, Is.EquivalentTo(ReferencesOf("docs/samples/Shop/Shop.csproj").Distinct().Append("Gossip.Templates")));
+
+        static IEnumerable<string> ReferencesOf(string project) => XElement.Parse(Repository.Read(project)).Descendants("ProjectReference")
+            .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value))
+            .SelectMany(name => ReferencesOf($"src/{name}/{name}.csproj").Append(name));
     }
 
     [TestCase("", "Name a folder for the new application")]
