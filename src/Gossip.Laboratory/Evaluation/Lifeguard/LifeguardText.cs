@@ -7,8 +7,8 @@ internal static class LifeguardText
 {
     /// <summary>The comparison with the paper.</summary>
     internal const string BesideThePaper = """
-        As in the paper, nearly all FP occur at members that stall. Such a member suspects another one, stalls again before it receives the
-        refutation, and its suspicion expires; the members that stalled with it know no more. So FP grow faster than C. The few FP at healthy
+        As in the paper, FP begin at members that stall. Such a member suspects another one, stalls again before it receives the
+        refutation, and its suspicion expires; the members that stalled with it know no more. So FP grow faster than C. The FP at healthy
         members come in bursts: if a member sends a suspicion when it resumes, and the dead message immediately after it, the accused member
         cannot refute in time, and all members believe the message. A few such moments cause all FP− of a row, so single rows say little.
         LHA-Suspicion has the largest effect, as in the paper. Unlike there, LHA-Probe saves bytes but prevents no FP: each stall causes one
