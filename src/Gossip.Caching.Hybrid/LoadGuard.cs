@@ -25,7 +25,7 @@ internal sealed class LoadGuard(
         Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCache,
     };
 
-    public ValueTask<T> GetOrCreateAsync<TState, T>(Read<TState, T> read, CancellationToken cancellationToken)
+    public ValueTask<T> GetOrCreateAsync<TState, T>(in Read<TState, T> read, CancellationToken cancellationToken)
     {
         long began = invalidations.Count;
         long copies = sets.Copies;
@@ -35,8 +35,24 @@ internal sealed class LoadGuard(
             : FinishAsync(read, began, copies, reading, cancellationToken);
     }
 
-    // A closure, because a state that holds TState would make the overrides of GetOrCreateAsync an endless chain of types for the AOT compiler.
-    private ValueTask<T> StartAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) =>
+    private ValueTask<T> StartAsync<TState, T>(in Read<TState, T> read, long began, CancellationToken cancellationToken)
+    {
+        if (!RuntimeFeature.IsDynamicCodeSupported)
+        {
+            return StartWithClosureAsync(read, began, cancellationToken);
+        }
+
+        return cache.GetOrCreateAsync(
+            read.Key,
+            (Guard: this, Read: read, Began: began),
+            static (load, token) => load.Guard.BeginLoad(load.Read, load.Began, token),
+            read.Options,
+            read.Tags,
+            cancellationToken);
+    }
+
+    /// <summary>For Native AOT. To its compiler, a state that holds TState makes GetOrCreateAsync an endless chain of types.</summary>
+    private ValueTask<T> StartWithClosureAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) =>
         cache.GetOrCreateAsync(read.Key, token => BeginLoad(read, began, token), read.Options, read.Tags, cancellationToken);
 
     /// <summary>Not async, so that the expectation reaches the framework's method. That calls the factory, and later writes.</summary>
