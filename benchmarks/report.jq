@@ -32,6 +32,13 @@ def cell($ours; $better; $limit):
     elif is_never then " (over \($limit / $ours | digits(2))×)"
     else " (\(if $better == "less" then . / $ours else $ours / . end | digits(2))×)" end;
 
+# Half of the interquartile range, as a share of the median.
+def spread(rows; $who; f): [$results[] | select(.who == $who and rows) | f | numbers] | sort
+  | if length < 4 or median == 0 then ""
+    else (length / 4 | floor) as $quarter | " ±\((.[length - 1 - $quarter] - .[$quarter]) / median * 50 | round)%" end;
+def spread_cell(rows; $who; f; $ours; $better):
+  (figure(rows; $who; f) | short) as $text | $text + spread(rows; $who; f) + (figure(rows; $who; f) | cell($ours; $better; null) | ltrimstr($text));
+
 def line: "| \(join(" | ")) |";
 def heading($titles): "", ($titles | line), (["---"] + ($titles[1:] | map("---:")) | line);
 
@@ -48,6 +55,9 @@ def row($peers; $title; rows; f; $better; $limit):
     ($peers[] as $peer | figure(rows; $peer; f) | cell($ours; if is_partial($peer) then null else $better end; $limit))] | line;
 def row($peers; $title; rows; f; $better): row($peers; $title; rows; f; $better; null);
 
+def spread_row($peers; $title; rows; f; $better):
+  [$title, spread_cell(rows; "gossip"; f; null; null), ($peers[] as $peer | spread_cell(rows; $peer; f; figure(rows; "gossip"; f); $better))] | line;
+
 def each(f): [$results[] | f | values] | unique[];
 def with_akka: if any($results[]; .who == "akka") then ["akka"] else [] end;
 def cluster_versions: "memberlist \($run.memberlist)", (with_akka[] | "Akka.Cluster \($run.akka)");
@@ -61,6 +71,8 @@ def introduction:
   "Measured with \($run.origin), unless a section names another run.",
   "[The script](../../benchmarks/README.md) writes this page. A compared figure is the median of at least three turns. The systems alternate; beside memberlist, only joins do,",
   "and other turns are consecutive. Times depend on the machine, so compare within a row. The 99th percentiles vary most.", "",
+  "Sessions and cache hits use `builder.AddGossip()` from the packages. They have \($run.turns) turns, which begin when the compiler takes under 2 % of the time.",
+  "± is half of the turns' interquartile range.", "",
   "A ratio says how many times better Gossip is: **below 1×, the peer is better**. Processor time includes that of a peer's server. A dash means \"not measured\".",
   "Clusters that are compared with memberlist run in one process, with real sockets and the defaults for a LAN, and .NET's thread pool does not spin.";
 
@@ -91,16 +103,16 @@ def signalr: ["forwarded", "redis"] as $peers |
 
 def sessions: ["redis", "valkey", "garnet", "sockets"] as $peers |
   "## Sessions", "",
-  "Each instance is a process. Values and sessions have 1 KB and a sliding expiry. Single calls come from one instance; for pages, 32 visitors go to the instances in turn.",
-  "Gossip encrypts, and a write waits for every other instance. The servers, behind Microsoft's `RedisCache`, do not encrypt.",
+  "Each instance is a process, without dynamic PGO. Values and sessions have 1 KB and a sliding expiry. Single calls come from one instance; for pages, 32 visitors go to the instances in turn.",
+  "Gossip has a registry in a folder. It encrypts, and a write waits for every other instance. The servers, behind Microsoft's `RedisCache`, do not encrypt.",
   "With bare sockets, the same application sends each write to all others and awaits their acknowledgements, without encryption, expiry or failover.",
   table($peers),
   (each(.instances) as $n
-    | row($peers; "**\($n) instances:** a read, µs"; .instances == $n and .call == "get"; .median_us; "less"),
-      row($peers; "a write, µs"; .instances == $n and .call == "set"; .median_us; "less"),
+    | spread_row($peers; "**\($n) instances:** a read, µs"; .instances == $n and .call == "get"; .median_us; "less"),
+      spread_row($peers; "a write, µs"; .instances == $n and .call == "set"; .median_us; "less"),
       (("reading", "writing") as $page
-        | row($peers; "\($page) pages a second"; .instances == $n and .page == $page; .pages_per_second; "more"),
-          row($peers; "processor time for each, µs"; .instances == $n and .page == $page; .processor_us; "less"))),
+        | spread_row($peers; "\($page) pages a second"; .instances == $n and .page == $page; .pages_per_second; "more"),
+          spread_row($peers; "processor time for each, µs"; .instances == $n and .page == $page; .processor_us; "less"))),
   source("Redis \($run.redis)", "Valkey \($run.valkey)", "Garnet \($run.garnet)");
 
 def stores:
@@ -109,7 +121,8 @@ def stores:
   heading(["", "Gossip in front", "the store alone"]),
   ((["redis", "Redis"], ["postgres", "PostgreSQL"]) as [$store, $name] | ("reading", "writing") as $page
     | figure(.page == $page; "gossip+\($store)"; .pages_per_second) as $ours
-    | ["\($name): \($page) pages a second", ($ours | short), (figure(.page == $page; $store; .pages_per_second) | cell($ours; "more"; null))] | line),
+    | ["\($name): \($page) pages a second", spread_cell(.page == $page; "gossip+\($store)"; .pages_per_second; null; null),
+      spread_cell(.page == $page; $store; .pages_per_second; $ours; "more")] | line),
   source("Redis \($run.redis)");
 
 def rate_limits: ["redis"] as $peers |
@@ -142,10 +155,11 @@ def dashboard:
 
 def hits:
   "## Cache hits", "",
-  "One thread reads one cached string. In nanoseconds.",
+  "One thread reads one cached string. With Native AOT, which is not measured, a hit in `HybridCache` allocates a closure.",
   heading(["", "without Gossip", "with it", "with `Share:MemoryCache`"]),
   ((["memory", "IMemoryCache"], ["hybrid", "HybridCache"]) as [$cache, $name]
-    | ["`\($name)`", (("without", "with", "shared-memory") as $who | figure(.cache == $cache; $who; .nanoseconds) | short)] | line),
+    | (["`\($name)`, ns", "nanoseconds"], ["allocated bytes", "bytes"]) as [$title, $figure]
+    | [$title, (("without", "with", "shared-memory") as $who | spread_cell(.cache == $cache; $who; .[$figure]; null; null))] | line),
   source(empty);
 
 def start:
@@ -185,6 +199,19 @@ def news:
   heading(["", "changes a second", "median, ms", "longest, ms", "processor time of a member, ms a second"]),
   (each(select(.rate != null) | [.n, .rate]) as [$n, $rate] | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == $rate)]
     | ["\($n) members, \(names[$who])", ($rate | grouped), (map(.known_s * 1000) | (median, max) | short), (map(.cpu_ms) | median | short)] | line),
+  source(cluster_versions);
+
+def pause: $results[0] as {$n, $seconds} |
+  def columns(f): ("gossip", "memberlist") as $who | ("rest", "pause") as $after | figure(.after == $after; $who; f) | cell(null; null; $seconds);
+  "## Recovery after a common pause", "",
+  "A process with \($n) nodes, and no limit on its processor time, is paused three times for \($seconds) s. The figures cover the next \($seconds) s, and as long before",
+  "the first pause. The cluster is at rest when all see each other, and send at most twice the datagrams of their probes.",
+  heading(["", "Gossip, before", "after a pause", "memberlist, before", "after a pause"]),
+  (["at rest after, s", columns(select(.after == "pause") | if .at_rest_s == -1 then never else .at_rest_s end)],
+    ["false failures", columns(.failures)],
+    ["datagrams of a node", columns(.datagrams / $n)],
+    ["new connections of a node", columns(.connections / $n)],
+    ["processor time of a node, ms", columns(.cpu_ms / $n)] | line),
   source(cluster_versions);
 
 def broadcasts:
@@ -275,6 +302,7 @@ elif $part == "dashboard" then dashboard
 elif $part == "hits" then hits
 elif $part == "start" then start
 elif $part == "news" then news
+elif $part == "pause" then pause
 elif $part == "broadcasts" then broadcasts
 elif $part == "joins" then joins
 elif $part == "rest" then rest

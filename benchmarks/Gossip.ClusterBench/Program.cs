@@ -3,6 +3,7 @@ using Gossip.ClusterBench.Acks;
 using Gossip.ClusterBench.Broadcasts;
 using Gossip.ClusterBench.Clusters;
 using Gossip.ClusterBench.News;
+using Gossip.ClusterBench.Pauses;
 
 RootCommand root = ClusterCommand.Create("Gossip, with the LAN preset,", static () => new NodeGroup());
 root.Add(AckCommands.Load());
@@ -11,4 +12,6 @@ root.Add(NewsCommand.Create());
 root.Add(SteadyCommand.Create());
 root.Add(BroadcastsCommand.Create());
 root.Add(SlowReaderCommand.Create());
+root.Add(PauseCommand.Create());
+root.Add(HostCommand.Create());
 return await root.Parse(args).InvokeAsync();

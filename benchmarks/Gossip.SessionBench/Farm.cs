@@ -79,6 +79,21 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
         };
     }
 
+    /// <summary>How long the instances have compiled. Another build may be too old to tell, and counts as zero.</summary>
+    public async Task<TimeSpan> CompilerTimeAsync()
+    {
+        TimeSpan sum = TimeSpan.Zero;
+        if (program is null)
+        {
+            foreach (IPEndPoint instance in _instances)
+            {
+                sum += await _client.GetFromJsonAsync<TimeSpan>($"http://{instance}/compiler");
+            }
+        }
+
+        return sum;
+    }
+
     public async ValueTask DisposeAsync()
     {
         _visitors.ForEach(visitor => visitor.Dispose());

@@ -1,19 +1,18 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using Gossip.Caching.Distributed;
-using Gossip.Security;
+using System.Runtime;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.SessionBench;
 
-/// <summary>One instance of the measured application. Only the line that adds the cache differs between the stores.</summary>
+/// <summary>One instance of the measured application. The stores differ only in how they share sessions and keys.</summary>
 internal static class Instance
 {
     private const int ValueLength = 1024;
@@ -26,14 +25,13 @@ internal static class Instance
     /// <summary>Prints its address and its seed, and runs until its standard input ends.</summary>
     /// <param name="store">"sockets", "gossip", a server, or the last two, as in "gossip+redis".</param>
     /// <param name="address">The server, if there is one.</param>
-    /// <param name="folder">A folder that all instances share, for the keys of the session's cookie.</param>
-    /// <param name="seed">Another instance. Empty for the first.</param>
+    /// <param name="folder">A folder that all instances share, for the registry, or the keys of the session's cookie.</param>
+    /// <param name="seed">Another instance with bare sockets. Empty for the first.</param>
     public static async Task RunAsync(string store, string address, string folder, string seed)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.SetMinimumLevel(LogLevel.Error).AddConsole(options => options.LogToStandardErrorThreshold = LogLevel.Trace);
-        builder.Services.AddDataProtection().SetApplicationName("bench").PersistKeysToFileSystem(new DirectoryInfo(folder));
         builder.Services.AddSession();
         if (store.EndsWith("postgres", StringComparison.Ordinal))
         {
@@ -51,16 +49,26 @@ internal static class Instance
         {
             builder.Services.AddStackExchangeRedisCache(options => options.Configuration = address);
         }
+        else
+        {
+            builder.Services.AddDistributedMemoryCache();
+        }
 
         if (store.StartsWith("gossip", StringComparison.Ordinal))
         {
-            builder.Services.AddGossipDistributedCache(options => options.Store = store == "gossip" ? CacheStoreRole.None : CacheStoreRole.Behind).AddGossip(options =>
-            {
-                options.NodeName = $"{Environment.ProcessId}";
-                options.BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)];
-                options.Seeds = seed.Length > 0 ? [seed] : [];
-                options.Keyring = new Keyring(File.ReadAllBytes(Path.Combine(folder, Farm.KeyFile)));
-            });
+            byte[] clusterKey = await File.ReadAllBytesAsync(Path.Combine(folder, Farm.KeyFile));
+            builder.Configuration["ClusterKey"] = Convert.ToBase64String(clusterKey);
+            builder.Configuration["Gossip:Keys"] = "config:ClusterKey";
+            builder.Configuration["Gossip:Registry"] = Path.Combine(folder, "registry");
+            builder.Configuration["Gossip:KeyFolder"] = Path.Combine(folder, $"{Environment.ProcessId}");
+            builder.Configuration["Gossip:NodeName"] = $"{Environment.ProcessId}";
+            builder.Configuration["Gossip:BindEndPoints"] = "127.0.0.1:0";
+            builder.Configuration["Gossip:DistributedCache:Store"] = store == "gossip" ? "None" : "Behind";
+            builder.AddGossip();
+        }
+        else
+        {
+            builder.Services.AddDataProtection().SetApplicationName("bench").PersistKeysToFileSystem(new DirectoryInfo(folder));
         }
 
         await using WebApplication app = builder.Build();
@@ -71,14 +79,14 @@ internal static class Instance
         {
             "/read" => PageAsync(context, writes: false),
             "/write" => PageAsync(context, writes: true),
+            "/compiler" => context.Response.WriteAsJsonAsync(JitInfo.GetCompilationTime()),
             "/fill" => Parallel.ForEachAsync(Keys, async (key, token) => await cache.SetAsync(key, value, Expiry, token)),
             "/gets" => TimeAsync(context, async key => _ = await cache.GetAsync(key) ?? throw new InvalidOperationException($"{key} is missing.")),
             _ => TimeAsync(context, key => cache.SetAsync(key, value, Expiry)),
         });
         await app.StartAsync();
-        string? ownSeed = (cache as SocketCache)?.Seed ?? app.Services.GetService<Cluster>()?.LocalMember.EndPoint.ToString();
-        Console.WriteLine($"{new Uri(app.Urls.Single()).Authority} {ownSeed}");
-        await Task.Run(Console.In.ReadToEnd);
+        Console.WriteLine($"{new Uri(app.Urls.Single()).Authority} {(cache as SocketCache)?.Seed}");
+        await Task.Factory.StartNew(Console.In.ReadToEnd, TaskCreationOptions.LongRunning);
     }
 
     /// <summary>Loads the session asynchronously, as Redis needs it. The count in the answer shows that no write was lost.</summary>

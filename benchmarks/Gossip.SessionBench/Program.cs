@@ -29,6 +29,7 @@ root.SetAction(async parsed =>
         await turns.AddAsync(store, store == "earlier" ? new Farm("gossip", parsed.GetValue(earlier)) : new Farm(store), farm => farm.StartAsync(parsed.GetValue(instances), parsed.GetValue(visitors)));
     }
 
+    turns.CompilerTime = farm => farm.CompilerTimeAsync();
     double seconds = Turns.Seconds(parsed);
     await turns.TakeAsync(
         $"{parsed.GetValue(instances)} instances",

@@ -9,6 +9,7 @@ namespace Gossip.StartBench;
 internal sealed class CacheHits(string program, string kind) : IAsyncDisposable
 {
     private readonly Process _reader = Child.Start(program, "cache-reader", kind);
+    private TimeSpan _compilerTime;
 
     public static Task<int> CompareAsync(string[] args)
     {
@@ -31,6 +32,7 @@ internal sealed class CacheHits(string program, string kind) : IAsyncDisposable
                 await turns.AddAsync("earlier", new CacheHits(other, "with"), hits => hits._reader.ReadLineAsync());
             }
 
+            turns.CompilerTime = hits => Task.FromResult(hits._compilerTime);
             int turn = parsed.GetValue(Turns.Milliseconds);
             await turns.TakeAsync("hits", hits => hits.TimeAsync("memory", turn), hits => hits.TimeAsync("hybrid", turn));
             return turns.ExitCode;
@@ -43,6 +45,8 @@ internal sealed class CacheHits(string program, string kind) : IAsyncDisposable
     private async Task<object> TimeAsync(string cache, int milliseconds)
     {
         await _reader.StandardInput.WriteLineAsync($"{cache} {milliseconds}");
-        return new { cache, nanoseconds = double.Parse(await _reader.ReadLineAsync(), CultureInfo.InvariantCulture) };
+        double[] figures = [.. (await _reader.ReadLineAsync()).Split(' ').Select(word => double.Parse(word, CultureInfo.InvariantCulture))];
+        _compilerTime = TimeSpan.FromSeconds(figures[2]);
+        return new { cache, nanoseconds = figures[0], bytes = figures[1] };
     }
 }

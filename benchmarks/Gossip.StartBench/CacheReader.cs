@@ -1,11 +1,15 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 
 namespace Gossip.StartBench;
 
-/// <summary>An application that reads one cached value for as long as a line of its input says, and prints the time of a hit.</summary>
+/// <summary>
+/// An application that reads one cached value for as long as a line of its input says. It answers with the nanoseconds and the allocated
+/// bytes of a hit, and the seconds that it has compiled so far.
+/// </summary>
 internal static class CacheReader
 {
     /// <summary>Few enough that most batches are not interrupted.</summary>
@@ -32,7 +36,10 @@ internal static class CacheReader
         {
             Func<ValueTask> batch = cache == "memory" ? () => Read(memory) : () => ReadAsync(hybrid);
             double median = await TimeAsync(batch, TimeSpan.FromMilliseconds(int.Parse(milliseconds, CultureInfo.InvariantCulture)));
-            Console.WriteLine(median.ToString(CultureInfo.InvariantCulture));
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            await batch();
+            long bytes = (GC.GetAllocatedBytesForCurrentThread() - before) / HitsInBatch;
+            Console.WriteLine(FormattableString.Invariant($"{median} {bytes} {JitInfo.GetCompilationTime().TotalSeconds}"));
         }
 
         await host.StopAsync();

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -11,7 +12,14 @@ namespace Gossip.Benchmarks;
 internal sealed class Turns<T>(int warmUp, int rounds) : IAsyncDisposable
     where T : IAsyncDisposable
 {
+    /// <summary>Below this share of a round, the compiler has finished. Rare code is still optimized after minutes.</summary>
+    private const double CompilerShare = 0.02;
+    private const int MostRoundsForCompiler = 60;
+
     private readonly List<(string Name, T System)> _systems = [];
+
+    /// <summary>Asks how long the processes of a system have compiled. If it is set, a warm-up goes on until they have finished.</summary>
+    public Func<T, Task<TimeSpan>>? CompilerTime { get; set; }
 
     public int ExitCode { get; private set; }
 
@@ -25,22 +33,21 @@ internal sealed class Turns<T>(int warmUp, int rounds) : IAsyncDisposable
     /// <summary>Prints the figures of each turn after the warm-up, as a JSON object with the name of the system in "who".</summary>
     public async Task TakeAsync(string title, params Func<T, Task<object>>[] measurements)
     {
-        for (int round = 0; round < warmUp + rounds; round++)
+        for (int round = 0; round < warmUp; round++)
         {
-            await Console.Error.WriteLineAsync(round < warmUp ? $"{title}: warm-up {round + 1} of {warmUp}" : $"{title}: round {round - warmUp + 1} of {rounds}");
-            foreach (Func<T, Task<object>> measure in measurements)
-            {
-                int first = round % Math.Max(_systems.Count, 1);
-                foreach ((string Name, T System) turn in _systems[first..].Concat(_systems[..first]))
-                {
-                    await TryAsync(turn, async () =>
-                    {
-                        JsonNode figures = JsonSerializer.SerializeToNode(await measure(turn.System))!;
-                        figures["who"] = turn.Name;
-                        await (round < warmUp ? TextWriter.Null : Console.Out).WriteLineAsync(figures.ToJsonString());
-                    });
-                }
-            }
+            await Console.Error.WriteLineAsync($"{title}: warm-up {round + 1} of {warmUp}");
+            await TakeRoundAsync(round, measurements, TextWriter.Null);
+        }
+
+        if (warmUp > 0 && CompilerTime is not null)
+        {
+            await WaitForCompilerAsync(title, measurements, CompilerTime);
+        }
+
+        for (int round = 0; round < rounds; round++)
+        {
+            await Console.Error.WriteLineAsync($"{title}: round {round + 1} of {rounds}");
+            await TakeRoundAsync(round, measurements, Console.Out);
         }
     }
 
@@ -49,6 +56,45 @@ internal sealed class Turns<T>(int warmUp, int rounds) : IAsyncDisposable
         foreach ((_, T system) in _systems)
         {
             await system.DisposeAsync();
+        }
+    }
+
+    private async Task WaitForCompilerAsync(string title, Func<T, Task<object>>[] measurements, Func<T, Task<TimeSpan>> compilerTime)
+    {
+        for (int round = 0; round < MostRoundsForCompiler; round++)
+        {
+            double before = await CompilerSecondsAsync();
+            long began = Stopwatch.GetTimestamp();
+            await TakeRoundAsync(round, measurements, TextWriter.Null);
+            double share = (await CompilerSecondsAsync() - before) / Stopwatch.GetElapsedTime(began).TotalSeconds;
+            await Console.Error.WriteLineAsync($"{title}: the compiler has taken {share:P1} of a round");
+            if (share < CompilerShare)
+            {
+                return;
+            }
+        }
+
+        await Console.Error.WriteLineAsync($"{title}: the compiler has not finished, so the figures include it. Raise --warm-up.");
+        ExitCode = 1;
+
+        async Task<double> CompilerSecondsAsync() =>
+            (await Task.WhenAll(_systems.Select(turn => compilerTime(turn.System)))).Sum(time => time.TotalSeconds);
+    }
+
+    private async Task TakeRoundAsync(int round, Func<T, Task<object>>[] measurements, TextWriter output)
+    {
+        foreach (Func<T, Task<object>> measure in measurements)
+        {
+            int first = round % Math.Max(_systems.Count, 1);
+            foreach ((string Name, T System) turn in _systems[first..].Concat(_systems[..first]))
+            {
+                await TryAsync(turn, async () =>
+                {
+                    JsonNode figures = JsonSerializer.SerializeToNode(await measure(turn.System))!;
+                    figures["who"] = turn.Name;
+                    await output.WriteLineAsync(figures.ToJsonString());
+                });
+            }
         }
     }
 

@@ -19,6 +19,10 @@ func main() {
 		exitOn(beNode())
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "host" {
+		host(os.Args[2:])
+		return
+	}
 	if len(os.Args) > 1 && os.Args[1] == "news" {
 		news(os.Args[2:])
 		return

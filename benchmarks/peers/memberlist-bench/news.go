@@ -17,6 +17,8 @@ type observer struct {
 	name    string
 	meta    atomic.Value
 	changes *changes
+
+	departures atomic.Int64
 }
 
 func (o *observer) NodeMeta(int) []byte             { return []byte(o.meta.Load().(string)) }
@@ -28,7 +30,10 @@ func (o *observer) NotifyJoin(n *memberlist.Node) {
 	o.changes.note(o, n.Name, event{live: true, meta: string(n.Meta)})
 }
 func (o *observer) NotifyUpdate(n *memberlist.Node) { o.NotifyJoin(n) }
-func (o *observer) NotifyLeave(n *memberlist.Node)  { o.changes.note(o, n.Name, event{}) }
+func (o *observer) NotifyLeave(n *memberlist.Node) {
+	o.departures.Add(1)
+	o.changes.note(o, n.Name, event{})
+}
 
 func observe(name string, all *changes) *observer {
 	o := &observer{name: name, changes: all}
