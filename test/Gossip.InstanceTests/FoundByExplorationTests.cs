@@ -119,9 +119,9 @@ internal sealed class FoundByExplorationTests
         + "after:abcde:file after:abcde:file after:abcde:file kill:e wait:0.004", "KilledWhileSaving NoTrace")]
     [TestCase("registry 1901505 start:a ready start:b ready wait:1.2 sever:b:NotConnected wait:3.832 heal wait:1.231 term:ab:0.3 gone "
         + "start:e ready blackout:abcde", "CrashOfAll")]
-    [TestCase("own 1901959 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:b:save cut:b kill:b wait:1.576 "
+    [TestCase("own 1901962 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:b:save cut:b kill:b wait:1.576 "
         + "start:e ready wait:1.145 term:e:2", "SaveElsewhere")]
-    [TestCase("seeds 1902690 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
+    [TestCase("seeds 1902693 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
         + "wait:21 blackout:abcde", "LoneStart NoTrace")]
     [TestCase("own 3300018 slow start:a start:b ready start:c wait:1.2 term:b:8 term:ac:0.3 reject:b wait:0.847 reject:a wait:3.522 heal "
@@ -307,8 +307,8 @@ internal sealed class FoundByExplorationTests
         Is.EqualTo("passed"));
 
     [Test]
-    public Task A_crash_that_the_membership_finds_late_ends_the_wait() => PassesAsync(
-        $"own 3303473 busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
+    public Task A_crash_that_the_membership_finds_late_ends_the_wait([Range(3303473, 3303478)] int seed) => PassesAsync(
+        $"own {seed} busy start:a start:b wait:11 start:d {AfterFiles(3)} pause:d pause:b wait:0.735 kill:b wait:3.161 resume works:ad");
 
     [Test]
     public async Task A_snapshot_counts_although_its_writer_is_killed_before_it_logs_that() => Assert.That(
@@ -415,6 +415,12 @@ internal sealed class FoundByExplorationTests
     [TestCase("none 1 store start:c ready wait:2 bare:e after:e:link wait:0.05 cut:e wait:45")]
     [TestCase("seeds 1 store dns:1 start:c ready bare:e cut:e wait:21")]
     public Task An_instance_without_the_store_waits_for_the_move_also_after_a_fault(string script) => PassesAsync(script);
+
+    /// <summary>The write reaches only one of the two others. Without the last wait, the checker finds their copies different.</summary>
+    [Test]
+    public Task The_next_comparison_spreads_a_write_that_a_crash_has_interrupted() => PassesAsync(
+        "own 9203371 dns:15 slow latency:25 start:a ready start:b ready deny:abcde:folder term:b:2 term:a:2 gone allow start:a ready "
+        + "start:b ready start:d ready wait:2.531 kill:b wait:2");
 
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 

@@ -47,6 +47,11 @@ internal sealed class KnownFailureTests
         + "wait:8 term:a:0 wait:21", Rule.NoOldAnswer)]
     [TestCase("registry 9101095 share start:a ready start:b ready wait:1.2 start:c after:c:load pause:c wait:0.294 start:e after:e:join "
         + "wait:0.107 resume wait:21 term:abce:0 gone start:a after:a:file pause:a start:e wait:1.883", Rule.StopKeepsSessions)]
+    [TestCase("folder 9200857 start:d start:e after:e:serve term:de:2 wait:1.421 pause:e start:a ready kill:a", Rule.StopKeepsSessions)]
+    [TestCase("registry 9202702 mesh:abcde start:e start:a ready kill:e wait:3.411 term:a:8 after:abcde:file after:abcde:file "
+        + "after:abcde:file kill:a", Rule.StopKeepsSessions)]
+    [TestCase("folder 9203093 start:a start:d wait:1.2 cut:a pause:a wait:0.072 wait:0.313 resume:a after:b:load kill:a wait:3.211 "
+        + "term:db:5", Rule.StopKeepsSessions)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

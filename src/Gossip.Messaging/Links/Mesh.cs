@@ -212,6 +212,11 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
                 {
                     peers.Suspect(peer => peer.Member.Name == name, Sign.DeclaredEnded);
                 }
+                else
+                {
+                    // Another member's verdict can overtake this node's own, and does not say why.
+                    peers.Suspect(peer => peer.Member.Name == name && peer.Contact.End == Finding.Vanished, Sign.DeclaredEnded);
+                }
 
                 break;
             case MemberLeft when known is not null:
