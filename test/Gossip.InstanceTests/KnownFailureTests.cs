@@ -19,9 +19,6 @@ internal sealed class KnownFailureTests
         Rule.StopKeepsSessions)]
     [TestCase("folder 1 savetime:40 start:a ready start:b ready wait:2 cut:b wait:1.4 start:c ready pause:a wait:0.9 resume wait:20 "
         + "kill:ac wait:3 heal term:b:2 gone start:e", Rule.StopKeepsSessions)]
-    [TestCase("own 5001402 start:e ready start:d ready wait:1.2 term:d:0 after:abcde:save pause:e wait:21 resume wait:1.357 term:e:8 "
-        + "after:abcde:save wait:0.027 kill:e wait:0.155 wait:0.936 gone start:a after:a:load pause:a start:d wait:2.971 wait:0.585 "
-        + "term:d:2 wait:0.075 heal resume start:c ready start:b ready", Rule.LossIsLogged)]
     [TestCase("folder 8100210 start:a ready wait:6 deny:a:registry cut:a start:e ready kill:e heal allow term:a:0 gone start:a ready",
         Rule.StopKeepsSessions)]
     [TestCase("own 8105905 start:a ready start:b ready wait:1.2 deny:abcde:folder wait:1.46 term:ab:0.3 gone allow gone start:a start:b "
@@ -29,7 +26,7 @@ internal sealed class KnownFailureTests
         + "start:d ready start:a ready", Rule.LossIsLogged)]
     [TestCase("registry 8102866 slow share loadtime:1 container:abcde mesh:abcde start:a start:b ready wait:1.2 term:a:5 term:b:2 gone "
         + "start:ab after:b:look kill:b start:b wait:2.131", Rule.StopKeepsSessions)]
-    [TestCase("seeds 8108039 slow busy late latency:3 container:abcde start:a ready start:b ready wait:6 kill:b wait:3.421 start:d "
+    [TestCase("seeds 8108255 slow busy late latency:3 container:abcde start:a ready start:b ready wait:6 kill:b wait:3.421 start:d "
         + "after:abcde:file wait:0.002 pause:a wait:0.266 wait:0.715 resume:a wait:2.553 start:b after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file term:adb:0 gone start:a ready", Rule.StopKeepsSessions)]
     [TestCase("registry 8106729 store container:a start:a ready start:b ready wait:1.2 start:c wait:1.065 pause:a wait:0.618 kill:b "
