@@ -155,7 +155,7 @@ def dashboard:
 
 def hits:
   "## Cache hits", "",
-  "One thread reads one cached string. With Native AOT, which is not measured, a hit in `HybridCache` allocates a closure.",
+  "One thread reads one cached string. If you pass `HybridCache` a state of a value type, Gossip boxes it.",
   heading(["", "without Gossip", "with it", "with `Share:MemoryCache`"]),
   ((["memory", "IMemoryCache"], ["hybrid", "HybridCache"]) as [$cache, $name]
     | (["`\($name)`, ns", "nanoseconds"], ["allocated bytes", "bytes"]) as [$title, $figure]

@@ -80,7 +80,8 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
         // The tags are looked at again after the load, and a sequence may be good for one pass only.
         tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
         long began = _invalidations.Count;
-        ValueTask<T> reading = _loads.GetOrCreateAsync(new LoadGuard.Read<TState, T>(key, state, factory, options, tags), cancellationToken);
+        var read = new LoadGuard.Read(key, state, factory, options, tags);
+        ValueTask<T> reading = _loads.GetOrCreateAsync<TState, T>(read, cancellationToken);
         if (SplitLoads.IsFirstHalf<TState>(options))
         {
             _splitLoads.Remember(new SplitLoads.Load(key, tags, began));

@@ -25,52 +25,41 @@ internal sealed class LoadGuard(
         Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCache,
     };
 
-    public ValueTask<T> GetOrCreateAsync<TState, T>(in Read<TState, T> read, CancellationToken cancellationToken)
+    public ValueTask<T> GetOrCreateAsync<TState, T>(in Read read, CancellationToken cancellationToken)
     {
         long began = invalidations.Count;
         long copies = sets.Copies;
-        ValueTask<T> reading = StartAsync(read, began, cancellationToken);
+        ValueTask<T> reading = StartAsync<TState, T>(read, began, cancellationToken);
         return reading.IsCompletedSuccessfully && invalidations.Count == began
             ? reading
-            : FinishAsync(read, began, copies, reading, cancellationToken);
+            : FinishAsync<TState, T>(read, began, copies, reading, cancellationToken);
     }
 
-    private ValueTask<T> StartAsync<TState, T>(in Read<TState, T> read, long began, CancellationToken cancellationToken)
-    {
-        if (!RuntimeFeature.IsDynamicCodeSupported)
-        {
-            return StartWithClosureAsync(read, began, cancellationToken);
-        }
-
-        return cache.GetOrCreateAsync(
-            read.Key,
-            (Guard: this, Read: read, Began: began),
-            static (load, token) => load.Guard.BeginLoad(load.Read, load.Began, token),
-            read.Options,
-            read.Tags,
-            cancellationToken);
-    }
-
-    /// <summary>For Native AOT. To its compiler, a state that holds TState makes GetOrCreateAsync an endless chain of types.</summary>
-    private ValueTask<T> StartWithClosureAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken) =>
-        cache.GetOrCreateAsync(read.Key, token => BeginLoad(read, began, token), read.Options, read.Tags, cancellationToken);
+    private ValueTask<T> StartAsync<TState, T>(in Read read, long began, CancellationToken cancellationToken) => cache.GetOrCreateAsync(
+        read.Key,
+        new Load(this, read, began),
+        static (load, token) => load.Guard.BeginLoad<TState, T>(load.Read, load.Began, token),
+        read.Options,
+        read.Tags,
+        cancellationToken);
 
     /// <summary>Not async, so that the expectation reaches the framework's method. That calls the factory, and later writes.</summary>
-    private ValueTask<T> BeginLoad<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
+    private ValueTask<T> BeginLoad<TState, T>(Read read, long began, CancellationToken cancellationToken)
     {
-        ValueTask<T> loading = LoadAsync(read, began, cancellationToken);
+        ValueTask<T> loading = LoadAsync<TState, T>(read, began, cancellationToken);
         writes?.Expect(read.Key, () => invalidations.AnyChangeSince(began, read.Key, read.Tags));
         return loading;
     }
 
     /// <summary>An exception is the only way for a factory to have nothing stored. It reaches all calls that share the load.</summary>
-    private async ValueTask<T> LoadAsync<TState, T>(Read<TState, T> read, long began, CancellationToken cancellationToken)
+    private async ValueTask<T> LoadAsync<TState, T>(Read read, long began, CancellationToken cancellationToken)
     {
         StrongBox<string?> running = sets.EnterFactory(read.Key);
         T value;
         try
         {
-            value = await read.Factory(read.State, cancellationToken).ConfigureAwait(false);
+            var factory = (Func<TState, CancellationToken, ValueTask<T>>)read.Factory;
+            value = await factory((TState)read.State!, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -83,7 +72,7 @@ internal sealed class LoadGuard(
     }
 
     private async ValueTask<T> FinishAsync<TState, T>(
-        Read<TState, T> read, long began, long copies, ValueTask<T> reading, CancellationToken cancellationToken)
+        Read read, long began, long copies, ValueTask<T> reading, CancellationToken cancellationToken)
     {
         long called = began;
         while (true)
@@ -110,7 +99,7 @@ internal sealed class LoadGuard(
             catch (OutdatedException<T>)
             {
                 began = invalidations.Count;
-                reading = StartAsync(read, began, cancellationToken);
+                reading = StartAsync<TState, T>(read, began, cancellationToken);
             }
         }
     }
@@ -119,9 +108,14 @@ internal sealed class LoadGuard(
     private ValueTask<T> CopyAsync<T>(T value) =>
         cache.GetOrCreateAsync(Guid.NewGuid().ToString("N"), value, static (original, _) => ValueTask.FromResult(original), NotStored);
 
-    /// <summary>The arguments of a read.</summary>
-    internal readonly record struct Read<TState, T>(
-        string Key, TState State, Func<TState, CancellationToken, ValueTask<T>> Factory, HybridCacheEntryOptions? Options, IEnumerable<string>? Tags);
+    /// <summary>
+    /// The arguments of a read. It is not generic, although a state of a value type is then boxed. With TState in the framework's state,
+    /// GetOrCreateAsync is an endless chain of types for the AOT compiler, even in a branch that never runs.
+    /// </summary>
+    internal readonly record struct Read(
+        string Key, object? State, Delegate Factory, HybridCacheEntryOptions? Options, IEnumerable<string>? Tags);
+
+    private readonly record struct Load(LoadGuard Guard, Read Read, long Began);
 
     [SuppressMessage("Design", "CA1064", Justification = "It never leaves this class.")]
     private sealed class OutdatedException<T>(T value, long began) : Exception("The value was invalidated while it was loaded.")
