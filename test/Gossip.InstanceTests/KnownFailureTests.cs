@@ -49,6 +49,8 @@ internal sealed class KnownFailureTests
         + "after:abcde:file kill:a", Rule.StopKeepsSessions)]
     [TestCase("folder 9203093 start:a start:d wait:1.2 cut:a pause:a wait:0.072 wait:0.313 resume:a after:b:load kill:a wait:3.211 "
         + "term:db:5", Rule.StopKeepsSessions)]
+    [TestCase("registry 9204970 share container:abcde start:a start:b start:e after:c:load wait:2.963 heal kill:b term:aec:5 gone "
+        + "start:a start:e", Rule.NoOldAnswer)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);
