@@ -31,9 +31,8 @@ internal sealed class LifeguardExperiment : Experiment
             {{LifeguardTables.FalsePositives(rows, besidePublished: true)}}
             {{LifeguardText.BesideThePaper}}
 
-            By the number of members that stall at the same time:
+            By the number of members that stall at the same time (compare the paper's Figure 2):
 
-            {{LifeguardTables.ByConcurrent(rows)}}
             {lifeguard-false-positives}
 
             Time until stalled members are declared failed by the first and the last healthy member (the paper's absolute latencies are not

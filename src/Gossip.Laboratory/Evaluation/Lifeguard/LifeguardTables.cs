@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Gossip.Laboratory.Evaluation.Lifeguard;
 
 /// <summary>Writes the results of the Lifeguard runs. The other rows are compared with the first one.</summary>
@@ -33,20 +31,6 @@ internal static class LifeguardTables
                 MarkdownTable.Percent(total.FalsePositives, first.FalsePositives),
                 MarkdownTable.Percent(total.AtHealthyMembers, first.AtHealthyMembers), .. theirs,
             ]);
-        }
-
-        return table.ToString();
-    }
-
-    /// <summary>False positives by the number of members that stall.</summary>
-    internal static string ByConcurrent(IReadOnlyList<LifeguardRow> rows)
-    {
-        int[] concurrent = [.. rows[0].Intervals.Keys.Order()];
-        var table = new MarkdownTable(["rules", .. concurrent.Select(count => string.Create(CultureInfo.InvariantCulture, $"C = {count}"))]);
-        foreach (LifeguardRow row in rows)
-        {
-            table.Add([row.Variant.Name, .. concurrent.Select(count => MarkdownTable.Count(row.Intervals[count].FalsePositives))]);
-            table.Add(["– paper, Figure 2", .. PublishedLifeguard.Rows[row.Variant.Name].ByConcurrent.Select(count => MarkdownTable.Count(count))]);
         }
 
         return table.ToString();

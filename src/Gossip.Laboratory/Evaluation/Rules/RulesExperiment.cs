@@ -78,7 +78,7 @@ internal sealed class RulesExperiment : Experiment
         text.Append(CultureInfo.InvariantCulture, $"""
             ## This library's rules against memberlist's
 
-            The rules of [protocol.md](../design/protocol.md) that this library adds to memberlist's, on the same wire protocol: none, each alone, and all. LAN defaults.
+            [The added rules](../design/protocol.md): none, each alone, and all. LAN defaults.
             "first" is the median time until the first member detects a crash, "notice" the median and the 99th percentile over all members,
             "agreement" the median and the longest time until all views are correct after a change.
 

@@ -66,13 +66,12 @@ internal sealed class SwimExperiment : Experiment
     private static MarkdownTable Table(IReadOnlyList<(int Nodes, SwimFigures Piggyback, SwimFigures Gossip)> rows)
     {
         var table = new MarkdownTable(
-            "n", "pinged in period", "suspected after (periods)", "all know after (periods)", "÷ ln n", "with gossip, all know after (periods)", "messages sent per member and period");
-        foreach ((int nodes, SwimFigures piggyback, SwimFigures gossip) in rows)
+            "n", "pinged in period", "suspected after (periods)", "all know after (periods ÷ ln n)", "messages sent per member and period");
+        foreach ((int nodes, SwimFigures piggyback, _) in rows)
         {
             table.Add(
                 MarkdownTable.Count(nodes), MarkdownTable.Number(piggyback.PeriodOfFirstPing), MarkdownTable.Number(piggyback.MeanFirstSuspicion),
-                MarkdownTable.Number(piggyback.MeanFullInfection), MarkdownTable.Number(piggyback.MeanFullInfection / Math.Log(nodes)),
-                MarkdownTable.Number(gossip.MeanFullInfection), MarkdownTable.Number(piggyback.Messages));
+                MarkdownTable.Number(piggyback.MeanFullInfection / Math.Log(nodes)), MarkdownTable.Number(piggyback.Messages));
         }
 
         return table;
