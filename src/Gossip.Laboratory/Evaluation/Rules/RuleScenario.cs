@@ -48,7 +48,7 @@ internal sealed record RuleScenario(string Name, string Description, Func<Gossip
         new("crash", "one crashes", options => WithCrash(nodes, options, loss: 0)),
         new("loss 10 %", "10 % of all packets are lost, one crashes", options => WithCrash(nodes, options, loss: 0.1)),
         new("loss 20 %", "20 %", options => WithCrash(nodes, options, loss: 0.2)),
-        new("loss 40 %", "40 %", options => WithCrash(nodes, options, loss: 0.4)),
+        new("loss 40 %", "of all packets; one crashes", options => WithCrash(nodes, options, loss: 0.4)),
         new("mass crash", "a quarter crashes at the same moment",
             options => InDataCentre(nodes, options, loss: 0).For(120.Seconds()).At(60.Seconds(), running => running.Crash(running.Pick(nodes / 4)))),
         new("mass crash, loss 20 %", "the same, and 20 % of all packets are lost",

@@ -108,6 +108,12 @@ internal sealed class RulesExperiment : Experiment
         var table = new MarkdownTable("scenario", "adaptive", "FP", "FP−", "first s", "notice s", "99 %", "agreement s", "longest", "B per node and s");
         foreach ((RuleScenario scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows) in MeasurePatience(runner))
         {
+            // The tables above compare the adaptive timeout in cases like these.
+            if (scenario.Name is "loss 10 %" or "loss 20 %" or "mass crash" or "mass crash, loss 20 %" or "slow members")
+            {
+                continue;
+            }
+
             foreach ((Variant variant, RuleFigures figures) in rows)
             {
                 bool isAdaptive = variant.Options.AdaptiveProbeTimeout;
