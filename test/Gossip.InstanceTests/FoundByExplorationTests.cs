@@ -413,6 +413,7 @@ internal sealed class FoundByExplorationTests
     [TestCase("registry 1 store start:a ready start:c ready wait:2 bare:e cut:e wait:21")]
     [TestCase("none 1 store start:c ready wait:2 deny:e:registry bare:e wait:21")]
     [TestCase("none 1 store start:c ready wait:2 bare:e after:e:link wait:0.05 cut:e wait:45")]
+    [TestCase("none 1 store latency:25 start:c ready wait:2 bare:e outage after:e:link wait:1 wait:0.5 abort:c wait:6")]
     [TestCase("seeds 1 store dns:1 start:c ready bare:e cut:e wait:21")]
     public Task An_instance_without_the_store_waits_for_the_move_also_after_a_fault(string script) => PassesAsync(script);
 

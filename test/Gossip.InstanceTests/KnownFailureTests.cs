@@ -51,6 +51,8 @@ internal sealed class KnownFailureTests
         + "term:db:5", Rule.StopKeepsSessions)]
     [TestCase("registry 9204970 share container:abcde start:a start:b start:e after:c:load wait:2.963 heal kill:b term:aec:5 gone "
         + "start:a start:e", Rule.NoOldAnswer)]
+    [TestCase("none 1 store latency:25 start:a start:c ready wait:2 bare:e outage after:e:link wait:1 wait:0.55 sever:c wait:3",
+        Rule.NoOldAnswer)]
     public async Task A_known_failure_still_fails(string text, Rule rule)
     {
         var script = Script.Parse(text);

@@ -41,11 +41,18 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
     public static async Task<bool> WaitForMemoryAsync(Messenger messenger, TimeProvider time, StoreLog log, CancellationToken stopping)
     {
         Request<string, string> request = InstanceStatus.RequestOf(messenger);
-        for (string logged = ""; messenger.LinkCount > 0; await Task.Delay(Interval, time, stopping).ConfigureAwait(false))
+        HashSet<string> met = [];
+        for (string logged = ""; ; await Task.Delay(Interval, time, stopping).ConfigureAwait(false))
         {
+            met.UnionWith(messenger.GetLinkedMembers(MessageScope.Application).Select(member => member.Name));
+            if (met.Count == 0)
+            {
+                return false;
+            }
+
             List<Answer<string>> answers = await request.AskAllAsync("", stopping).ToListAsync(stopping).ConfigureAwait(false);
             InstanceStatus[] behind = [.. answers.Select(answer => InstanceStatus.Parse(answer.Value ?? "")).OfType<InstanceStatus>().Where(status => !status.ServesMemory)];
-            if (behind is [] && !answers.Exists(answer => answer.Failure?.Failure is RequestFailure.NoAnswer or RequestFailure.Overloaded))
+            if (behind is [] && !answers.Exists(IsMissing))
             {
                 return answers.Exists(answer => answer.IsAnswered);
             }
@@ -56,7 +63,13 @@ internal sealed class Mover(Whereabouts entries, Roster roster, NoticeBoard boar
             }
         }
 
-        return false;
+        // A broken link is no answer, as long as its member counts as alive.
+        bool IsMissing(Answer<string> answer) => answer.Failure?.Failure switch
+        {
+            RequestFailure.NoAnswer or RequestFailure.Overloaded => true,
+            RequestFailure.NotConnected => met.Contains(answer.Member.Name),
+            _ => false,
+        };
     }
 
     /// <summary>Holds up the start until it is known where the entries are. An instance that waits for its registry decides later, and is not ready before.</summary>

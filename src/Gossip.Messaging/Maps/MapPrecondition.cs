@@ -2,7 +2,7 @@ namespace Gossip.Messaging.Maps;
 
 /// <summary>What a copy has to wait for, beyond its entries, before the application first uses it.</summary>
 /// <param name="Reason">A sentence for the log and the health check.</param>
-/// <param name="Wait">Waits for it.</param>
+/// <param name="Wait">Waits for it. Called when the copy has caught up, which can be after the start. It must not block or fail.</param>
 internal sealed record MapPrecondition(string Reason, Func<CancellationToken, Task> Wait)
 {
     /// <summary>Only a current copy is in touch with all members that may serve. So the wait must begin and end with one.</summary>
