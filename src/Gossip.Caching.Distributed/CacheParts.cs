@@ -55,7 +55,7 @@ internal sealed class CacheParts : IDisposable
         ReplicatedMapOptions mapOptions = GossipDistributedCache.MapOptionsOf(settings, file);
         if (settings.Store == CacheStoreRole.None)
         {
-            mapOptions.Precondition = new("It waits until no other instance keeps the entries in a backing store.", WaitForMemoryAsync);
+            mapOptions.RequireBeforeUse("It waits until no other instance keeps the entries in a backing store.", WaitForMemoryAsync);
         }
 
         Memory = new GossipDistributedCache(Context.Messenger, settings, mapOptions);

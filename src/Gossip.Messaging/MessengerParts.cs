@@ -251,7 +251,7 @@ internal sealed class MessengerParts
         map.TakePart();
         if (map.Options.Precondition is { } precondition)
         {
-            Context.Errands.Start("waiting until a map may be used", token => precondition.MeetAsync(map, token));
+            Context.Errands.Start("waiting until a map may be used", token => precondition.MeetAsync(map, Context.Host, token));
         }
 
         await map.CaughtUp.UntilAsync(() => map.IsUsable || (map.IsBehind && map.StaysBehind) || map.HasEnded, stopping);

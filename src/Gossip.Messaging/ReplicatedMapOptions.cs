@@ -102,8 +102,23 @@ public sealed class ReplicatedMapOptions
 
     internal bool IsCache => IsInvalidation is not null;
 
-    /// <summary>Keeps a new copy behind until one more wait is over. Only with <see cref="ConfirmWrites"/>.</summary>
-    internal MapPrecondition? Precondition { get; set; }
+    /// <summary>See <see cref="RequireBeforeUse"/>.</summary>
+    internal MapPrecondition? Precondition { get; private set; }
+
+    /// <summary>Keeps a new copy of a map with <see cref="ConfirmWrites"/> behind until one more wait is over.</summary>
+    /// <param name="reason">What it waits for, as a sentence.</param>
+    /// <param name="wait">
+    /// Called when the copy has caught up, which can be after the start, and again if it is behind at the end of the call. If it throws,
+    /// that is logged, and the copy stays behind. Its token is cancelled when the messenger stops.
+    /// </param>
+    /// <returns>These options.</returns>
+    public ReplicatedMapOptions RequireBeforeUse(string reason, Func<CancellationToken, Task> wait)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reason);
+        ArgumentNullException.ThrowIfNull(wait);
+        Precondition = new MapPrecondition(reason, wait);
+        return this;
+    }
 
     /// <summary>Makes a full map evict as the distributed cache does: first the entries that were never read.</summary>
     /// <param name="isInvalidation">
@@ -132,6 +147,7 @@ public sealed class ReplicatedMapOptions
         Require(File is null || !string.IsNullOrWhiteSpace(File), nameof(File), "a path, or null");
         Require(FormerFile is null || !string.IsNullOrWhiteSpace(FormerFile), nameof(FormerFile), "a path, or null");
         Require(SaveTime > TimeSpan.Zero, nameof(SaveTime), "above zero");
+        Require(Precondition is null || ConfirmWrites, nameof(ConfirmWrites), $"true with {nameof(RequireBeforeUse)}");
     }
 
     internal ReplicatedMapOptions Copy() => (ReplicatedMapOptions)MemberwiseClone();

@@ -1,12 +1,14 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Messaging.Maps;
 
 /// <summary>What a copy has to wait for, beyond its entries, before the application first uses it.</summary>
 /// <param name="Reason">A sentence for the log and the health check.</param>
-/// <param name="Wait">Waits for it. Called when the copy has caught up, which can be after the start. It must not block or fail.</param>
+/// <param name="Wait">Waits for it.</param>
 internal sealed record MapPrecondition(string Reason, Func<CancellationToken, Task> Wait)
 {
     /// <summary>Only a current copy is in touch with all members that may serve. So the wait must begin and end with one.</summary>
-    public async Task MeetAsync(MapReplica map, CancellationToken stopping)
+    public async Task MeetAsync(MapReplica map, ActorHost host, CancellationToken stopping)
     {
         try
         {
@@ -18,7 +20,7 @@ internal sealed record MapPrecondition(string Reason, Func<CancellationToken, Ta
                     return;
                 }
 
-                await Wait(stopping);
+                await host.RunAsideAsync(async () => await Wait(stopping));
             }
             while (map.IsBehind);
         }

@@ -32,6 +32,23 @@ public sealed class NewcomerTests
     }
 
     [Test]
+    public void It_uses_a_map_only_after_the_wait_that_the_map_requires()
+    {
+        using var messengers = new MessengerFixture(1);
+        Messenger newcomer = messengers.StartMessenger(messengers.Cluster.AddNode());
+        var prices = new TaskCompletionSource();
+        var options = new ReplicatedMapOptions { ConfirmWrites = true };
+        ReplicatedMap<string> map = newcomer.Map<string>("carts", options.RequireBeforeUse("It waits for prices.", prices.Task.WaitAsync));
+
+        messengers.Advance(30);
+        Assert.That((map.IsBehind, map.Statistics.BehindReason), Is.EqualTo((true, "It waits for prices.")));
+        Assert.That(newcomer.NotReadyReason, Does.Contain("It waits for prices"));
+        prices.SetResult();
+        messengers.Advance(1);
+        Assert.That((map.IsBehind, newcomer.NotReadyReason), Is.EqualTo((false, (string?)null)));
+    }
+
+    [Test]
     public void It_waits_for_its_only_member_although_that_is_declared_failed()
     {
         using var messengers = new MessengerFixture(1);
