@@ -90,7 +90,9 @@ internal sealed class SharedKeysTests : InstanceTest
             return "";
         });
         Seeds = [cluster.LocalMember.EndPoint.ToString()];
-        IHost host = Build("a");
+
+        // The start can go on while the messenger drains. The framework's first key would then be a real change.
+        IHost host = Build("a", protection => protection.DisableAutomaticKeyGeneration());
         Task starting = host.StartAsync();
         await asked.Task.WaitAsync(Patience.Limit);
 
