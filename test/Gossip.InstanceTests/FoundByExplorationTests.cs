@@ -417,11 +417,11 @@ internal sealed class FoundByExplorationTests
     [TestCase("seeds 1 store dns:1 start:c ready bare:e cut:e wait:21")]
     public Task An_instance_without_the_store_waits_for_the_move_also_after_a_fault(string script) => PassesAsync(script);
 
-    /// <summary>The write reaches only one of the two others. Without the last wait, the checker finds their copies different.</summary>
-    [Test]
-    public Task The_next_comparison_spreads_a_write_that_a_crash_has_interrupted() => PassesAsync(
-        "own 9203371 dns:15 slow latency:25 start:a ready start:b ready deny:abcde:folder term:b:2 term:a:2 gone allow start:a ready "
-        + "start:b ready start:d ready wait:2.531 kill:b wait:2");
+    /// <summary>The write reaches only one of the two others.</summary>
+    [TestCase("own 377 slow start:d ready start:a ready start:b ready cut:a wait:0.845 kill:a")]
+    [TestCase("own 9203371 dns:15 slow latency:25 start:a ready start:b ready deny:abcde:folder term:b:2 term:a:2 gone allow start:a ready "
+        + "start:b ready start:d ready wait:2.531 kill:b")]
+    public Task The_survivors_agree_at_once_on_a_write_that_a_crash_has_interrupted(string script) => PassesAsync(script);
 
     [Test]
     public Task A_loss_is_logged_when_instances_without_the_snapshot_begin_together() => PassesAsync(

@@ -10,10 +10,10 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
 {
     private int _nextLink;
 
-    public MapDifferences Differences { get; } = new(map, map.Contents.Shared, entries);
-
     /// <summary>Whether the next turn compares with all members.</summary>
-    public bool AsksAll { get; set; }
+    private bool _asksAll;
+
+    public MapDifferences Differences { get; } = new(map, map.Contents.Shared, entries);
 
     /// <summary>Whether routine comparisons have to wait, because they would find what is just expiring.</summary>
     public bool IsPostponed { get; set; }
@@ -21,16 +21,25 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
     /// <summary>Begins a comparison with the next member, or with all.</summary>
     public void AskNext()
     {
-        MapLink[] all = [.. links.All.Where(link => !loading.Holds(link))];
-        if (!entries.IsFull && !IsPostponed && all.Length > 0)
+        MapLink[] all = FindComparable();
+        if (all.Length > 0)
         {
             _nextLink = (_nextLink + 1) % all.Length;
-            foreach (MapLink link in (AsksAll ? all : [all[_nextLink]]).Where(link => link.IsIdle))
-            {
-                links.Send(link.Connection, MapMessage.Ask);
-            }
+            Ask(_asksAll ? all : [all[_nextLink]]);
+            _asksAll = false;
+        }
+    }
 
-            AsksAll = false;
+    /// <summary>
+    /// A member may have failed in the middle of a write that only some have received. Readers of confirmed writes expect the same answer
+    /// everywhere, so such a map does not wait for its turn. That turn still asks all, because a link may be busy now.
+    /// </summary>
+    public void Lost(Connection connection)
+    {
+        _asksAll = true;
+        if (map.Options.ConfirmWrites && !connection.HasClosed)
+        {
+            Ask(FindComparable());
         }
     }
 
@@ -83,6 +92,16 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
         if (loads)
         {
             loading.Add(link);
+        }
+    }
+
+    private MapLink[] FindComparable() => entries.IsFull || IsPostponed ? [] : [.. links.All.Where(link => !loading.Holds(link))];
+
+    private void Ask(MapLink[] members)
+    {
+        foreach (MapLink link in members.Where(link => link.IsIdle))
+        {
+            links.Send(link.Connection, MapMessage.Ask);
         }
     }
 }

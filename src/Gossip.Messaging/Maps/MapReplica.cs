@@ -300,9 +300,7 @@ internal sealed partial class MapReplica
                 _links.Remove(link);
                 _map.Contents.RemoveOwner(connection.Instance);
                 _loading.End(link);
-
-                // It may have failed in the middle of a write that only some have received.
-                _comparison.AsksAll = true;
+                _comparison.Lost(connection);
             }
 
             Pump();
