@@ -14,6 +14,7 @@ internal static class Program
 {
     private const string Usage = """
         explore FIRST COUNT [SHRUNK]   runs the scripts of these seeds, and shrinks so many of those that fail (default: 3)
+        moves FIRST COUNT [SHRUNK]     the same, but only for those of the seeds whose scripts aim faults at moves out of a store and back
         trace SEED | SCRIPT            prints all that happens in one run
         digest FIRST COUNT             prints a hash of each seed's trace and its result, to show that a change has altered no behaviour
         broken-log FIRST COUNT         runs each seed also with an added logger that always throws, and compares the verdicts
@@ -31,7 +32,10 @@ internal static class Program
         switch (arguments)
         {
             case ["explore", var first, var count, .. var rest]:
-                return Explore(Number(first), Number(count), rest is [var shrunk] ? Number(shrunk) : 3);
+                return Explore([.. Enumerable.Range(Number(first), Number(count))], MostShrunk(rest));
+            case ["moves", var first, var count, .. var rest]:
+                IEnumerable<int> seeds = Enumerable.Range(Number(first), Number(count));
+                return Explore([.. seeds.Where(seed => seed % MoveDrawer.Rarity == 0)], MostShrunk(rest));
             case ["trace", _, ..]:
                 Console.WriteLine(ScriptOf(arguments[1..]));
                 Console.WriteLine(Run.Of(ScriptOf(arguments[1..]), Console.Out));
@@ -54,13 +58,16 @@ internal static class Program
         }
     }
 
-    private static int Explore(int first, int count, int mostShrunk)
+    private static int MostShrunk(string[] arguments) => arguments is [var shrunk] ? Number(shrunk) : 3;
+
+    private static int Explore(int[] seeds, int mostShrunk)
     {
+        int count = seeds.Length;
         var watch = Stopwatch.StartNew();
         List<Run> runs = [];
         long steps = 0;
         int failures = 0;
-        foreach (int seed in Enumerable.Range(first, count))
+        foreach (int seed in seeds)
         {
             Script script = ScriptDrawer.Draw(seed);
             runs.Add(Run.Of(script));
@@ -85,6 +92,7 @@ internal static class Program
         Console.WriteLine("Of all runs:");
         Console.WriteLine($"{runs.Count(run => run.HasStartInFault),8} started an instance during a partition or without its registry");
         Console.WriteLine($"{runs.Count(run => run.HasCachedName),8} had a DNS cache");
+        Console.WriteLine($"{runs.Count(run => run.HasFaultInMove),8} had a fault while entries moved between the store and memory");
         return failures == 0 ? 0 : 1;
     }
 

@@ -51,6 +51,9 @@ internal sealed class Checker
     /// <summary>Whether instances may serve without each other, or have only just met.</summary>
     public bool IsDivided => _observer.Divisions.IsOn;
 
+    /// <inheritdoc cref="Moves.IsUnderWay"/>
+    public bool IsMoving => _observer.Moves.IsUnderWay;
+
     public bool AwaitsReport => _unreported.Exists(open => !IsReported(open) && !LeavesNoTrace(open));
 
     public void Observe()

@@ -26,10 +26,9 @@ internal sealed class Judge(Site site, Observer observer)
     /// <summary>Returns the exceptions that apply, the most fitting first.</summary>
     public IEnumerable<Ground> FindGrounds(WrongAnswer answer)
     {
-        if (site.HasStore)
+        if (site.HasStore && !observer.Moves.MayHaveMoved(answer.Write))
         {
-            bool useStore = answer.Reader.HasStore && answer.Write.Writer.HasStore;
-            return FindDivisions(answer).Where(ground => !useStore || ground.Excuse == Excuse.ForgedReset);
+            return FindDivisions(answer).Where(ground => ground.Excuse == Excuse.ForgedReset);
         }
 
         bool mustHaveWrite = answer.Write.IsAt(answer.Reader) || Snapshots.Exists(snapshot => WasDueToLoad(snapshot, answer));

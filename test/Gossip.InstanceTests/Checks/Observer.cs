@@ -30,6 +30,7 @@ internal sealed class Observer
         Copies = new Copies(site);
         Divisions = new Divisions(site, Copies);
         Folders = new Folders(site);
+        Moves = new Moves(site, this);
         Folders.TakenOver += NoteTakeover;
         Folders.Placed += NoteGoingOn;
         site.Happened += Notice;
@@ -40,6 +41,8 @@ internal sealed class Observer
     public Divisions Divisions { get; }
 
     public Folders Folders { get; }
+
+    public Moves Moves { get; }
 
     /// <summary>Whether all instances that run are linked with each other, and serve.</summary>
     public bool AreAllOne => _site.Running.ToList() is var running && running.TrueForAll(instance =>
@@ -54,6 +57,7 @@ internal sealed class Observer
     {
         ForEachPair(ObserveFaults);
         _site.Instances.ForEach(Observe);
+        Moves.Observe();
         if (!Divisions.IsOn)
         {
             ForEachPair(ObserveService);

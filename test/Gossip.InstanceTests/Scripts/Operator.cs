@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Gossip.Caching.Distributed;
 using Gossip.InstanceTests.Checks;
 using Gossip.InstanceTests.World;
 using Gossip.Simulation.Network;
@@ -18,6 +19,9 @@ internal sealed class Operator(Site site, Checker checker)
     /// <summary>In seconds. The longest wait for a moment that may never come, and for instances while faults last.</summary>
     private const int LongestAim = 4, LongestWait = 22;
 
+    /// <summary>In seconds. By then the instances have met again after a fault.</summary>
+    private const int TimeToRollBack = 15;
+
     private readonly Visitors _visitors = new(site, checker);
     private readonly HashSet<Instance> _stopped = [];
 
@@ -32,6 +36,7 @@ internal sealed class Operator(Site site, Checker checker)
             site.Trace(null, $"---- {step}");
             string[] parts = [.. step.Split(':'), "", ""];
             Machine[] machines = [.. site.Machines.Where(machine => parts[1].Contains(machine.Name, StringComparison.Ordinal))];
+            site.HasFaultInMove |= checker.IsMoving && IsFault(parts[0], machines);
             if (!TrySetUp(parts[0], parts[1], machines) && !TryAct(parts[0], machines, parts[2]))
             {
                 await WaitAsync(parts[0], parts[1], machines, parts[2]);
@@ -40,6 +45,11 @@ internal sealed class Operator(Site site, Checker checker)
             checker.Observe();
         }
     }
+
+    /// <summary>Returns whether a step is a fault for a move. The stop of an instance without the store only causes one.</summary>
+    private static bool IsFault(string step, Machine[] machines) =>
+        step is "cut" or "sever" or "abort" or "pause" or "kill" or "outage"
+        || (step == "term" && machines.Any(machine => machine.Running is { HasStore: true }));
 
     private static double Number(string text) => text.Length == 0 ? 0 : double.Parse(text, CultureInfo.InvariantCulture);
 
@@ -51,6 +61,15 @@ internal sealed class Operator(Site site, Checker checker)
         {
             case "store": // new instances have a store behind the cache
                 site.HasStore = true;
+                break;
+            case "role": // of that store: Behind or Shared
+                site.StoreRole = Enum.Parse<CacheStoreRole>(value);
+                break;
+            case "unowned": // OwnsStore is not set
+                site.OwnsStore = false;
+                break;
+            case "nolist": // ListStore is not set, so each move out of the store is refused
+                site.ListsStore = false;
                 break;
             case "slow": // disks take some milliseconds, and others act between two calls
                 site.HasSlowDisks = true;
@@ -118,6 +137,9 @@ internal sealed class Operator(Site site, Checker checker)
                 break;
             case "bare": // starts one without the store beside healthy instances, which move the entries to memory
                 Array.ForEach(Wanted.Any() && checker.AreAllOne ? machines : [], machine => Start(machine, hasStore: false));
+                break;
+            case "lone": // starts one without the store, whatever the state of the others
+                Array.ForEach(machines, machine => Start(machine, hasStore: false));
                 break;
             case "term": // SIGTERM; requests go on for so many seconds
                 _stopped.UnionWith(instances);
@@ -187,7 +209,9 @@ internal sealed class Operator(Site site, Checker checker)
     {
         "wait" => PassAsync(Number(first)),
         "sever" => site.SeverAsync(machines, ErrorOf(second)),
-        "after" => AimAsync(machines, second), // one of them does this: join, link, serve, leave, save, look, read, load, file or end
+
+        // One of them does this: join, link, serve, leave, save, look, read, load, file or end. In a move: list, trial or copied.
+        "after" => AimAsync(machines, second),
         "ready" => UntilAsync(() => Wanted.All(instance => instance.IsReady || !instance.Clock.IsRunning), LongestWait),
         "gone" => UntilAsync(() => _stopped.All(instance => !instance.Clock.IsRunning), LongestWait),
         "works" => RequireWorkAsync(machines), // while the faults last
@@ -201,6 +225,7 @@ internal sealed class Operator(Site site, Checker checker)
         {
             bool lacksRegistry = site.Layout.HasRegistry && machine.Registry.Failures.IsOn;
             site.HasStartInFault |= lacksRegistry || site.Running.Any(other => other.Machine.Side != machine.Side);
+            site.HasFaultInMove |= !hasStore && site.Running.Any(other => other.HasStore && other.Machine.Side != machine.Side);
             checker.Bugs.ChangeFolder(machine);
             machine.Latest = new Instance(site, machine, hasStore, _visitors.VisitAsync);
             site.Instances.Add(machine.Latest);
@@ -278,12 +303,22 @@ internal sealed class Operator(Site site, Checker checker)
         {
             // A platform starts an instance again that has ended by itself.
             Wanted.Where(instance => instance.HasEnded).ToList().ForEach(instance => Start(instance.Machine, instance.HasStore));
+            RollBackRefusedMove(began);
             if (!site.Running.Any())
             {
                 Start(site.Instances.MaxBy(instance => instance.Ended)?.Machine ?? site.Machines[0], site.HasStore);
             }
 
             return _stopped.All(instance => instance.HasEnded) && Wanted.All(Works) && checker.AreAllOne;
+        }
+    }
+
+    /// <summary>A platform gives up a deployment whose instances do not become ready.</summary>
+    private void RollBackRefusedMove(double began)
+    {
+        if (!site.ListsStore && site.Clock.Now - began > TimeToRollBack)
+        {
+            TryAct("term", [.. Wanted.Where(one => !one.HasStore && !one.IsReady).Select(one => one.Machine)], value: "");
         }
     }
 

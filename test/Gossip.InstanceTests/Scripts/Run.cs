@@ -16,6 +16,9 @@ internal sealed record Run(Violation? Violation, IReadOnlyCollection<Excuse> Exc
 
     public bool HasCachedName { get; init; }
 
+    /// <inheritdoc cref="Site.HasFaultInMove"/>
+    public bool HasFaultInMove { get; init; }
+
     /// <summary>Blocks. Only for the main thread of a process that has called <see cref="VirtualClock.TakeThreadPool"/>.</summary>
     public static Run Of(Script script, TextWriter? trace = null, bool hasBrokenLogger = false)
     {
@@ -39,6 +42,7 @@ internal sealed record Run(Violation? Violation, IReadOnlyCollection<Excuse> Exc
         return new Run(checker.Violation, checker.Excuses, clock.Now, clock.Events)
         {
             HasStartInFault = site.HasStartInFault,
+            HasFaultInMove = site.HasFaultInMove,
             HasCachedName = site.Name is not null,
         };
     }

@@ -28,8 +28,17 @@ internal sealed class ScriptDrawer
 
     private string Free => string.Concat(Site.MachineNames.Except(_running + _ending));
 
-    public static Script Draw(int seed) =>
-        seed % BadMemberDrawer.Rarity == 0 ? new BadMemberDrawer(seed).Draw() : new ScriptDrawer(seed).DrawScript(seed);
+    public static Script Draw(int seed)
+    {
+        if (seed % BadMemberDrawer.Rarity == 0)
+        {
+            return new BadMemberDrawer(seed).Draw();
+        }
+
+        return seed % MoveDrawer.Rarity == 0 ? new MoveDrawer(seed).Draw(HasCachedName(seed)) : new ScriptDrawer(seed).DrawScript(seed);
+    }
+
+    private static bool HasCachedName(int seed) => seed % CachedNameRarity == 1;
 
     private Script DrawScript(int seed)
     {
@@ -77,7 +86,7 @@ internal sealed class ScriptDrawer
             AddSometimes("check", episodes > 1 ? 1 : 0);
         }
 
-        if (seed % CachedNameRarity == 1)
+        if (HasCachedName(seed))
         {
             AddCachedName();
         }

@@ -205,7 +205,7 @@ internal sealed class Instance
         });
         if (HasStore)
         {
-            services.AddSingleton(_site.Store.Connect(Clock, Random));
+            services.AddSingleton(_site.Store.Connect(Clock, Random, TellOfWrite));
         }
 
         services.AddGossipDistributedCache(Configure);
@@ -232,9 +232,9 @@ internal sealed class Instance
     private void Configure(GossipDistributedCacheOptions options)
     {
         options.MaximumMemory = 1 << 20;
-        options.Store = HasStore ? CacheStoreRole.Behind : CacheStoreRole.None;
-        options.ListStore = (_, _) => _site.Store.Keys.ToArray().ToAsyncEnumerable();
-        options.OwnsStore = true;
+        options.Store = HasStore ? _site.StoreRole : CacheStoreRole.None;
+        options.ListStore = _site.ListsStore ? (_, _) => ListStore() : null;
+        options.OwnsStore = _site.OwnsStore;
         options.SaveTime = TimeSpan.FromSeconds(_site.SaveTime);
         options.CatchUpTimeout = _site.CatchUpTimeout ?? options.CatchUpTimeout;
         options.Folder = _site.Layout.Saves switch
@@ -243,6 +243,22 @@ internal sealed class Instance
             SavePlace.Registry => null,
             _ => SimulatedDisk.SaveFolder,
         };
+    }
+
+    private IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>> ListStore()
+    {
+        _site.Trace(this, "lists the store");
+        _site.Tell(this, "list");
+        return _site.Store.Keys.ToArray().ToAsyncEnumerable();
+    }
+
+    /// <summary>A move to the store begins with a trial write.</summary>
+    private void TellOfWrite(string key)
+    {
+        if (key == "gossip-trial")
+        {
+            _site.Tell(this, "trial");
+        }
     }
 
     private SimulatedDisk CreateDisk() => new(Machine, Clock, _site.FindFiber)
@@ -290,6 +306,6 @@ internal sealed class Instance
 
         _site.Log.Add(new LogLine(this, _site.Clock.Now, id, level, text));
         _site.Trace(this, $"{level} {id}: {text}");
-        _site.Tell(this, id switch { 10 => "join", 11 => "leave", 230 => "save", 231 => "load", _ => "log" });
+        _site.Tell(this, id switch { 10 => "join", 11 => "leave", 230 => "save", 231 => "load", LogLine.OfCache + 5 => "copied", _ => "log" });
     }
 }

@@ -25,9 +25,10 @@ internal sealed class SimulatedStore : ISystemClock
     /// <summary>The expiry with which each key was written.</summary>
     public SortedDictionary<string, DistributedCacheEntryOptions> Keys { get; } = new(StringComparer.Ordinal);
 
-    public IDistributedCache Connect(ProcessClock process, Random random) => new Client(this, process, random);
+    public IDistributedCache Connect(ProcessClock process, Random random, Action<string> written) =>
+        new Client(this, process, random, written);
 
-    private sealed class Client(SimulatedStore store, ProcessClock process, Random random) : IDistributedCache
+    private sealed class Client(SimulatedStore store, ProcessClock process, Random random, Action<string> written) : IDistributedCache
     {
         private MemoryDistributedCache Data =>
             store.Outages.IsOn || process.HasEnded ? throw new IOException("The store is down.") : store._data;
@@ -40,6 +41,7 @@ internal sealed class SimulatedStore : ISystemClock
         {
             Data.Set(key, [.. value], options);
             store.Keys[key] = options;
+            written(key);
         }
 
         public void Remove(string key)

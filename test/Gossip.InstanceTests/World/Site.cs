@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
+using Gossip.Caching.Distributed;
 using Gossip.Simulation.Network;
 
 namespace Gossip.InstanceTests.World;
@@ -78,6 +79,15 @@ internal sealed class Site : ISeedProvider, IDisposable
 
     public bool HasStore { get; set; }
 
+    /// <summary>The role that new instances give the store, if they have it.</summary>
+    public CacheStoreRole StoreRole { get; set; } = CacheStoreRole.Behind;
+
+    /// <summary>Their <c>OwnsStore</c>.</summary>
+    public bool OwnsStore { get; set; } = true;
+
+    /// <summary>Whether they have a <c>ListStore</c>, without which the entries cannot leave the store.</summary>
+    public bool ListsStore { get; set; } = true;
+
     /// <summary>In seconds. The <c>SaveTime</c> of new instances.</summary>
     public double SaveTime { get; set; } = 10;
 
@@ -95,6 +105,9 @@ internal sealed class Site : ISeedProvider, IDisposable
 
     /// <summary>Whether an instance has started while it was cut off from another, or from the registry.</summary>
     public bool HasStartInFault { get; set; }
+
+    /// <summary>Whether a fault has hit while the entries were due to move between the store and memory.</summary>
+    public bool HasFaultInMove { get; set; }
 
     public bool IsBusy { get; set; }
 
