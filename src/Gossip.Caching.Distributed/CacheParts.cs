@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Gossip.Caching.Distributed.Migration;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
 using Gossip.Hosting.Storage;
@@ -117,7 +118,7 @@ internal sealed class CacheParts : IDisposable
     public void Dispose() => _writes.Dispose();
 
     private async Task WaitForMemoryAsync(CancellationToken stopping) =>
-        _hasMetStore |= await Mover.WaitForMemoryAsync(Context.Messenger, Context.Time, Context.Log, stopping).ConfigureAwait(false);
+        _hasMetStore |= await new MigrationWait(Context.Messenger, Context.Time, Context.Log).RunAsync(stopping).ConfigureAwait(false);
 
     /// <summary>Returns what a call would wait for now. The parts in front of a store have their own spans.</summary>
     private CacheWait? FindWait(bool isWrite)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gossip.Caching.Distributed.Migration;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -7,7 +8,7 @@ namespace Gossip.Caching.Distributed.Store;
 /// The cache of an instance that has a store. While other instances have none, the entries are in memory alone, as theirs are. A call that a move
 /// overtakes is made again. Until the place is decided, each call first makes sure that the store is not out of date.
 /// </summary>
-internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache memory, Whereabouts entries, StaleMark mark) : IBufferDistributedCache
+internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache memory, MigrationState entries, StaleMark mark) : IBufferDistributedCache
 {
     private IDistributedCache Current => entries.AreInMemory || (entries.Stage == Stage.Undecided && mark.IsSet()) ? memory : front;
 
@@ -76,7 +77,7 @@ internal sealed class CacheWithStore(IDistributedCache front, IDistributedCache 
     }
 
     private async ValueTask<IDistributedCache> ChooseAsync(Stage stage, CancellationToken token) =>
-        Whereabouts.IsMemory(stage) || (stage == Stage.Undecided && await mark.IsSetAsync(token).ConfigureAwait(false)) ? memory : front;
+        MigrationState.IsMemory(stage) || (stage == Stage.Undecided && await mark.IsSetAsync(token).ConfigureAwait(false)) ? memory : front;
 
     /// <summary>A move begins to copy when all instances know of it. So it has every write that has ended before its instance knew.</summary>
     private async Task WriteAsync(string key, Func<IDistributedCache, Task> write, CancellationToken token)

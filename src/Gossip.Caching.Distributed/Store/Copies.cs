@@ -6,12 +6,12 @@ namespace Gossip.Caching.Distributed.Store;
 /// <summary>A value in memory.</summary>
 /// <param name="Write">Identifies the write that has made it.</param>
 /// <param name="Value">The value.</param>
-/// <param name="SealedUnder">The notice under which the store was known to have this value; <see langword="null"/> if it never was.</param>
+/// <param name="SealedUnder">The epoch under which the store was known to have this value; <see langword="null"/> if it never was.</param>
 internal readonly record struct Copy(Guid Write, ReadOnlyMemory<byte> Value, Guid? SealedUnder);
 
 /// <summary>
 /// The copies of the store's entries, in a map with confirmed writes. Each has two entries: the value with the id of its write, and a seal with that id
-/// and a notice. A seal that comes late, or wins over a newer one, therefore only makes a read go to the store. Removing a copy is always safe.
+/// and an epoch. A seal that comes late, or wins over a newer one, therefore only makes a read go to the store. Removing a copy is always safe.
 /// </summary>
 internal sealed class Copies(Messenger messenger, GossipDistributedCacheOptions settings, TimeProvider time)
 {
@@ -68,8 +68,8 @@ internal sealed class Copies(Messenger messenger, GossipDistributedCacheOptions 
     public ValueTask<bool> TryRemoveAsync(string key) => TryAsync(async () => await _map.RemoveAsync(ValueKey(key)).ConfigureAwait(false));
 
     /// <inheritdoc cref="TryReplaceAsync" path="/returns"/>
-    public ValueTask<bool> TrySealAsync(string key, Guid write, Guid notice) =>
-        TryAsync(() => _map.SetExpiringAsync(SealKey(key), (byte[])[.. write.ToByteArray(), .. notice.ToByteArray()], SealExpiry));
+    public ValueTask<bool> TrySealAsync(string key, Guid write, Guid epoch) =>
+        TryAsync(() => _map.SetExpiringAsync(SealKey(key), (byte[])[.. write.ToByteArray(), .. epoch.ToByteArray()], SealExpiry));
 
     private static string ValueKey(string key) => StoredKeys.Of($"={key}");
 

@@ -9,7 +9,7 @@ namespace Gossip.Caching.Distributed.Store;
 /// Reads from the store each key whose copy was used, once a second. That renews its sliding expiry there. A copy that is equal gets a seal, and one that
 /// differs is removed. So memory and store cannot stay apart, whatever has parted them.
 /// </summary>
-internal sealed class CopyChecker(IDistributedCache store, Copies copies, NoticeBoard board, CacheContext context)
+internal sealed class CopyChecker(IDistributedCache store, Copies copies, EpochTracker epochs, CacheContext context)
 {
     /// <summary>Beyond this many waiting keys, reads go to the store themselves. While it is down, no copies are made, and their number is the limit.</summary>
     private const int MostWaiting = 10_000;
@@ -33,7 +33,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
             return true;
         }
 
-        if (Volatile.Read(ref _waiting) >= MostWaiting && !board.IsStoreDown)
+        if (Volatile.Read(ref _waiting) >= MostWaiting && !epochs.IsStoreDown)
         {
             return false;
         }
@@ -57,7 +57,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
         }
     }
 
-    /// <summary>Checks the keys that wait. After a failure of the whole store, which the board logs, the rest wait for the next round.</summary>
+    /// <summary>Checks the keys that wait. After a failure of the whole store, which the tracker logs, the rest wait for the next round.</summary>
     public async Task CheckAllAsync(CancellationToken cancellationToken)
     {
         try
@@ -94,7 +94,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
         Add(key);
         try
         {
-            await ReadAsync(NoticeBoard.Key, cancellationToken).ConfigureAwait(false);
+            await ReadAsync(EpochTracker.Key, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
@@ -116,7 +116,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
     private async ValueTask CheckAsync(string key, CancellationToken cancellationToken)
     {
         int failures = Take(key);
-        (Guid? notice, Copy? before) = (board.Seals, copies.Find(key));
+        (Guid? epoch, Copy? before) = (epochs.Seals, copies.Find(key));
         byte[]? stored;
         try
         {
@@ -135,14 +135,14 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, Notice
 
         if (stored is not null && copy.Value.Span.SequenceEqual(stored))
         {
-            _ = notice is { } quiet && copy.SealedUnder != quiet && await copies.TrySealAsync(key, copy.Write, quiet).ConfigureAwait(false);
+            _ = epoch is { } quiet && copy.SealedUnder != quiet && await copies.TrySealAsync(key, copy.Write, quiet).ConfigureAwait(false);
             return;
         }
 
         // A copy that still answers although it is wrong shows a writer that tells no one. It may have written other keys too.
-        if (board.Answers is { } current && copy.SealedUnder == current)
+        if (epochs.Answers is { } current && copy.SealedUnder == current)
         {
-            board.Spoil();
+            epochs.Spoil();
             context.Log.Differs();
         }
 

@@ -7,9 +7,9 @@ namespace Gossip.Caching.Distributed.Store;
 /// <remarks>
 /// A write has three steps. It replaces the copy on all instances with one that does not answer, writes to the store, and then seals the copy. A writer that
 /// is killed in between leaves a key that is read from the store. If two write concurrently, the one whose copy has lost removes the other's after its own
-/// write to the store: that may have been the later one. An instance that cannot reach all copies silences them through the <see cref="NoticeBoard"/>.
+/// write to the store: that may have been the later one. An instance that cannot reach all copies silences them through the <see cref="EpochTracker"/>.
 /// </remarks>
-internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeBoard board, CopyChecker checker, StoreHealth health)
+internal sealed class FrontCache(IDistributedCache store, Copies copies, EpochTracker epochs, CopyChecker checker, StoreHealth health)
     : IDistributedCache
 {
     private static readonly CacheWait ForStore = new(CacheWait.Store);
@@ -69,14 +69,14 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeB
     private ReadOnlyMemory<byte>? Use(string key)
     {
         // The copy is read after the checks, so it is at least as new as every write that had returned before the call.
-        Guid? notice = copies.IsSure ? board.Answers : null;
-        if (notice is null || copies.Find(key) is not { } copy || !checker.TryAdd(key))
+        Guid? epoch = copies.IsSure ? epochs.Answers : null;
+        if (epoch is null || copies.Find(key) is not { } copy || !checker.TryAdd(key))
         {
             return null;
         }
 
         copies.Touch(key);
-        return copy.SealedUnder == notice ? copy.Value : (ReadOnlyMemory<byte>?)null;
+        return copy.SealedUnder == epoch ? copy.Value : (ReadOnlyMemory<byte>?)null;
     }
 
     private async Task WriteAsync(string key, Guid write, Func<ValueTask<bool>> announce, Func<Task> writeToStore, CancellationToken token)
@@ -95,13 +95,13 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeB
     private async Task WriteInStepsAsync(
         string key, Guid write, Func<ValueTask<bool>> announce, Func<Task> writeToStore, CancellationToken token)
     {
-        bool isAnnounced = copies.IsSure && await board.OwnsCopiesAsync(token).ConfigureAwait(false) && await announce().ConfigureAwait(false);
+        bool isAnnounced = await TryAnnounceAsync(announce, token).ConfigureAwait(false);
         if (!isAnnounced)
         {
-            await board.SilenceCopiesAsync(token).ConfigureAwait(false);
+            await epochs.SilenceCopiesAsync(token).ConfigureAwait(false);
         }
 
-        Guid? notice = board.Seals;
+        Guid? epoch = epochs.Seals;
         try
         {
             await writeToStore().ConfigureAwait(false);
@@ -113,16 +113,40 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeB
             throw;
         }
 
-        if (!isAnnounced || !await board.OwnsCopiesAsync(token).ConfigureAwait(false) || !await FinishAsync(key, write, notice).ConfigureAwait(false))
+        bool isFinished = false;
+        if (isAnnounced)
         {
-            await board.SilenceCopiesAsync(token).ConfigureAwait(false);
+            isFinished = await TryFinishAsync(key, write, epoch, token).ConfigureAwait(false);
+        }
+
+        if (!isFinished)
+        {
+            await epochs.SilenceCopiesAsync(token).ConfigureAwait(false);
         }
     }
 
-    /// <returns>Whether no copy of another write can answer.</returns>
-    private async ValueTask<bool> FinishAsync(string key, Guid write, Guid? notice)
+    /// <returns>Whether all copies that could answer have been replaced.</returns>
+    private async ValueTask<bool> TryAnnounceAsync(Func<ValueTask<bool>> announce, CancellationToken token)
     {
         if (!copies.IsSure)
+        {
+            return false;
+        }
+
+        bool ownsCopies = await epochs.OwnsCopiesAsync(token).ConfigureAwait(false);
+        if (!ownsCopies)
+        {
+            return false;
+        }
+
+        return await announce().ConfigureAwait(false);
+    }
+
+    /// <returns>Whether no copy of another write can answer.</returns>
+    private async ValueTask<bool> TryFinishAsync(string key, Guid write, Guid? epoch, CancellationToken token)
+    {
+        bool ownsCopies = await epochs.OwnsCopiesAsync(token).ConfigureAwait(false);
+        if (!ownsCopies || !copies.IsSure)
         {
             return false;
         }
@@ -133,7 +157,11 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, NoticeB
             return await copies.TryRemoveAsync(key).ConfigureAwait(false);
         }
 
-        _ = notice is { } quiet && await copies.TrySealAsync(key, write, quiet).ConfigureAwait(false);
+        if (epoch is { } quiet)
+        {
+            await copies.TrySealAsync(key, write, quiet).ConfigureAwait(false);
+        }
+
         return true;
     }
 }

@@ -54,7 +54,7 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
         : HasLongSilent ? "a linked instance has been silent for so long that it may serve on its own."
         : null;
 
-    /// <summary>Whether one of the others may be given up, so that its notice says nothing about the copies here.</summary>
+    /// <summary>Whether one of the others may be given up, so that its epoch says nothing about the copies here.</summary>
     public bool HasLongSilent => time.GetElapsedTime(Volatile.Read(ref _allHeard)) > LongestSilence && IsAnySilent();
 
     public bool Has(Guid id) => id == Self || Array.Exists(Others, other => other.Id == id);

@@ -3,13 +3,13 @@ using Gossip.Scheduling;
 namespace Gossip.Caching.Distributed.Store;
 
 /// <summary>
-/// Tells the health check whether the store fails. The <see cref="NoticeBoard"/> reads from it all the time, but a store can answer reads
+/// Tells the health check whether the store fails. The <see cref="EpochTracker"/> reads from it all the time, but a store can answer reads
 /// and refuse writes. So after a write has failed, this makes trial writes until one succeeds. A key that the store refuses is no failure.
 /// </summary>
-/// <param name="board">The board.</param>
+/// <param name="epochs">The tracker of the epoch.</param>
 /// <param name="tryWriting">Makes a trial write.</param>
 /// <param name="time">The clock.</param>
-internal sealed class StoreHealth(NoticeBoard board, Func<CancellationToken, Task> tryWriting, TimeProvider time)
+internal sealed class StoreHealth(EpochTracker epochs, Func<CancellationToken, Task> tryWriting, TimeProvider time)
 {
     /// <summary>A call that takes longer counts as failed. Redis's client gives up after the same time.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromSeconds(5);
@@ -23,7 +23,7 @@ internal sealed class StoreHealth(NoticeBoard board, Func<CancellationToken, Tas
     {
         get
         {
-            if (FindFailure(board.LastCall) is { } failure)
+            if (FindFailure(epochs.LastCall) is { } failure)
             {
                 return $"The backing store of the distributed cache fails. {failure}";
             }

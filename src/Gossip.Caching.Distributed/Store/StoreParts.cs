@@ -1,3 +1,4 @@
+using Gossip.Caching.Distributed.Migration;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Gossip.Supervision;
@@ -10,10 +11,10 @@ internal sealed class StoreParts
 {
     private readonly Messenger _messenger;
     private readonly Roster _roster;
-    private readonly NoticeBoard _board;
+    private readonly EpochTracker _epochs;
     private readonly CopyChecker _checker;
-    private readonly Whereabouts _entries;
-    private readonly Mover _mover;
+    private readonly MigrationState _entries;
+    private readonly Migrator _migrator;
     private readonly StoreHealth _health;
     private int _admissions;
 
@@ -22,14 +23,14 @@ internal sealed class StoreParts
         (_messenger, GossipDistributedCacheOptions settings, TimeProvider time, StoreLog log) = context;
         var copies = new Copies(_messenger, settings, time);
         _roster = new Roster(_messenger, settings.Store, time);
-        _board = new NoticeBoard(store, _roster, time, log);
-        _checker = new CopyChecker(store, copies, _board, context);
-        _entries = new Whereabouts(_messenger, time);
+        _epochs = new EpochTracker(store, _roster, time, log);
+        _checker = new CopyChecker(store, copies, _epochs, context);
+        _entries = new MigrationState(_messenger, time);
         var mark = new StaleMark(store, context.ApplicationId);
-        var carrier = new EntryCarrier(store, memory, mark, settings.ListStore is { } list ? token => list(services, token) : null, context);
-        _mover = new Mover(_entries, _roster, _board, carrier, time, log) { TrustsSave = trustsSave };
-        _health = new StoreHealth(_board, carrier.TryWritingAsync, time);
-        Cache = new CacheWithStore(new FrontCache(store, copies, _board, _checker, _health), memory, _entries, mark);
+        var backfill = new Backfill(store, memory, mark, settings.ListStore is { } list ? token => list(services, token) : null, context);
+        _migrator = new Migrator(_entries, _roster, _epochs, backfill, time, log) { TrustsSnapshot = trustsSave };
+        _health = new StoreHealth(_epochs, backfill.TryWritingAsync, time);
+        Cache = new CacheWithStore(new FrontCache(store, copies, _epochs, _checker, _health), memory, _entries, mark);
     }
 
     public IBufferDistributedCache Cache { get; }
@@ -46,16 +47,16 @@ internal sealed class StoreParts
     public void Open()
     {
         InstanceStatus.RequestOf(_messenger).Answer((_, _, _) => ValueTask.FromResult(TellStatus()));
-        _messenger.RequireBeforeReady("the distributed cache", _mover.LoadAsync);
+        _messenger.RequireBeforeReady("the distributed cache", _migrator.LoadAsync);
         Supervisor.Of(_messenger).AddCheck(() => _health.Report);
     }
 
     public void StartLoops(HostedPart part)
     {
-        part.StartLoop("asks the other instances how they use the store", _board.FollowRosterAsync);
-        part.StartLoop("checks that memory may answer for the store", _board.RunAsync);
+        part.StartLoop("asks the other instances how they use the store", _epochs.FollowRosterAsync);
+        part.StartLoop("checks that memory may answer for the store", _epochs.RunAsync);
         part.StartLoop("renews the entries in the store", _checker.RunAsync);
-        part.StartLoop("moves entries between memory and the store", _mover.RunAsync);
+        part.StartLoop("moves entries between memory and the store", _migrator.RunAsync);
         part.StartLoop("checks that the store takes writes", _health.RunAsync);
     }
 
@@ -70,6 +71,6 @@ internal sealed class StoreParts
             Interlocked.Increment(ref _admissions);
         }
 
-        return new InstanceStatus(_roster.Self, _roster.Role, _board.Seen, servesMemory, _mover.Obstacle).ToText();
+        return new InstanceStatus(_roster.Self, _roster.Role, _epochs.Seen, servesMemory, _migrator.Obstacle).ToText();
     }
 }

@@ -74,9 +74,9 @@ internal sealed class FailingKeyTests
         Task answering = FromMemoryAsync(host, "first", "apples", writer: host);
         while (!answering.IsCompleted)
         {
-            hosts.Time.Shift(NoticeRule.Lease);
-            int calls = host.Store().Read.Count(key => key == NoticeBoard.Key);
-            await Eventually.Async(() => host.Store().Read.Count(key => key == NoticeBoard.Key) > calls + 2);
+            hosts.Time.Shift(InvalidationRule.Lease);
+            int calls = host.Store().Read.Count(key => key == EpochTracker.Key);
+            await Eventually.Async(() => host.Store().Read.Count(key => key == EpochTracker.Key) > calls + 2);
         }
 
         await answering;

@@ -1,4 +1,5 @@
 using Gossip.Caching.Distributed;
+using Gossip.Caching.Distributed.Migration;
 using Gossip.Caching.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Hosting;
@@ -24,7 +25,7 @@ internal sealed class MoveTests
         await old.Cache().SetStringAsync("ticket", "ann", Session);
 
         IHost canary = await _hosts.StartAsync(CacheStoreRole.None);
-        Assert.That(_hosts.Listed.Keys, Is.EqualTo([NoticeBoard.Key]));
+        Assert.That(_hosts.Listed.Keys, Is.EqualTo([EpochTracker.Key]));
         Assert.That(canary.Cache().GetString("ticket"), Is.EqualTo("ann"));
         await canary.Cache().RemoveAsync("ticket");
         await old.Cache().SetStringAsync("cart", "bread", Session);

@@ -1,7 +1,8 @@
+using Gossip.Caching.Distributed.Store;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
 
-namespace Gossip.Caching.Distributed.Store;
+namespace Gossip.Caching.Distributed.Migration;
 
 /// <summary>Copies all entries between the store and memory, and clears the place that they have left. Each step can be repeated.</summary>
 /// <param name="store">The store.</param>
@@ -9,7 +10,7 @@ namespace Gossip.Caching.Distributed.Store;
 /// <param name="mark">Says that the store is out of date.</param>
 /// <param name="list">Lists the entries of the store, if the application has said how.</param>
 /// <param name="context">The settings and the log.</param>
-internal sealed class EntryCarrier(
+internal sealed class Backfill(
     IDistributedCache store,
     GossipDistributedCache memory,
     StaleMark mark,
@@ -161,15 +162,15 @@ internal sealed class EntryCarrier(
     /// <summary>An entry that fails does not stop the others, and leaves the step unfinished.</summary>
     private async Task ForEachListedAsync(Action check, Func<KeyValuePair<string, DistributedCacheEntryOptions>, CancellationToken, Task> action, CancellationToken cancellationToken)
     {
-        (bool hasNotice, int failed, Exception? first) = (false, 0, null);
+        (bool hasEpoch, int failed, Exception? first) = (false, 0, null);
         await Parallel.ForEachAsync(list?.Invoke(cancellationToken) ?? throw new InvalidOperationException(Obstacle), Limits(cancellationToken), async (entry, token) =>
         {
             check();
             try
             {
-                if (entry.Key == NoticeBoard.Key)
+                if (entry.Key == EpochTracker.Key)
                 {
-                    hasNotice = true;
+                    hasEpoch = true;
                 }
                 else if (entry.Key != TrialKey && !entry.Key.StartsWith(StaleMark.Prefix, StringComparison.Ordinal))
                 {
@@ -178,7 +179,7 @@ internal sealed class EntryCarrier(
             }
             catch (Exception exception)
             {
-                await store.GetAsync(NoticeBoard.Key, token).ConfigureAwait(false); // throws if the store has failed
+                await store.GetAsync(EpochTracker.Key, token).ConfigureAwait(false); // throws if the store has failed
                 Interlocked.CompareExchange(ref first, exception, null);
                 Interlocked.Increment(ref failed);
             }
@@ -188,10 +189,10 @@ internal sealed class EntryCarrier(
             throw new InvalidOperationException($"{failed} of the listed entries have failed, and are tried again. The first: {first.Message}", first);
         }
 
-        // The notice is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
-        if (!hasNotice)
+        // The epoch is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
+        if (!hasEpoch)
         {
-            throw new InvalidOperationException($"{Option} has not listed the key '{NoticeBoard.Key}', which is in the store. List every key, without the store's prefix.");
+            throw new InvalidOperationException($"{Option} has not listed the key '{EpochTracker.Key}', which is in the store. List every key, without the store's prefix.");
         }
     }
 }

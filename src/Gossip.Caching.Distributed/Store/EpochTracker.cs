@@ -2,41 +2,41 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
 
-/// <summary>Reads and raises the <see cref="Notice"/> in the store, one call at a time, and lets writers wait for what the <see cref="NoticeRule"/> demands.</summary>
-internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimeProvider time, StoreLog log)
+/// <summary>Reads and raises the <see cref="InvalidationEpoch"/> in the store, one call at a time, and lets writers wait for what the <see cref="InvalidationRule"/> demands.</summary>
+internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeProvider time, StoreLog log)
 {
     /// <summary>The same for all applications: those that share the keys of a store must not keep copies of them. Ends in the version of the format.</summary>
     public const string Key = "gossip-notice-1";
 
-    private static readonly TimeSpan Interval = NoticeRule.Lease * 0.3;
+    private static readonly TimeSpan Interval = InvalidationRule.Lease * 0.3;
 
     /// <summary>Some stores give an entry without an expiry a sliding one, and then write at each read.</summary>
     private static readonly DistributedCacheEntryOptions Lasting = new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromDays(365) };
 
     private readonly Lock _gate = new();
     private readonly long _created = time.GetTimestamp();
-    private volatile NoticeRule _rule = new();
+    private volatile InvalidationRule _rule = new();
     private Task<Exception?> _call = Task.FromResult<Exception?>(null);
     private bool _wantsRaise;
     private volatile StoreCall _lastCall = StoreCall.Succeeded;
     private string? _doubt;
 
-    /// <summary>When a notice of an instance without a link was last seen.</summary>
-    private TimeSpan _strangerSeen = -NoticeRule.Quiet;
+    /// <summary>When an epoch of an instance without a link was last seen.</summary>
+    private TimeSpan _strangerSeen = -InvalidationRule.Quiet;
 
     /// <summary>The instances at the last call that the store has answered.</summary>
     private volatile Instance[] _witnesses = [];
 
     public Guid Seen => _rule.Seen.Id;
 
-    /// <inheritdoc cref="NoticeRule.Seals"/>
+    /// <inheritdoc cref="InvalidationRule.Seals"/>
     public Guid? Seals => _rule.Seals;
 
-    /// <inheritdoc cref="NoticeRule.Answers"/>
+    /// <inheritdoc cref="InvalidationRule.Answers"/>
     public Guid? Answers => roster is { IsCurrent: true, Doubt: null } ? _rule.Answers(Now) : null;
 
     /// <summary>Whether an instance with which this one has no link may be using the store.</summary>
-    public bool HasStranger => Now < _strangerSeen + NoticeRule.Quiet;
+    public bool HasStranger => Now < _strangerSeen + InvalidationRule.Quiet;
 
     /// <summary>Whether the store has failed, or is late with its answer.</summary>
     public bool IsStoreDown => _lastCall.Failure is not null || Now - _rule.Checked > 2 * Interval;
@@ -74,7 +74,7 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
     /// <exception cref="InvalidOperationException">The store does not answer.</exception>
     public async ValueTask<bool> OwnsCopiesAsync(CancellationToken cancellationToken)
     {
-        for (TimeSpan asked = Now; _rule.Checked <= asked - NoticeRule.Lease;)
+        for (TimeSpan asked = Now; _rule.Checked <= asked - InvalidationRule.Lease;)
         {
             await CallAsync(raises: false, cancellationToken).ConfigureAwait(false);
         }
@@ -92,7 +92,7 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
     /// <exception cref="InvalidOperationException">The store does not answer.</exception>
     public async ValueTask SilenceCopiesAsync(CancellationToken cancellationToken)
     {
-        for (TimeSpan asked = Now; _rule.Raised <= asked - (NoticeRule.Quiet / 2);)
+        for (TimeSpan asked = Now; _rule.Raised <= asked - (InvalidationRule.Quiet / 2);)
         {
             await CallAsync(raises: true, cancellationToken).ConfigureAwait(false);
         }
@@ -123,14 +123,14 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
     /// <summary>While the store does not answer, the word of all instances takes the place of its word.</summary>
     private async Task RenewAsync(CancellationToken stopping)
     {
-        (NoticeRule rule, Instance[] witnesses, TimeSpan began) = (_rule, _witnesses, Now);
-        _ = Begin(raises: rule.IsSpoiled && rule.Seen != default && began - rule.Raised >= NoticeRule.Lease); // RunAsync awaits the last call
-        if (began - rule.Checked > Interval * 1.5 && rule.Answers(began) is { } notice && roster.Others.All(other => Array.Exists(witnesses, witness => witness.Id == other.Id)))
+        (InvalidationRule rule, Instance[] witnesses, TimeSpan began) = (_rule, _witnesses, Now);
+        _ = Begin(raises: rule.IsSpoiled && rule.Seen != default && began - rule.Raised >= InvalidationRule.Lease); // RunAsync awaits the last call
+        if (began - rule.Checked > Interval * 1.5 && rule.Answers(began) is { } epoch && roster.Others.All(other => Array.Exists(witnesses, witness => witness.Id == other.Id)))
         {
             InstanceStatus?[] answers = await Task.WhenAll(witnesses.Select(witness => roster.TryAskAsync(witness.Member, stopping))).ConfigureAwait(false);
-            if (Array.TrueForAll(answers, answer => answer?.Notice == notice))
+            if (Array.TrueForAll(answers, answer => answer?.Epoch == epoch))
             {
-                Change(latest => latest.Agreed(notice, began));
+                Change(latest => latest.Agreed(epoch, began));
             }
         }
     }
@@ -178,28 +178,28 @@ internal sealed class NoticeBoard(IDistributedCache store, Roster roster, TimePr
         return failure;
     }
 
-    /// <summary>A store without a notice is new, or has lost its entries.</summary>
+    /// <summary>A store without an epoch is new, or has lost its entries.</summary>
     private async Task ReadOrRaiseAsync(bool raises)
     {
         TimeSpan began = Now;
-        if (!raises && Notice.Read(await store.GetAsync(Key).ConfigureAwait(false)) is { } found)
+        if (!raises && InvalidationEpoch.Read(await store.GetAsync(Key).ConfigureAwait(false)) is { } found)
         {
             Change(rule => rule.Saw(found, began, Now));
             return;
         }
 
-        var notice = new Notice(Guid.NewGuid(), roster.Self);
+        var epoch = new InvalidationEpoch(Guid.NewGuid(), roster.Self);
         began = Now;
-        await store.SetAsync(Key, notice.ToBytes(), Lasting).ConfigureAwait(false);
-        Change(rule => rule.Wrote(notice, began, Now));
+        await store.SetAsync(Key, epoch.ToBytes(), Lasting).ConfigureAwait(false);
+        Change(rule => rule.Wrote(epoch, began, Now));
     }
 
-    /// <summary>Of two groups of instances that have no link, the notice can belong to only one. The other raises a new one, and so no copy is ever sealed.</summary>
-    private void Change(Func<NoticeRule, NoticeRule> change)
+    /// <summary>Of two groups of instances that have no link, the epoch can belong to only one. The other raises a new one, and so no copy is ever sealed.</summary>
+    private void Change(Func<InvalidationRule, InvalidationRule> change)
     {
         lock (_gate)
         {
-            NoticeRule rule = change(_rule);
+            InvalidationRule rule = change(_rule);
             bool isStranger = rule.Seen != default && !roster.Has(rule.Seen.Author);
             string? doubt = roster.Doubt;
             _strangerSeen = isStranger && rule.Seen != _rule.Seen && _rule.Seen != default ? Now : _strangerSeen;

@@ -1,7 +1,7 @@
 using Gossip.Diagnostics;
 using Gossip.Messaging;
 
-namespace Gossip.Caching.Distributed.Store;
+namespace Gossip.Caching.Distributed.Migration;
 
 /// <summary>Where the entries are. The stages follow each other in a circle.</summary>
 internal enum Stage
@@ -29,7 +29,7 @@ internal enum Stage
 }
 
 /// <summary>The <see cref="Stage"/>, which the instances with a store share.</summary>
-internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
+internal sealed class MigrationState(Messenger messenger, TimeProvider time)
 {
     private const string Key = "stage";
     private const string MoveKey = "move";
@@ -45,7 +45,7 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     public Stage Stage => Entry is [byte stage, ..] ? (Stage)stage : Stage.Undecided;
 
     /// <summary>The instance that has set the stage.</summary>
-    public Guid Mover => Entry is { Length: 17 } entry ? new Guid(entry[1..]) : default;
+    public Guid Migrator => Entry is { Length: 17 } entry ? new Guid(entry[1..]) : default;
 
     /// <summary>Changes before each copying, so it also shows a move there and back. Versions up to 0.7 do not change it.</summary>
     public Guid LastMove => _map.TryGetValue(MoveKey, out ReadOnlyMemory<byte> id) && id.Length == 16 ? new Guid(id.Span) : default;
@@ -57,9 +57,9 @@ internal sealed class Whereabouts(Messenger messenger, TimeProvider time)
     public Task WaitUntilLoadedAsync(CancellationToken cancellationToken) => _map.WaitUntilLoadedAsync(cancellationToken);
 
     /// <summary>Returns when every linked instance has the stage, even one that was paused.</summary>
-    public async Task SetAsync(Stage stage, Guid mover, CancellationToken cancellationToken)
+    public async Task SetAsync(Stage stage, Guid migrator, CancellationToken cancellationToken)
     {
-        await _map.SetAsync(Key, (byte[])[(byte)stage, .. mover.ToByteArray()], cancellationToken).ConfigureAwait(false);
+        await _map.SetAsync(Key, (byte[])[(byte)stage, .. migrator.ToByteArray()], cancellationToken).ConfigureAwait(false);
         if (IsCopying(stage))
         {
             await _map.SetAsync(MoveKey, Guid.NewGuid().ToByteArray(), cancellationToken).ConfigureAwait(false);
