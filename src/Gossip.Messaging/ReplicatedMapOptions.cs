@@ -113,6 +113,8 @@ public sealed class ReplicatedMapOptions
     /// that is logged, and it is called again after a pause. Its token is cancelled when the messenger stops.
     /// </param>
     /// <returns>These options.</returns>
+    /// <remarks>For Gossip's packages, not for applications.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ReplicatedMapOptions RequireBeforeUse(string reason, Func<CancellationToken, Task> wait)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);

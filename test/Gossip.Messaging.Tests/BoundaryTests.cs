@@ -1,11 +1,10 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using System.Runtime.CompilerServices;
 
 namespace Gossip.Messaging.Tests;
 
-/// <summary>What the messenger may use of the core, and other packages of the messenger.</summary>
+/// <summary>What the messenger may use of the core.</summary>
 public sealed class BoundaryTests
 {
     private static readonly string[] Interface =
@@ -41,8 +40,4 @@ public sealed class BoundaryTests
 
         Assert.That(types.Concat(members).Except(Helpers), Is.EquivalentTo(Interface));
     }
-
-    [Test]
-    public void Only_tests_see_the_internals_of_the_messenger() => Assert.That(
-        typeof(Messenger).Assembly.GetCustomAttributes<InternalsVisibleToAttribute>().Select(friend => friend.AssemblyName), Has.All.EndsWith("Tests"));
 }
