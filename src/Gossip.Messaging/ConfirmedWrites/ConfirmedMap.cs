@@ -57,9 +57,9 @@ internal sealed class ConfirmedMap : MapConsistency
 
     public override MapCoverage Coverage { get; }
 
-    public override string? BehindReason => Keeper?.BehindReason ?? Partners.BehindReason;
+    public override string? BehindReason => ServiceRule.Explain(Observe()).Describe();
 
-    public override string? WaitReason => _quorum.Report.Reason ?? Keeper?.BehindReason;
+    public override string? WaitReason => ServiceRule.Decide(Observe())?.Describe();
 
     public override bool AwaitsRegistry => _quorum.Verdict.AwaitsRegistry;
 
@@ -175,4 +175,14 @@ internal sealed class ConfirmedMap : MapConsistency
         Confirmations.End();
         Keeper?.End();
     }
+
+    /// <summary>Can be called from any thread.</summary>
+    private MapFacts Observe() => new()
+    {
+        Precondition = Replica.UnmetPrecondition?.Reason,
+        IsBehind = Replica.IsBehind,
+        OfFolder = Keeper?.Obstacle,
+        OfPartners = Partners.Obstacle,
+        Reported = _quorum.Report.Reason,
+    };
 }

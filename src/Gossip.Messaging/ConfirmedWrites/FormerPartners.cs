@@ -16,12 +16,12 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     /// <summary>The instances that each member's writes wait for. A later version names only those of 0.3.</summary>
     private readonly Dictionary<Connection, ulong[]> _named = [];
     private (ulong[] Instances, MapLink[] Links) _told = ([], []);
-    private volatile string? _behindReason;
+    private volatile Obstacle? _obstacle;
     private bool _isNew = true;
     private int _pauses;
 
     /// <summary>Why this copy may lack their writes; <see langword="null"/> if it has all. Can be read from any thread.</summary>
-    public string? BehindReason => _behindReason;
+    public Obstacle? Obstacle => _obstacle;
 
     /// <summary>Whether this copy is new, and has entries of members that do not tell how much they can hold.</summary>
     public bool AreLoadedFrom => _isNew && _all.Count > 0;
@@ -83,7 +83,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
         bool hasNone = _all.Count == 0 && _told.Instances.Length == 0;
         if (hasNone && !_isNew)
         {
-            _behindReason = null;
+            _obstacle = null;
             _pauses = verdict.Pauses;
             return false;
         }
@@ -99,22 +99,15 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
         }
 
         TellNames();
-        _behindReason = FindBehindReason();
-        _isNew &= _behindReason is not null || verdict.Obstacle is not null;
+        _obstacle = ServiceRule.Decide(Observe());
+        _isNew &= _obstacle is not null || verdict.Obstacle is not null;
         return _all.Count > 0;
     }
 
-    private string? FindBehindReason()
-    {
-        if (_all.Find(partner => partner.IsNeeded) is { } needed)
-        {
-            return $"This instance waits for the entries of {needed.Peer.Member.Name}.";
-        }
-
-        return _isNew && _named.Values.SelectMany(names => names).Any(IsUnlinked)
-            ? "This instance waits for one of an earlier version that it has no link with. If that one drains, it has to end first."
-            : null;
-    }
+    private FormerFacts Observe() => new(
+        Needed: _all.Find(partner => partner.IsNeeded)?.Peer.Member.Name,
+        IsNew: _isNew,
+        HasUnlinked: _named.Values.SelectMany(names => names).Any(IsUnlinked));
 
     private bool IsUnlinked(ulong instance) =>
         instance != map.Self && !Array.Exists(links.All, link => link.Connection.Instance == instance);
@@ -151,7 +144,7 @@ internal sealed class FormerPartners(MapState map, MapLinks links)
     private void Talk(Partner partner, MapLink link, Verdict verdict, MapLoading loading)
     {
         MapDialogue dialogue = link.Dialogue;
-        partner.IsAwaited |= dialogue.Answer(isCurrent: verdict.Obstacle is null && _behindReason is null);
+        partner.IsAwaited |= dialogue.Answer(isCurrent: verdict.Obstacle is null && _obstacle is null);
         partner.IsNeeded &= dialogue.AnsweredTerm != partner.Term;
         bool waitsForLoad = !partner.IsAwaited && loading.Holds(link);
         if (verdict.Awake - partner.Asked > Contact.Beat && !waitsForLoad)

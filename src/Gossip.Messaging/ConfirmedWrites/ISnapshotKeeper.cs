@@ -1,5 +1,6 @@
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.ConfirmedWrites;
 
@@ -13,7 +14,7 @@ internal interface ISnapshotKeeper
     bool MustLook { get; }
 
     /// <summary>Says why, if nothing else holds up the map.</summary>
-    string? BehindReason { get; }
+    Obstacle? Obstacle { get; }
 
     /// <inheritdoc cref="MapStatistics.SaveWarning"/>
     string? Warning { get; }

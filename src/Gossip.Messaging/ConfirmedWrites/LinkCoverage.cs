@@ -14,7 +14,7 @@ internal sealed class LinkCoverage(MapState map, MapLink link, Coverage own)
     private bool _isRestarted;
 
     /// <summary>Whether a comparison that ends may be one with a copy that was discarded since.</summary>
-    public bool IsOutdated => _isRestarted || map.Withdrawal is not null;
+    public bool IsOutdated => _isRestarted || map.IsWithdrawn;
 
     /// <summary>What the member had when it last began a comparison; <see langword="null"/> if its release does not say.</summary>
     public Coverage? Theirs { get; set; }
@@ -64,7 +64,7 @@ internal sealed class LinkCoverage(MapState map, MapLink link, Coverage own)
             Complete();
         }
 
-        bool hasDropped = HasRefused || map.Withdrawal is not null;
+        bool hasDropped = HasRefused || map.IsWithdrawn;
         if (hasDropped || !link.Connection.Abilities.HasFlag(Abilities.Leases))
         {
             return;

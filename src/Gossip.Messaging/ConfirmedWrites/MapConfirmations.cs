@@ -1,5 +1,6 @@
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
+using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.ConfirmedWrites;
@@ -90,7 +91,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
     {
         long waited = partners.Verdict.Awake - since;
         long behind = partners.Verdict.Awake - Math.Max(since, partners.Quorum.Report.Since ?? 0);
-        string? reason = partners.Quorum.Report.Reason;
+        Obstacle? reason = partners.Quorum.Report.Reason;
         bool isOver = reason is null ? waited > Contact.Patience : behind > map.Options.CatchUpTimeout.Ticks;
         if (!isOver)
         {
@@ -98,7 +99,7 @@ internal sealed class MapConfirmations(MapState map, MapPartners partners)
         }
 
         string text = $"A write to the map '{map.Name}' was not confirmed within {TimeSpan.FromTicks(waited).TotalSeconds:0.#} s. "
-            + $"It may still reach the other members. {reason}";
+            + $"It may still reach the other members. {reason?.Describe()}";
         return new MapBehindException(text.TrimEnd());
     }
 }

@@ -40,7 +40,7 @@ internal sealed class MapDialogue(MapState map, MapLink link)
         bool compares = _askedTerm != term;
         IsDue |= map.Contents.Shared.Endings - _askedAtEndings >= EndingsForQuestion;
         bool hasQuestion = compares || IsDue;
-        bool mayAsk = !_awaitsAnswer && map.Withdrawal is null;
+        bool mayAsk = !_awaitsAnswer && !map.IsWithdrawn;
         if (!hasQuestion || !mayAsk)
         {
             return;

@@ -36,9 +36,8 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     /// <summary>A <see cref="MapClock.Age"/>. Can be read from any thread.</summary>
     public long CurrentUntil => Volatile.Read(ref _currentUntil);
 
-    /// <summary>Why this copy is behind, if it is. Can be read from any thread.</summary>
-    public string BehindReason => quorum.Verdict.Obstacle?.Describe() ?? Former.BehindReason
-        ?? "This instance was paused, and compares its copy with the others.";
+    /// <summary>What this copy waits for from the others, if anything. Can be read from any thread.</summary>
+    public Obstacle? Obstacle => quorum.Verdict.Obstacle ?? Former.Obstacle;
 
     /// <summary>Whether the verdict has a <see cref="Verdict.Gap"/> that is neither closed nor reported.</summary>
     public bool HasGap => Verdict.Gap?.Number != _settledGap;
@@ -123,7 +122,7 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
 
         ReportReplacement();
         Publish(FindCurrentUntil());
-        quorum.Report.Update(Verdict.Obstacle?.Describe() ?? Former.BehindReason, Verdict.Awake);
+        quorum.Report.Update(Verdict.Obstacle ?? Former.Obstacle, Verdict.Awake);
     }
 
     /// <summary>No snapshot settles this, and others may answer from this copy as soon as they are linked with it.</summary>
@@ -142,7 +141,7 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
     private long FindCurrentUntil()
     {
         bool pauseLosesWrites = Former.Pump(Verdict, _isStarted, parts.Loading);
-        if (Former.BehindReason is not null)
+        if (Former.Obstacle is not null)
         {
             return 0;
         }
@@ -162,7 +161,7 @@ internal sealed class MapPartners(MapParts parts, Quorum quorum, Coverage covera
             coverage.Serve(Verdict, _map.Now);
         }
 
-        bool mayWaitForEver = Verdict.AwaitsRegistry || _map.Withdrawal is not null;
+        bool mayWaitForEver = Verdict.AwaitsRegistry || _map.IsWithdrawn;
         if (hasChanged || mayWaitForEver)
         {
             caughtUp.Announce();

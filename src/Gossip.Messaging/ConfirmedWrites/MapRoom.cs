@@ -35,7 +35,7 @@ internal sealed class MapRoom(MapState map, MapPartners partners, MapLifetimes l
         map.AssertLocked();
         long largest = Largest;
         withdrawal.Pump(largest);
-        if (map.Withdrawal is not null || map.Options.MaximumMemory is not { } limit)
+        if (map.IsWithdrawn || map.Options.MaximumMemory is not { } limit)
         {
             return;
         }

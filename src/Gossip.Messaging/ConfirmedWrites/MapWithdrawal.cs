@@ -31,8 +31,8 @@ internal sealed class MapWithdrawal(MapParts parts, MapPartners partners, Covera
         _isLoading = false;
 
         var obstacle = new Obstacle.NoRoom(_map.Name, limit, largest);
-        _map.Withdrawal = obstacle.Describe();
-        _map.Diagnostics.Withdrawn(_map.Withdrawal);
+        _map.IsWithdrawn = true;
+        _map.Diagnostics.Withdrawn(obstacle.Describe());
         partners.Quorum.Withdraw(obstacle);
         Discard();
     }
@@ -41,9 +41,9 @@ internal sealed class MapWithdrawal(MapParts parts, MapPartners partners, Covera
     public void Pump(long largest)
     {
         _map.AssertLocked();
-        if (_map.Withdrawal is not null && MayTryAgain(largest))
+        if (_map.IsWithdrawn && MayTryAgain(largest))
         {
-            _map.Withdrawal = null;
+            _map.IsWithdrawn = false;
             _isLoading = true;
             Array.ForEach(parts.Links.All, link => link.Dialogue.Restart());
             partners.Former.Restart();

@@ -12,7 +12,7 @@ internal class MapConsistency(MapParts parts)
     /// <summary>Is told which writes this copy has had.</summary>
     public virtual MapCoverage Coverage => MapCoverage.None;
 
-    /// <summary>Why this copy is behind, if it is.</summary>
+    /// <summary>Why the application cannot use this copy, if it cannot.</summary>
     public virtual string? BehindReason => null;
 
     /// <summary>The same, once the wait has lasted long enough to report it.</summary>

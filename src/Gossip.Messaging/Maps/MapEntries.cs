@@ -22,7 +22,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     public Action<MapLink, MapEntry> Adding { get; set; } = (_, _) => { };
 
     /// <summary>Whether an entry was recently dropped for lack of room.</summary>
-    public bool IsFull => map.Clock.Now < _fullUntil || map.Withdrawal is not null;
+    public bool IsFull => map.Clock.Now < _fullUntil || map.IsWithdrawn;
 
     /// <exception cref="ArgumentException">The entry is too large for the map.</exception>
     /// <exception cref="InvalidOperationException">The map is full.</exception>
@@ -114,9 +114,9 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <returns><see langword="false"/> if an entry was dropped.</returns>
     public bool Accept(MapLink link, ref MapReader batch)
     {
-        bool hasAccepted = map.Withdrawal is null;
+        bool hasAccepted = !map.IsWithdrawn;
         long latest = map.LatestAccepted;
-        while (!batch.IsAtEnd && map.Withdrawal is null)
+        while (!batch.IsAtEnd && !map.IsWithdrawn)
         {
             MapEntry entry = batch.ReadEntry(out MapOffer kind, link.ToOwnAge);
             MapEntry? present = kind == MapOffer.Owned ? _contents.FindOwned(link.Connection.Instance, entry.Key) : _contents.Shared.Find(entry.Key, entry.KeyHash);

@@ -86,7 +86,7 @@ internal sealed class MapLoading(MapState map, MapLinks links)
         while (_first is null && _waiting is [var next, ..])
         {
             _waiting.RemoveAt(0);
-            if (Differs(next) && map.Withdrawal is null)
+            if (Differs(next) && !map.IsWithdrawn)
             {
                 _first = _isNew && next.Summary.Hash != 0 ? (next, map.Clock.Age) : null;
                 _fetching.Add(next);

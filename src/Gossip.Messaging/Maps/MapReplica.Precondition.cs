@@ -5,6 +5,9 @@ internal sealed partial class MapReplica
 {
     private volatile MapPrecondition? _unmet;
 
+    /// <summary>Only a map with confirmed writes can have one. Can be read from any thread.</summary>
+    public MapPrecondition? UnmetPrecondition => _unmet;
+
     /// <summary>Whether the application's reads and writes go on without waiting. Can be called from any thread.</summary>
     public bool IsUsable => IsUsableAt(Clock.Age);
 

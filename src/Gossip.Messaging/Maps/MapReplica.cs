@@ -66,10 +66,10 @@ internal sealed partial class MapReplica
     public bool IsBehind => IsBehindAt(Clock.Age);
 
     /// <inheritdoc cref="MapConsistency.BehindReason"/>
-    public string? BehindReason => _unmet is { } unmet && !IsBehind ? unmet.Reason : _consistency.BehindReason;
+    public string? BehindReason => _consistency.BehindReason;
 
     /// <summary>Why the instance is not ready on account of this map; <see langword="null"/> if it is.</summary>
-    public string? WaitReason => Options.AffectsReadiness ? _consistency.WaitReason ?? _unmet?.Reason : null;
+    public string? WaitReason => Options.AffectsReadiness ? _consistency.WaitReason : null;
 
     /// <inheritdoc cref="MapState.Discards"/>
     public int Discards => _map.Discards;
@@ -111,7 +111,7 @@ internal sealed partial class MapReplica
     public bool IsLoaded { get => _loading.IsLoaded; set => _loading.IsLoaded = value; }
 
     /// <inheritdoc cref="MapLoading.IsBusy"/>
-    public bool IsFetching => Read(() => _loading.IsBusy && _map.Withdrawal is null);
+    public bool IsFetching => Read(() => _loading.IsBusy && !_map.IsWithdrawn);
 
     /// <summary>The hash of what a file keeps.</summary>
     public ulong Hash => Read(() => _map.Contents.Shared.Hash);

@@ -46,8 +46,8 @@ internal sealed record MapState(string Name, ulong Self, MapClock Clock, MapDiag
 
     public bool HasServed => FirstServed is not null;
 
-    /// <summary>Why this copy takes no entries for now, after it has found that it is too small for them.</summary>
-    public string? Withdrawal { get; set; }
+    /// <summary>Whether this copy takes no entries for now, after it has found that it is too small for them.</summary>
+    public bool IsWithdrawn { get; set; }
 
     /// <summary>How often this copy was emptied for lack of room.</summary>
     public int Discards { get; set; }

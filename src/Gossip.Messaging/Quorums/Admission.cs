@@ -40,14 +40,25 @@ internal sealed class Admission(MessengerContext context, Peers peers, Mesh mesh
 
     private IRunningInstances? Registry => context.Options.Registry;
 
-    /// <summary>Returns the facts of an instance that has never served. If it may be the first, that begins its search.</summary>
-    public NewcomerFacts ObserveNewcomer(bool mayBeFirst, bool isLoaded) => new()
+    private Obstacle? SearchObstacle => context.NodeOptions.SeedsListAll ? Seeds.Obstacle : _firstContact.Obstacle;
+
+    /// <summary>Begins or continues the search of an instance that may be the first. The <see cref="Seeds"/> have their own loop.</summary>
+    public void Search(bool isLoaded)
+    {
+        if (!context.NodeOptions.SeedsListAll)
+        {
+            _firstContact.Search(isLoaded);
+        }
+    }
+
+    /// <summary>Returns the facts of an instance that has never served. Starts no search, and logs nothing.</summary>
+    public NewcomerFacts ObserveNewcomer(bool mayBeFirst) => new()
     {
         HasStopped = !mesh.IsOpen,
         MayBeFirst = mayBeFirst,
         GoesOnAlone = GoesOnAlone,
         Unmet = mesh.IsOpen && context.HasNode ? mesh.FindUnmet() : [],
-        Search = mayBeFirst ? Search(isLoaded) : null,
+        Search = mayBeFirst ? SearchObstacle : null,
         RegistryObjection = Registry?.NotReadyReason,
         UnmetElders = [.. Registry?.Elders.Where(IsStranger) ?? []],
     };
@@ -59,8 +70,6 @@ internal sealed class Admission(MessengerContext context, Peers peers, Mesh mesh
     public bool IsUnlinked(string name) =>
         name != context.Name && peers.FindConnection(name) is not { IsSettled: true, Peer.Contact.IsSilent: false }
         && !mesh.HasNoMessenger(name);
-
-    private Obstacle? Search(bool isLoaded) => context.NodeOptions.SeedsListAll ? Seeds.Obstacle : _firstContact.Search(isLoaded);
 
     private bool IsStranger(string name) => IsUnlinked(name) && !peers.All.Any(peer => peer.Member.Name == name);
 }

@@ -28,13 +28,17 @@ internal sealed class FirstContact(MessengerContext context, Peers peers)
     /// <summary>Whether the time has run out.</summary>
     public bool IsOver => _stage == Stage.Over;
 
-    /// <summary>Begins or continues the wait, and returns what the <see cref="ServiceRule"/> says of it.</summary>
+    /// <summary>What the <see cref="ServiceRule"/> has said in the latest <see cref="Search"/>.</summary>
+    public Obstacle? Obstacle { get; private set; }
+
+    /// <summary>Begins or continues the wait.</summary>
     /// <param name="hasSearched">Whether the first attempt to join is over.</param>
-    public Obstacle? Search(bool hasSearched)
+    public void Search(bool hasSearched)
     {
         if (_stage is Stage.Unneeded or Stage.Over || !context.HasNode)
         {
-            return null;
+            Obstacle = null;
+            return;
         }
 
         if (_stage == Stage.Due)
@@ -47,24 +51,20 @@ internal sealed class FirstContact(MessengerContext context, Peers peers)
 
         // A peer that has run for long enough has been found, and has brought the others along.
         TimeSpan age = peers.Connections.Select(link => context.Time.GetElapsedTime(link.Peer.Started)).Append(peers.Age).Max();
-        if (ServiceRule.Decide(new SearchFacts(age, areSeedsSilent, _timeForSeeds)) is not { } obstacle)
+        Obstacle = ServiceRule.Decide(new SearchFacts(age, areSeedsSilent, _timeForSeeds));
+        if (Obstacle is not { } obstacle)
         {
             _stage = Stage.Over;
             if (areSeedsSilent && peers.Age >= _timeForSeeds)
             {
                 context.QuorumLog.StartsAlone(Math.Round(peers.Age.TotalSeconds));
             }
-
-            return null;
         }
-
-        if (hasSearched && _stage == Stage.Looking && peers.LinkCount == 0)
+        else if (hasSearched && _stage == Stage.Looking && peers.LinkCount == 0)
         {
             _stage = Stage.Logged;
             string reason = obstacle.Describe();
             context.QuorumLog.WaitsToBeFound(reason);
         }
-
-        return obstacle;
     }
 }

@@ -58,4 +58,19 @@ internal abstract record Obstacle
 
     /// <summary>Too few instances support it.</summary>
     internal sealed record NoMajority(string[] Members, int Strangers, bool IsListed) : Obstacle;
+
+    /// <summary>A member of version 0.3 may have writes that this copy lacks.</summary>
+    internal sealed record FormerEntries(string Member) : Obstacle;
+
+    /// <summary>A new copy has no link with a member of version 0.3 that the writes of others wait for.</summary>
+    internal sealed record FormerUnlinked : Obstacle;
+
+    /// <summary>The folder may have a snapshot with writes that this copy lacks.</summary>
+    internal sealed record UnreadFolder(string? File, bool UsesEpochs) : Obstacle;
+
+    /// <summary>The latest verdict has run out, and the next has not come yet.</summary>
+    internal sealed record Paused : Obstacle;
+
+    /// <summary>The function of <see cref="ReplicatedMapOptions.RequireBeforeUse"/> has not finished. Its caller gives the text.</summary>
+    internal sealed record Precondition(string Explanation) : Obstacle;
 }

@@ -41,6 +41,12 @@ internal static class ObstacleTexts
             $"This instance has lost its connection with {Name(members)} at its own end, which looks like a crash from there. "
             + "It waits until they are connected again.",
         Obstacle.NoMajority minority => DescribeMinority(minority),
+        Obstacle.FormerEntries(var member) => $"This instance waits for the entries of {member}.",
+        Obstacle.FormerUnlinked =>
+            "This instance waits for one of an earlier version that it has no link with. If that one drains, it has to end first.",
+        Obstacle.UnreadFolder folder => DescribeFolder(folder),
+        Obstacle.Paused => "This instance was paused, and compares its copy with the others.",
+        Obstacle.Precondition(var explanation) => explanation,
         _ => throw new UnreachableException(),
     };
 
@@ -82,5 +88,11 @@ internal static class ObstacleTexts
         string strangers = minority.Strangers == 0 ? "" : $"{separator}{minority.Strangers} more that it has no link with";
         return $"This instance is not in touch with most instances that may be running{entry}. "
             + $"It waits for {Name(minority.Members)}{strangers}.";
+    }
+
+    private static string DescribeFolder(Obstacle.UnreadFolder folder)
+    {
+        string registry = folder.UsesEpochs ? ", and note its start in the registry" : "";
+        return $"This instance waits until it can read {folder.File}{registry}, and until each snapshot is loaded.";
     }
 }

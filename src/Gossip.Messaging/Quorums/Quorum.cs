@@ -217,11 +217,16 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
         bool isNew = _rule.Vote == VoteState.New;
         bool mayBeFirst = isNew && sharesData && !_rule.Voters.Exists(voter => voter.Said.Is(OwnState.Voting));
         FollowAbsence(now);
+        if (mayBeFirst)
+        {
+            Admission.Search(_isStarted);
+        }
+
         Obstacle? obstacle = ServiceRule.Decide(new ServiceFacts
         {
             Withdrawal = _withdrawal,
             IsLoaded = _isStarted,
-            Newcomer = isNew ? Admission.ObserveNewcomer(mayBeFirst, _isStarted) : null,
+            Newcomer = isNew ? Admission.ObserveNewcomer(mayBeFirst) : null,
             MayHaveStandIn = _absence is not null && Admission.DiffersFromRegistry,
         });
         _rule.Decide(now, clock.RunsUntil, Admission.IsListed, mayServe: obstacle is null);

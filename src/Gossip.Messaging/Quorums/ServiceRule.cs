@@ -1,3 +1,5 @@
+using Gossip.Messaging.Links;
+
 namespace Gossip.Messaging.Quorums;
 
 /// <summary>
@@ -51,13 +53,46 @@ internal static class ServiceRule
         };
     }
 
-    /// <summary>Decides by the votes, which come last.</summary>
+    /// <summary>Decides by the votes, which come last in a quorum.</summary>
     public static Obstacle? Decide(in VoteFacts facts) => facts switch
     {
         { Service: ServiceState.Serving } => null,
         { Service: ServiceState.CatchingUp } => new Obstacle.CatchingUp(facts.Uncompared),
         { YieldedTo: [_, ..] members } => new Obstacle.Yielded(members),
         _ => new Obstacle.NoMajority(facts.Missing, facts.Strangers, facts.IsListed),
+    };
+
+    /// <summary>Decides whether a copy of a map has the writes of the members of version 0.3.</summary>
+    public static Obstacle? Decide(in FormerFacts facts) => facts switch
+    {
+        { Needed: { } member } => new Obstacle.FormerEntries(member),
+        { IsNew: true, HasUnlinked: true } => new Obstacle.FormerUnlinked(),
+        _ => null,
+    };
+
+    /// <summary>Decides whether only its folder holds up a copy of a map, and for longer than a usual look takes.</summary>
+    public static Obstacle? Decide(in FolderFacts facts) => facts switch
+    {
+        { MustLook: true, IsCurrent: true, Waited: > Contact.Lease } => new Obstacle.UnreadFolder(facts.File, facts.UsesEpochs),
+        _ => null,
+    };
+
+    /// <summary>Decides whether a map keeps the instance from being ready. A short wait for the others does not.</summary>
+    public static Obstacle? Decide(in MapFacts facts) => facts switch
+    {
+        { Reported: { } reported } => reported,
+        { OfFolder: { } folder } => folder,
+        { Precondition: { } reason } => new Obstacle.Precondition(reason),
+        _ => null,
+    };
+
+    /// <summary>Says why the calls to a map wait, given that they do.</summary>
+    public static Obstacle Explain(in MapFacts facts) => facts switch
+    {
+        { Precondition: { } reason, IsBehind: false } => new Obstacle.Precondition(reason),
+        { OfFolder: { } folder } => folder,
+        { OfPartners: { } partners } => partners,
+        _ => new Obstacle.Paused(),
     };
 
     private static Obstacle? FindInRegistry(NewcomerFacts? facts) => facts switch

@@ -10,13 +10,13 @@ namespace Gossip.Messaging.Quorums;
 /// <param name="what">What is shared.</param>
 internal sealed class WaitReport(QuorumLog log, string what)
 {
-    private volatile string? _reason;
+    private volatile Obstacle? _reason;
     private long? _since;
     private bool _hasServed;
     private bool _hasWarned;
 
     /// <summary>Why it has not been served for a while; <see langword="null"/> if it is. Can be read from any thread.</summary>
-    public string? Reason => _reason;
+    public Obstacle? Reason => _reason;
 
     /// <summary>The <see cref="RunningClock.Awake"/> since which it is not served. Only for the caller of <see cref="Update"/>.</summary>
     public long? Since => _since;
@@ -24,7 +24,7 @@ internal sealed class WaitReport(QuorumLog log, string what)
     public void MayLackWrites(string reason) => log.MayLackWrites(what, reason);
 
     /// <summary>Called by one thread at a time, at least with each beat. The start of the messenger logs its own waits.</summary>
-    public void Update(string? doubt, long awake)
+    public void Update(Obstacle? doubt, long awake)
     {
         if (doubt is null)
         {
@@ -40,7 +40,7 @@ internal sealed class WaitReport(QuorumLog log, string what)
         }
     }
 
-    private void Wait(string reason, long awake)
+    private void Wait(Obstacle reason, long awake)
     {
         _since ??= awake;
         long waited = awake - _since.Value;
@@ -52,7 +52,7 @@ internal sealed class WaitReport(QuorumLog log, string what)
         if (waited >= Contact.Stall && !_hasWarned)
         {
             _hasWarned = true;
-            log.Waits(what, reason);
+            log.Waits(what, reason.Describe());
         }
     }
 

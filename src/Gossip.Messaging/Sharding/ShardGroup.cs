@@ -125,7 +125,7 @@ internal sealed class ShardGroup(string name, int count, string self, IReadOnlyC
     public void Follow()
     {
         Verdict? verdict = Quorum?.Verdict;
-        Quorum?.Report.Update(_isAvailable ? verdict!.Obstacle?.Describe() : null, verdict!.Awake);
+        Quorum?.Report.Update(_isAvailable ? verdict!.Obstacle : null, verdict!.Awake);
         ExpectRetirements(verdict);
         bool takesPart = _isAvailable && !(verdict?.BehindFor > pause.Ticks * 4 / 5);
         if (takesPart == _self.TakesPart && _isCurrent == (verdict?.Obstacle is null))

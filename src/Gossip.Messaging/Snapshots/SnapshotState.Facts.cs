@@ -1,4 +1,5 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Snapshots;
 
@@ -21,18 +22,12 @@ internal sealed partial class SnapshotState
     }
 
     /// <inheritdoc />
-    public string? BehindReason
+    public Obstacle? Obstacle => ServiceRule.Decide(new FolderFacts(_map.Options.File, Epochs.AreUsed)
     {
-        get
-        {
-            bool waitsForFolder = MustLook && IsCurrent;
-            bool hasWaitedLong = _map.Clock.Age - Volatile.Read(ref _behindUntil) > Contact.Lease;
-            string registry = Epochs.AreUsed ? ", and note its start in the registry" : "";
-            return waitsForFolder && hasWaitedLong
-                ? $"This instance waits until it can read {_map.Options.File}{registry}, and until each snapshot is loaded."
-                : null;
-        }
-    }
+        MustLook = MustLook,
+        IsCurrent = IsCurrent,
+        Waited = _map.Clock.Age - Volatile.Read(ref _behindUntil),
+    });
 
     /// <inheritdoc />
     public string? Warning => FolderWarning ?? Assumption;

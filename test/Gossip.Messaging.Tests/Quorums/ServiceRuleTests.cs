@@ -1,6 +1,7 @@
 using System.Net;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
 using Microsoft.Extensions.Time.Testing;
 using static Gossip.Messaging.Quorums.ServiceRule;
@@ -20,6 +21,10 @@ public sealed partial class ServiceRuleTests
     private static readonly ServiceFacts Loaded = new() { IsLoaded = true };
     private static readonly VoteFacts Waiting = new(ServiceState.Waiting, IsListed: true) { Missing = ["b"] };
     private static readonly VoteFacts Serving = Waiting with { Service = ServiceState.Serving };
+    private static readonly FormerFacts Unlinked = new(Needed: null, IsNew: true, HasUnlinked: true);
+    private static readonly MapFacts Behind = new() { IsBehind = true };
+    private static readonly FolderFacts Unread =
+        new("carts.map", UsesEpochs: false) { MustLook = true, IsCurrent = true, Waited = Contact.Lease + 1 };
 
     /// <summary>For each reason: words of its text, the decisions that give it, and those after each thing that ends it.</summary>
     private static readonly Dictionary<string, (string Words, Obstacle?[] Waits, Obstacle?[] Ends)> Rows = new()
@@ -64,6 +69,27 @@ public sealed partial class ServiceRuleTests
             "its copy with c", [Decide(Waiting with { Service = ServiceState.CatchingUp, Uncompared = ["c"] })], [Decide(Serving)]),
         ["Yielded"] = ("c at its own end", [Decide(Waiting with { YieldedTo = ["c"] })], [Decide(Serving)]),
         ["NoMajority"] = ("for b and 2 more", [Decide(Waiting with { Strangers = 2 })], [Decide(Serving)]),
+        ["FormerEntries"] = (
+            "the entries of b.",
+            [Decide(Unlinked with { Needed = "b" }), Decide(new FormerFacts("b", IsNew: false, HasUnlinked: false))],
+            [Decide(default(FormerFacts))]),
+        ["FormerUnlinked"] = (
+            "one of an earlier version",
+            [Decide(Unlinked), Explain(Behind with { OfPartners = Decide(Unlinked) })],
+            [Decide(Unlinked with { HasUnlinked = false }), Decide(Unlinked with { IsNew = false })]),
+        ["UnreadFolder"] = (
+            "can read carts.map, and until",
+            [Decide(Unread), Decide(Behind with { OfFolder = Decide(Unread) })],
+            [
+                Decide(Unread with { MustLook = false }),
+                Decide(Unread with { IsCurrent = false }),
+                Decide(Unread with { Waited = Contact.Lease }),
+            ]),
+        ["Paused"] = ("was paused, and compares", [Explain(Behind), Explain(Behind with { Precondition = "Wait." })], [Decide(Behind)]),
+        ["Precondition"] = (
+            "Wait.",
+            [Explain(new MapFacts { Precondition = "Wait." }), Decide(Behind with { Precondition = "Wait." })],
+            [Decide(default(MapFacts))]),
     };
 
     private static IEnumerable<string> Reasons => typeof(Obstacle).GetNestedTypes(BindingFlags.NonPublic).Select(type => type.Name);
@@ -77,6 +103,32 @@ public sealed partial class ServiceRuleTests
         Assert.That(waits.Select(obstacle => obstacle?.Describe()), Has.All.Contains(words));
         Assert.That(ends, Has.All.Null);
     }
+
+    [TestCase("behind folder partners reported precondition", "UnreadFolder", "Loading")]
+    [TestCase("behind folder partners precondition", "UnreadFolder", "UnreadFolder")]
+    [TestCase("behind partners reported precondition", "NoMajority", "Loading")]
+    [TestCase("behind partners precondition", "NoMajority", "Precondition")]
+    [TestCase("behind partners", "NoMajority", null)]
+    [TestCase("reported precondition", "Precondition", "Loading")]
+    public void A_map_with_several_reasons_names_the_first(string found, string forCalls, string? forReadiness)
+    {
+        string[] words = found.Split(' ');
+        var facts = new MapFacts
+        {
+            IsBehind = words.Contains("behind"),
+            OfFolder = words.Contains("folder") ? Decide(Unread) : null,
+            OfPartners = words.Contains("partners") ? Decide(Waiting) : null,
+            Reported = words.Contains("reported") ? new Obstacle.Loading() : null,
+            Precondition = words.Contains("precondition") ? "Wait." : null,
+        };
+
+        Assert.That(Explain(facts).GetType().Name, Is.EqualTo(forCalls));
+        Assert.That(Decide(facts)?.GetType().Name, Is.EqualTo(forReadiness));
+    }
+
+    [Test]
+    public void A_wait_for_a_folder_with_epochs_names_the_registry_too() => Assert.That(
+        Decide(Unread with { UsesEpochs = true })?.Describe(), Does.Contain("carts.map, and note its start in the registry, and until"));
 
     [Test]
     public void Only_a_start_without_listed_instances_is_a_guess()
