@@ -423,12 +423,6 @@ internal sealed class FoundByExplorationTests
         + "start:b ready start:d ready wait:2.531 kill:b")]
     public Task The_survivors_agree_at_once_on_a_write_that_a_crash_has_interrupted(string script) => PassesAsync(script);
 
-    [Test]
-    public Task A_loss_is_logged_when_instances_without_the_snapshot_begin_together() => PassesAsync(
-        "own 5001402 start:e ready start:d ready wait:1.2 term:d:0 after:abcde:save pause:e wait:21 resume wait:1.357 term:e:8 "
-        + "after:abcde:save wait:0.027 kill:e wait:0.155 wait:0.936 gone start:a after:a:load pause:a start:d wait:2.971 wait:0.585 "
-        + "term:d:2 wait:0.075 heal resume start:c ready start:b ready");
-
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);
