@@ -1,4 +1,3 @@
-using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.Snapshots;
