@@ -50,7 +50,7 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
     /// <param name="seconds">How long to measure.</param>
     public async Task<object> TimeAsync(string call, double seconds)
     {
-        double[] times = (await _client.GetFromJsonAsync<double[]>($"http://{_instances[0]}/{call}s?seconds={seconds}"))!;
+        double[] times = await CallAsync(call, seconds);
         return new { instances = _instances.Count, call, median_us = times[0], p99_us = times[1] };
     }
 
@@ -60,24 +60,22 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
     {
         double before = ProcessorTime();
         long began = Stopwatch.GetTimestamp();
-        int[] counts = await Task.WhenAll(_visitors.Select(async visitor =>
-        {
-            int count = 0;
-            for (; Stopwatch.GetElapsedTime(began).TotalSeconds < seconds; count++)
-            {
-                await visitor.RequestAsync(writes);
-            }
-
-            return count;
-        }));
+        int pages = await RequestPagesAsync(writes, seconds);
         return new
         {
             instances = _instances.Count,
             page = writes ? "writing" : "reading",
-            pages_per_second = counts.Sum() / Stopwatch.GetElapsedTime(began).TotalSeconds,
-            processor_us = (ProcessorTime() - before) / counts.Sum(),
+            pages_per_second = pages / Stopwatch.GetElapsedTime(began).TotalSeconds,
+            processor_us = (ProcessorTime() - before) / pages,
         };
     }
+
+    /// <summary>What all instances together do for one single write.</summary>
+    public Task<object> CountWritesAsync(double seconds) => CountAsync("single write", async () => (await CallAsync("set", seconds))[2]);
+
+    /// <summary>What all instances together do for one page.</summary>
+    public Task<object> CountPagesAsync(bool writes, double seconds) =>
+        CountAsync(writes ? "writing page" : "reading page", async () => await RequestPagesAsync(writes, seconds));
 
     /// <summary>How long the instances have compiled. Another build may be too old to tell, and counts as zero.</summary>
     public async Task<TimeSpan> CompilerTimeAsync()
@@ -102,6 +100,42 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
         await (_database?.DisposeAsync() ?? default);
         _folder.Delete(recursive: true);
     }
+
+    /// <returns>The median, the 99th percentile and the number of calls.</returns>
+    private async Task<double[]> CallAsync(string call, double seconds) =>
+        (await _client.GetFromJsonAsync<double[]>($"http://{_instances[0]}/{call}s?seconds={seconds}"))!;
+
+    /// <returns>The number of pages.</returns>
+    private async Task<int> RequestPagesAsync(bool writes, double seconds)
+    {
+        long began = Stopwatch.GetTimestamp();
+        int[] counts = await Task.WhenAll(_visitors.Select(async visitor =>
+        {
+            int count = 0;
+            for (; Stopwatch.GetElapsedTime(began).TotalSeconds < seconds; count++)
+            {
+                await visitor.RequestAsync(writes);
+            }
+
+            return count;
+        }));
+        return counts.Sum();
+    }
+
+    /// <param name="operation">Its name in the result.</param>
+    /// <param name="repeat">Repeats the operation, and returns how often.</param>
+    private async Task<object> CountAsync(string operation, Func<Task<double>> repeat)
+    {
+        double operations = 0;
+        long before = await AllocatedAsync();
+        Dictionary<string, double> counts = await Counts.DuringAsync(_processes, async () => operations = await repeat());
+        counts["allocated_bytes"] = await AllocatedAsync() - before;
+        Dictionary<string, double> each = counts.ToDictionary(count => count.Key, count => Math.Round(count.Value / operations, 2));
+        return new { instances = _instances.Count, operation, operations, each };
+    }
+
+    private async Task<long> AllocatedAsync() =>
+        (await Task.WhenAll(_instances.Select(instance => _client.GetFromJsonAsync<long>($"http://{instance}/allocated")))).Sum();
 
     private double ProcessorTime() => Child.ProcessorTime(_processes, _server) + (_database?.ProcessorTime() ?? 0);
 }

@@ -80,6 +80,7 @@ internal static class Instance
             "/read" => PageAsync(context, writes: false),
             "/write" => PageAsync(context, writes: true),
             "/compiler" => context.Response.WriteAsJsonAsync(JitInfo.GetCompilationTime()),
+            "/allocated" => context.Response.WriteAsJsonAsync(GC.GetTotalAllocatedBytes(precise: true)),
             "/fill" => Parallel.ForEachAsync(Keys, async (key, token) => await cache.SetAsync(key, value, Expiry, token)),
             "/gets" => TimeAsync(context, async key => _ = await cache.GetAsync(key) ?? throw new InvalidOperationException($"{key} is missing.")),
             _ => TimeAsync(context, key => cache.SetAsync(key, value, Expiry)),
@@ -105,7 +106,9 @@ internal static class Instance
         context.Response.Headers["Count"] = count.ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Makes one call after another, and answers with the median and the 99th percentile of their times, in microseconds.</summary>
+    /// <summary>
+    /// Makes one call after another. Answers with the median and the 99th percentile of their times, in microseconds, and their number.
+    /// </summary>
     private static async Task TimeAsync(HttpContext context, Func<string, Task> call)
     {
         var duration = TimeSpan.FromSeconds(double.Parse(context.Request.Query["seconds"]!, CultureInfo.InvariantCulture));
@@ -119,6 +122,8 @@ internal static class Instance
         }
 
         times.Sort();
-        await context.Response.WriteAsJsonAsync(new[] { times[times.Count / 2], times[times.Count * 99 / 100] }.Select(time => time * 1e6 / Stopwatch.Frequency));
+        double median = times[times.Count / 2] * 1e6 / Stopwatch.Frequency;
+        double p99 = times[times.Count * 99 / 100] * 1e6 / Stopwatch.Frequency;
+        await context.Response.WriteAsJsonAsync(new[] { median, p99, times.Count });
     }
 }

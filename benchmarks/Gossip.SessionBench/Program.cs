@@ -13,10 +13,11 @@ Option<int> instances = Turns.Count("--instances", "The number of instances for 
 Option<int> visitors = Turns.Count("--visitors", "The number of concurrent requests for pages.", 32);
 var earlier = new Option<string>("--earlier") { Description = "This program as another commit builds it. Replaces Valkey and Garnet." };
 var stores = new Option<bool>("--stores") { Description = "Compares Redis and PostgreSQL alone with each of them behind Gossip." };
+var counts = new Option<bool>("--counts") { Description = "Counts system calls, thread switches and allocations. Needs perf and root." };
 var root = new RootCommand(
     "Compares the distributed cache with Redis, Valkey, Garnet and bare sockets: single calls with 1 KB, and pages with a session of 1 KB.")
 {
-    instances, visitors, earlier, stores, Turns.Rounds, Turns.WarmUp, Turns.Milliseconds,
+    instances, visitors, earlier, stores, counts, Turns.Rounds, Turns.WarmUp, Turns.Milliseconds,
 };
 root.SetAction(async parsed =>
 {
@@ -24,13 +25,28 @@ root.SetAction(async parsed =>
     string[] compared = parsed.GetValue(stores) ? ["redis", "gossip+redis", "postgres", "gossip+postgres"]
         : parsed.GetValue(earlier) is null ? ["redis", "valkey", "garnet", "sockets", "gossip"]
         : ["redis", "sockets", "earlier", "gossip"];
+    if (parsed.GetValue(counts))
+    {
+        compared = parsed.GetValue(earlier) is null ? ["sockets", "gossip"] : ["sockets", "earlier", "gossip"];
+    }
+
     foreach (string store in compared)
     {
         await turns.AddAsync(store, store == "earlier" ? new Farm("gossip", parsed.GetValue(earlier)) : new Farm(store), farm => farm.StartAsync(parsed.GetValue(instances), parsed.GetValue(visitors)));
     }
 
-    turns.CompilerTime = farm => farm.CompilerTimeAsync();
     double seconds = Turns.Seconds(parsed);
+    if (parsed.GetValue(counts))
+    {
+        await turns.TakeAsync(
+            $"{parsed.GetValue(instances)} instances",
+            farm => farm.CountWritesAsync(seconds),
+            farm => farm.CountPagesAsync(writes: false, seconds),
+            farm => farm.CountPagesAsync(writes: true, seconds));
+        return turns.ExitCode;
+    }
+
+    turns.CompilerTime = farm => farm.CompilerTimeAsync();
     await turns.TakeAsync(
         $"{parsed.GetValue(instances)} instances",
         farm => farm.TimeAsync("get", seconds / 4),
