@@ -62,9 +62,15 @@ def each(f): [$results[] | f | values] | unique[];
 def with_akka: if any($results[]; .who == "akka") then ["akka"] else [] end;
 def cluster_versions: "memberlist \($run.memberlist)", (with_akka[] | "Akka.Cluster \($run.akka)");
 
-# A section names its commit and machine only if the page's introduction names others.
+def commit: $run.origin | capture(" at (?<hash>[0-9a-f]+);").hash;
+
+# Each section names its commit. It names the command and the machine too if the page's introduction names another run.
 def source(versions):
-  [($run.origin | select(inside($introduction) | not)), versions] | select(length > 0) | "", "Measured with \(join(", ")).";
+  "",
+  if $run.origin | inside($introduction) | not then "Measured with \([$run.origin, versions] | join(", "))."
+  elif [versions] == [] then "Measured at \(commit)."
+  else "Measured at \(commit) with \([versions] | join(", "))."
+  end;
 
 def introduction:
   "# Benchmarks", "",
