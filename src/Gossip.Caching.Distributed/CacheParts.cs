@@ -29,7 +29,8 @@ internal sealed class CacheParts : IDisposable
     private readonly CacheFile? _unusedFile;
     private readonly bool _isDevelopment;
     private readonly WriteMetrics _writes;
-    private volatile bool _hasMetStore;
+    private readonly MigrationWait _wait;
+    private readonly CacheWithoutStore? _withoutStore;
 
     /// <exception cref="InvalidOperationException">The options name a store, and there is none.</exception>
     public CacheParts(IServiceProvider services, string cluster)
@@ -54,9 +55,15 @@ internal sealed class CacheParts : IDisposable
         _isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
         bool trustsSave = settings.Store != CacheStoreRole.Shared || file?.HasFormerSave == true;
         ReplicatedMapOptions mapOptions = GossipDistributedCache.MapOptionsOf(settings, file);
+        var contact = new StoreContact(Context.Messenger, Context.Time);
+        var loneWrites = new LoneWriteLog(settings.MaximumMemory, Context.Time);
+        _wait = new MigrationWait(Context.Messenger, contact, loneWrites, Context.Time, Context.Log);
         if (settings.Store == CacheStoreRole.None)
         {
-            mapOptions.RequireBeforeUse("It waits until no other instance keeps the entries in a backing store.", WaitForMemoryAsync);
+            mapOptions.Precondition = new("It waits until no other instance keeps the entries in a backing store.", _wait.RunAsync)
+            {
+                IsDueAfterAbsence = () => contact.MayRun,
+            };
         }
 
         Memory = new GossipDistributedCache(Context.Messenger, settings, mapOptions);
@@ -74,9 +81,13 @@ internal sealed class CacheParts : IDisposable
                     $"{Setting} is {settings.Store}, but the application has no store. Add one, such as AddStackExchangeRedisCache, before any call of "
                     + "AddGossipDistributedCache, or remove the setting.");
         }
+        else
+        {
+            _withoutStore = new CacheWithoutStore(Memory, contact, loneWrites, Context.Messenger);
+        }
 
         _writes = new WriteMetrics(Context);
-        Cache = new ObservedCache(Store?.Cache ?? Memory, FindWait, _writes);
+        Cache = new ObservedCache(Store?.Cache ?? _withoutStore!, FindWait, _writes);
     }
 
     public CacheContext Context { get; }
@@ -113,12 +124,10 @@ internal sealed class CacheParts : IDisposable
     {
         _unusedFile?.SetAside(Context.Log);
         Store?.Open();
+        _withoutStore?.Open();
     }
 
     public void Dispose() => _writes.Dispose();
-
-    private async Task WaitForMemoryAsync(CancellationToken stopping) =>
-        _hasMetStore |= await new MigrationWait(Context.Messenger, Context.Time, Context.Log).RunAsync(stopping).ConfigureAwait(false);
 
     /// <summary>Returns what a call would wait for now. The parts in front of a store have their own spans.</summary>
     private CacheWait? FindWait(bool isWrite)
@@ -152,7 +161,7 @@ internal sealed class CacheParts : IDisposable
 
     private void ReportLeftBehind()
     {
-        if (Store is null && !_hasMetStore)
+        if (Store is null && !_wait.HasMetStore)
         {
             Context.Log.LeftBehind();
         }

@@ -16,7 +16,7 @@ internal static class StoredKeys
     private const string Hashed = $"{Reserved}key1:";
 
     /// <summary>Under this prefix, <c>HybridCache</c> stores the time at which a tag was removed.</summary>
-    private const string RemovedTag = "__MSFT_HCT__";
+    public const string RemovedTag = "__MSFT_HCT__";
 
     /// <summary>Returns the key itself, or its hash if it is too long, not valid Unicode, or reserved.</summary>
     public static string Of(string key)

@@ -18,4 +18,13 @@ public sealed partial class Messenger
         ArgumentNullException.ThrowIfNull(memberName);
         return _parts.Context.HasNode && _parts.Peers.FindLatest(memberName) is { } peer && (peer.Contact.IsSilent || peer.IsGivenUp(_parts.Context.Time, Cluster));
     }
+
+    /// <summary>Returns whether a member's process is linked, or has lost its link only lately and is not known to have ended.</summary>
+    internal bool IsExpected(string memberName) => _parts.Peers.FindLatest(memberName) is { End: null };
+
+    /// <summary>Returns whether the wait for a silent member is over, so that the sessions go on without it.</summary>
+    internal bool IsGivenUp(string memberName) => _parts.Peers.FindLatest(memberName) is { Contact.IsGivenUp: true };
+
+    /// <summary>Returns whether there is a registry, and its last listing had a member as running.</summary>
+    internal bool IsRegistered(string memberName) => _parts.Context.Options.Registry?.Names.Contains(memberName) == true;
 }

@@ -264,7 +264,7 @@ internal sealed class MessengerParts
         if (map.Options.Precondition is { } precondition)
         {
             Context.StartUntilDone(
-                $"meets the precondition of the map '{map.Name}'", token => precondition.MeetAsync(map, Context.Host, token));
+                $"meets the precondition of the map '{map.Name}'", token => precondition.RunAsync(map, Context.Host, token));
         }
 
         await map.CaughtUp.UntilAsync(() => map.IsUsable || (map.IsBehind && map.StaysBehind) || map.HasEnded, stopping);

@@ -280,6 +280,12 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return WaitFor(_replica.Confirm(key), cancellationToken);
     }
 
+    /// <inheritdoc cref="MapReplica.RequireAgain"/>
+    internal void RequireAgain() => _replica.RequireAgain();
+
+    /// <inheritdoc cref="MapReplica.FindRemoved"/>
+    internal string[] FindRemoved(TimeSpan within) => _replica.FindRemoved(within);
+
     /// <summary>Watches the map. First come the current entries, then every change, in order for each key.</summary>
     /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The changes, until the messenger is disposed.</returns>

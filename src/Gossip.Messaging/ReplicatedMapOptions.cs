@@ -104,7 +104,7 @@ public sealed class ReplicatedMapOptions
     internal bool IsCache => IsInvalidation is not null;
 
     /// <summary>See <see cref="RequireBeforeUse"/>.</summary>
-    internal MapPrecondition? Precondition { get; private set; }
+    internal MapPrecondition? Precondition { get; set; }
 
     /// <summary>Keeps a new copy of a map with <see cref="ConfirmWrites"/> behind until one more wait is over.</summary>
     /// <param name="reason">What it waits for, as a sentence.</param>

@@ -123,6 +123,17 @@ internal sealed class Backfill(
         }
     }
 
+    /// <summary>Repeats in the store the removals that memory has lately had.</summary>
+    public Task RepeatRemovalsAsync(TimeSpan within, Action check, CancellationToken cancellationToken)
+    {
+        IEnumerable<string> keys = memory.Map.FindRemoved(within).Where(key => StoredKeys.Of(key) == key);
+        return Parallel.ForEachAsync(keys, Limits(cancellationToken), async (key, token) =>
+        {
+            check();
+            await store.RemoveAsync(key, token).ConfigureAwait(false);
+        });
+    }
+
     /// <inheritdoc cref="CopyToMemoryAsync" path="/param"/>
     public Task ClearMemoryAsync(Action check, CancellationToken cancellationToken) => Parallel.ForEachAsync(memory.Map.Keys, Limits(cancellationToken), async (key, token) =>
     {
@@ -192,7 +203,9 @@ internal sealed class Backfill(
         // The epoch is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
         if (!hasEpoch)
         {
-            throw new InvalidOperationException($"{Option} has not listed the key '{EpochTracker.Key}', which is in the store. List every key, without the store's prefix.");
+            throw new InvalidOperationException(
+                $"{Option} has not listed the key '{EpochTracker.Key}', which is in the store. "
+                + "List every key, without the store's prefix.");
         }
     }
 }

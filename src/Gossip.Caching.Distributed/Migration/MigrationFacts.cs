@@ -1,3 +1,5 @@
+using Gossip.Caching.Distributed.Store;
+
 namespace Gossip.Caching.Distributed.Migration;
 
 /// <summary>All that the <see cref="MigrationRule"/> knows, as one instance with the store sees it at one moment.</summary>
@@ -14,6 +16,13 @@ internal readonly record struct MigrationFacts
     /// <summary>Whether a linked instance has no store.</summary>
     public bool NeedsMemory { get; init; }
 
+    public MarkerFinding Marker { get; init; }
+
+    public Strangers Strangers { get; init; }
+
+    /// <summary>Whether it has lacked a majority since it last knew that there is no stranger.</summary>
+    public bool WasOutOfTouch { get; init; }
+
     /// <summary>Whether its copy of the entries in memory may lack writes.</summary>
     public bool IsMemoryBehind { get; init; }
 
@@ -21,6 +30,9 @@ internal readonly record struct MigrationFacts
 
     /// <summary>Whether memory has entries that have not expired, although the stage is <see cref="Stage.Store"/>.</summary>
     public bool HasLiveEntries { get; init; }
+
+    /// <summary>Whether it has lately followed a move that it had missed, and has met no instance without the store since.</summary>
+    public bool HasMissedEntries { get; init; }
 
     /// <summary>Whether a try to leave the store has failed lately. Each try makes writes wait.</summary>
     public bool WasJustRefused { get; init; }
@@ -34,3 +46,8 @@ internal readonly record struct MigrationFacts
     /// <summary>Whether no program without Gossip can have used the store since a snapshot was written.</summary>
     public bool TrustsSnapshot { get; init; }
 }
+
+/// <summary>What the store tells an instance that starts.</summary>
+/// <param name="IsStale">Whether it has the <see cref="StaleMark"/>.</param>
+/// <param name="Phase">The phase of its <see cref="MoveMarker"/>.</param>
+internal sealed record StoreAnswer(bool IsStale, MovePhase Phase);

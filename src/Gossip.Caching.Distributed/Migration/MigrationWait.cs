@@ -3,33 +3,55 @@ using Gossip.Messaging;
 
 namespace Gossip.Caching.Distributed.Migration;
 
-/// <summary>Holds up an instance without the store until all others use memory.</summary>
-internal sealed class MigrationWait(Messenger messenger, TimeProvider time, StoreLog log)
+/// <summary>
+/// Holds up an instance without the store until all others use memory: at its start, and whenever they may have moved since.
+/// </summary>
+internal sealed class MigrationWait(Messenger messenger, StoreContact contact, LoneWriteLog loneWrites, TimeProvider time, StoreLog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    /// <returns>Whether one of the others has a store.</returns>
-    public async Task<bool> RunAsync(CancellationToken stopping)
+    /// <summary>A migrator of an earlier version never fetches the lone writes.</summary>
+    private static readonly TimeSpan TimeToHandOver = TimeSpan.FromSeconds(3);
+
+    private volatile bool _hasMetStore;
+
+    /// <summary>Whether an instance with the store has ever answered.</summary>
+    public bool HasMetStore => _hasMetStore;
+
+    public async Task RunAsync(CancellationToken stopping)
     {
         Request<string, string> request = InstanceStatus.RequestOf(messenger);
         HashSet<string> met = [];
         string logged = "";
+
+        // The last answers of the instances with the store, for as long as the entries are not known to be in memory.
+        Dictionary<string, InstanceStatus> inStore = [];
         while (true)
         {
             met.UnionWith(messenger.GetLinkedMembers(MessageScope.Application).Select(member => member.Name));
             if (met.Count == 0)
             {
-                return false;
+                return;
             }
 
             List<Answer<string>> answers = await request.AskAllAsync("", stopping).ToListAsync(stopping).ConfigureAwait(false);
-            InstanceStatus[] inStore = [.. StatusesOf(answers).Where(status => !status.ServesMemory)];
-            if (inStore is [] && !answers.Exists(answer => IsMissing(answer, met)))
+            Follow(answers, inStore);
+            bool mustWait = answers.Exists(answer => IsMissing(answer, met) || UsesStore(answer)) || inStore.Keys.Any(MayComeBack);
+            if (!mustWait)
             {
-                return answers.Exists(answer => answer.IsAnswered);
+                if (inStore.Count > 0)
+                {
+                    log.LeftBehind();
+                }
+                else if (answers.Exists(answer => answer.IsAnswered))
+                {
+                    await HandOverAsync(stopping).ConfigureAwait(false);
+                }
+
+                return;
             }
 
-            string? obstacle = inStore.Select(status => status.Obstacle).Max(StringComparer.Ordinal);
+            string? obstacle = inStore.Values.Select(status => status.Obstacle).Max(StringComparer.Ordinal);
             if (!string.IsNullOrEmpty(obstacle) && obstacle != logged)
             {
                 logged = obstacle;
@@ -40,8 +62,7 @@ internal sealed class MigrationWait(Messenger messenger, TimeProvider time, Stor
         }
     }
 
-    private static IEnumerable<InstanceStatus> StatusesOf(List<Answer<string>> answers) =>
-        answers.Select(answer => InstanceStatus.Parse(answer.Value ?? "")).OfType<InstanceStatus>();
+    private static bool UsesStore(Answer<string> answer) => InstanceStatus.Parse(answer.Value ?? "") is { ServesMemory: false };
 
     /// <summary>A broken link is no answer, as long as its member counts as alive.</summary>
     private static bool IsMissing(Answer<string> answer, HashSet<string> met) => answer.Failure?.Failure switch
@@ -50,4 +71,49 @@ internal sealed class MigrationWait(Messenger messenger, TimeProvider time, Stor
         RequestFailure.NotConnected => met.Contains(answer.Member.Name),
         _ => false,
     };
+
+    private void Follow(List<Answer<string>> answers, Dictionary<string, InstanceStatus> inStore)
+    {
+        bool hasAnswer = false;
+        foreach (Answer<string> answer in answers)
+        {
+            if (InstanceStatus.Parse(answer.Value ?? "") is not { } status)
+            {
+                continue;
+            }
+
+            hasAnswer = true;
+            _hasMetStore = true;
+            contact.Hear(migrator: null);
+            inStore[answer.Member.Name] = status;
+        }
+
+        // Once one of them serves from memory, the entries are there. One that has missed that finds the marker in the store.
+        if (hasAnswer && !answers.Exists(UsesStore))
+        {
+            inStore.Clear();
+        }
+    }
+
+    /// <summary>Until the migrator has dealt with this instance's lone writes, copies from the store may stand in their place.</summary>
+    private async Task HandOverAsync(CancellationToken stopping)
+    {
+        long began = time.GetTimestamp();
+        while (!loneWrites.IsEmpty && (contact.ConfirmsWrites || time.GetElapsedTime(began) < TimeToHandOver))
+        {
+            await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Silence is no permission, and neither is a broken link: an instance that has lost its links goes on with the store. So the wait ends
+    /// only when the registry no longer lists it, and it has ended or has been given up.
+    /// </summary>
+    private bool MayComeBack(string name)
+    {
+        bool isAwaited = messenger.IsExpected(name) && !messenger.IsGivenUp(name);
+        return !IsInTouch(name) && (isAwaited || messenger.IsRegistered(name));
+    }
+
+    private bool IsInTouch(string name) => !messenger.IsSilent(name) && messenger.GetLinkedMembers().Any(member => member.Name == name);
 }

@@ -5,9 +5,9 @@ namespace Gossip.Caching.Distributed.Migration;
 
 /// <summary>
 /// Keeps the entries where all instances can use them: in memory while one has no store, and otherwise in the store. It collects the facts
-/// for the <see cref="MigrationRule"/>, and carries out its steps.
+/// for the <see cref="MigrationRule"/>, and begins the step that the rule chooses.
 /// </summary>
-internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker epochs, Backfill backfill, TimeProvider time, StoreLog log)
+internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
@@ -17,16 +17,31 @@ internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker
     /// <summary>How long a start waits for the store, and the pause after a failure for which no write waits.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
+    /// <summary>After a missed move, how long the instances with the entries are awaited. Nothing shows whether they still run.</summary>
+    private static readonly TimeSpan TimeToFindEntries = TimeSpan.FromMinutes(10);
+
+    private readonly MigrationState _state = parts.State;
+    private readonly Roster _roster = parts.Roster;
+    private readonly Backfill _backfill = parts.Backfill;
+    private readonly MoveSteps _steps = new(parts, log);
+    private readonly LastingReason _doubt = new(TimeSpan.FromSeconds(2), log.PlaceInDoubt, time);
+    private readonly LastingReason _delay = new(TimeSpan.FromSeconds(10), log.ReturnDelayed, time);
     private volatile bool _awaitsStore;
     private volatile bool _hasUsedStore;
     private volatile string? _failure;
+    private bool _wasOutOfTouch;
     private long? _refused;
+    private long? _missedMove;
 
     /// <inheritdoc cref="MigrationFacts.TrustsSnapshot"/>
     public bool TrustsSnapshot { get; init; }
 
     /// <summary>Why the entries stay in the store although an instance has none; empty if nothing is known.</summary>
-    public string Obstacle => backfill.Obstacle ?? _failure ?? "";
+    public string Obstacle => _backfill.Obstacle ?? _failure ?? "";
+
+    /// <summary>Sentences for the health check; <see langword="null"/> if this instance knows where the entries are.</summary>
+    public string? Report =>
+        _doubt.Reported is { } doubt ? $"This instance cannot tell where the entries of the distributed cache are. {doubt}" : null;
 
     /// <summary>
     /// Holds up the start until it is known where the entries are. An instance that waits for its registry decides later, and is not ready
@@ -34,19 +49,20 @@ internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker
     /// </summary>
     public async Task LoadAsync(CancellationToken stopping)
     {
-        await state.WaitUntilLoadedAsync(stopping).ConfigureAwait(false);
-        await backfill.WaitUntilLoadedAsync(stopping).ConfigureAwait(false);
+        await _state.WaitUntilLoadedAsync(stopping).ConfigureAwait(false);
+        await _backfill.WaitUntilLoadedAsync(stopping).ConfigureAwait(false);
         while (true)
         {
-            await epochs.UpdateRosterAsync(stopping).ConfigureAwait(false);
-            if (state.Stage == Stage.Undecided)
+            await parts.Epochs.UpdateRosterAsync(stopping).ConfigureAwait(false);
+            if (_state.Stage == Stage.Undecided)
             {
                 await TryAsync(StepAsync, stopping).ConfigureAwait(false);
             }
 
-            if (state.Stage != Stage.Undecided || !state.IsSure || _awaitsStore)
+            if (_state.Stage != Stage.Undecided || !_state.IsSure || _awaitsStore)
             {
-                _hasUsedStore = state.Stage == Stage.Undecided;
+                _hasUsedStore = _state.Stage == Stage.Undecided;
+                Remember(Observe(mark: null));
                 return;
             }
 
@@ -60,12 +76,19 @@ internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker
         while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
         {
             bool isDone = await TryAsync(StepAsync, stopping).ConfigureAwait(false);
-            if (!isDone && state.Stage is Stage.ClearingStore or Stage.Memory)
+            if (!isDone && _state.Stage is Stage.ClearingStore or Stage.Memory)
             {
                 await Task.Delay(Pause, time, stopping).ConfigureAwait(false);
             }
         }
     }
+
+    private static string? DescribeDelay(MigrationStep step) => step switch
+    {
+        MigrationStep.WaitForEntries => "This instance has missed their move to memory, and waits for the instances that have them.",
+        MigrationStep.WaitForStrangers => "An instance with the store may be running that this one does not reach, or the store fails.",
+        _ => null,
+    };
 
     private async Task<bool> TryAsync(Func<CancellationToken, Task> step, CancellationToken stopping)
     {
@@ -91,34 +114,42 @@ internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker
         }
     }
 
-    private Task StepAsync(CancellationToken stopping) => MigrationRule.Decide(Observe()) switch
+    private async Task StepAsync(CancellationToken stopping)
     {
-        MigrationStep.AskStore => AskStoreAsync(stopping),
-        MigrationStep.UseMemory => SetAsync(Stage.Memory, stopping),
-        MigrationStep.UseSnapshot => UseSnapshotAsync(stopping),
-        MigrationStep.DiscardSnapshot => DiscardSnapshotAsync(stopping),
-        MigrationStep.DiscardLateEntries => DiscardLateEntriesAsync(stopping),
-        MigrationStep.BeginToLeaveStore => BeginToLeaveStoreAsync(stopping),
-        MigrationStep.CopyToMemory => CopyToMemoryAsync(stopping),
-        MigrationStep.ClearStore => RunStageAsync(Stage.ClearingStore, backfill.ClearStoreAsync, Stage.Memory, stopping),
-        MigrationStep.BeginToLeaveMemory => BeginToLeaveMemoryAsync(stopping),
-        MigrationStep.CopyToStore => CopyToStoreAsync(stopping),
-        MigrationStep.ClearMemory => RunStageAsync(Stage.ClearingMemory, backfill.ClearMemoryAsync, Stage.Store, stopping),
-        _ => Task.CompletedTask,
-    };
+        MoveMark? mark = parts.Epochs.Marker;
+        MigrationFacts facts = Observe(mark);
+        MigrationStep step = MigrationRule.Decide(facts);
+        if (facts.Stage != Stage.Undecided && step.ChangesStageOrMarker())
+        {
+            // The tracker's marker can be a lease old.
+            mark = await parts.Marker.ReadAsync(stopping).ConfigureAwait(false);
+            facts = Observe(mark);
+            step = MigrationRule.Decide(facts);
+        }
 
-    private MigrationFacts Observe()
+        Remember(facts);
+        _doubt.Note(MoveWatch.Describe(parts.Watch.TryLook()?.Doubt ?? MoveDoubt.None));
+        _delay.Note(DescribeDelay(step));
+        await TakeAsync(step, mark ?? MoveMark.None, stopping).ConfigureAwait(false);
+    }
+
+    private MigrationFacts Observe(MoveMark? mark)
     {
-        Stage stage = state.Stage;
+        bool isSure = _state.IsSure;
+        Stage stage = _steps.Begin();
         return new MigrationFacts
         {
             Stage = stage,
-            KnowsAllInstances = state.IsSure && roster.IsCurrent && !roster.Has(InstanceKind.Unknown),
+            KnowsAllInstances = isSure && _roster.IsCurrent && !_roster.Has(InstanceKind.Unknown),
             IsMigrator = IsMigrator(stage),
-            NeedsMemory = roster.Has(InstanceKind.MemoryOnly),
-            IsMemoryBehind = backfill.IsMemoryBehind,
-            IsMemoryEmpty = backfill.IsMemoryEmpty,
-            HasLiveEntries = stage == Stage.Store && !backfill.IsMemoryEmpty && backfill.HasLiveEntries,
+            NeedsMemory = _roster.Has(InstanceKind.MemoryOnly),
+            Marker = mark is null ? MarkerFinding.Unknown : parts.Watch.Follow(stage, mark),
+            Strangers = parts.Epochs.Strangers,
+            WasOutOfTouch = _wasOutOfTouch,
+            IsMemoryBehind = _backfill.IsMemoryBehind,
+            IsMemoryEmpty = _backfill.IsMemoryEmpty,
+            HasLiveEntries = stage == Stage.Store && !_backfill.IsMemoryEmpty && _backfill.HasLiveEntries,
+            HasMissedEntries = _missedMove is { } missed && time.GetElapsedTime(missed) < TimeToFindEntries,
             WasJustRefused = _refused is { } refused && time.GetElapsedTime(refused) < AfterRefusal,
             AwaitsStore = _awaitsStore,
             HasUsedStore = _hasUsedStore,
@@ -129,48 +160,134 @@ internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker
     private bool IsMigrator(Stage stage)
     {
         bool isUnderWay = stage is not (Stage.Store or Stage.Memory);
-        if (isUnderWay && roster.Has(state.Migrator))
+        if (isUnderWay && _roster.Has(_state.Migrator))
         {
-            return state.Migrator == roster.Self;
+            return _state.Migrator == _roster.Self;
         }
 
-        return roster.Others.All(other => other.Id == default || other.Id.CompareTo(roster.Self) > 0);
+        // A migrator that is paused may have writes on their way to the store, which must not arrive after the move.
+        if (stage is Stage.ClearingStore or Stage.LeavingMemory && _roster.MayReturn(_state.Migrator))
+        {
+            return false;
+        }
+
+        return _roster.Others.All(other => other.Id == default || other.Id.CompareTo(_roster.Self) > 0);
+    }
+
+    /// <summary>Keeps what later steps need to know, also on an instance that becomes the migrator only later.</summary>
+    private void Remember(in MigrationFacts facts)
+    {
+        if (facts is { KnowsAllInstances: true, Marker: MarkerFinding.Agrees, Stage: Stage.Store or Stage.LeavingStore })
+        {
+            parts.History.NoteInStore();
+        }
+
+        parts.History.Note(areInMemory: _state.AreInMemory);
+
+        if (!_state.IsSure)
+        {
+            _wasOutOfTouch = true;
+        }
+        else if (facts.Strangers == Strangers.None)
+        {
+            _wasOutOfTouch = false;
+        }
+
+        if (facts is { NeedsMemory: true, IsMemoryBehind: false })
+        {
+            _missedMove = null;
+        }
+    }
+
+    private Task TakeAsync(MigrationStep step, MoveMark mark, CancellationToken stopping) => step switch
+    {
+        MigrationStep.WaitForStrangers when parts.Epochs.LastCall.Failure is { } failure => throw new InvalidOperationException(failure),
+        MigrationStep.AskStore => AskStoreAsync(stopping),
+        MigrationStep.UseStore => UseStoreAsync(stopping),
+        MigrationStep.UseMemory => _steps.SetAsync(Stage.Memory, stopping),
+        MigrationStep.UseSnapshot => UseSnapshotAsync(stopping),
+        MigrationStep.DiscardSnapshot => DiscardSnapshotAsync(stopping),
+        MigrationStep.DiscardLateEntries => DiscardLateEntriesAsync(stopping),
+        MigrationStep.CollectLoneWrites => _steps.CollectLoneWritesAsync(stopping),
+        MigrationStep.BeginToLeaveStore => BeginToLeaveStoreAsync(stopping),
+        MigrationStep.CopyToMemory => CopyAgainAsync(stopping),
+        MigrationStep.AbandonMove => _steps.AbandonAsync(stopping),
+        MigrationStep.ClearStore => SucceedAsync(_steps.ClearStoreAsync(mark, stopping)),
+        MigrationStep.MarkAsLeft => _steps.MarkAsLeftAsync(mark, stopping),
+        MigrationStep.BeginToLeaveMemory => SucceedAsync(_steps.LeaveMemoryAsync(stopping)),
+        MigrationStep.CopyToStore => SucceedAsync(_steps.CopyToStoreAsync(stopping)),
+        MigrationStep.ClearMemory => _steps.ClearMemoryAsync(stopping),
+        MigrationStep.FollowMissedMove => FollowMissedMoveAsync(mark.Phase, stopping),
+        MigrationStep.WithdrawMarker => parts.Marker.WithdrawAsync(stopping),
+        _ => Task.CompletedTask,
+    };
+
+    /// <summary>The reason of a failure stays until a move succeeds, because an instance that waits asks for it.</summary>
+    private async Task SucceedAsync(Task step)
+    {
+        await step.ConfigureAwait(false);
+        _failure = null;
     }
 
     private async Task AskStoreAsync(CancellationToken stopping)
     {
-        bool isStale;
+        StoreAnswer? answer = await TryAskStoreAsync(stopping).ConfigureAwait(false);
+        MigrationFacts facts = Observe(mark: null);
+        bool isStillAsking = MigrationRule.Decide(facts) == MigrationStep.AskStore;
+        MigrationStep step = isStillAsking ? MigrationRule.Decide(facts, answer) : MigrationStep.Wait;
+        _awaitsStore |= answer is null && step == MigrationStep.Wait;
+        await TakeAsync(step, new MoveMark(answer?.Phase ?? MovePhase.None, Guid.Empty), stopping).ConfigureAwait(false);
+    }
+
+    private async Task<StoreAnswer?> TryAskStoreAsync(CancellationToken stopping)
+    {
         try
         {
-            TimeSpan patience = _awaitsStore ? AfterRefusal : Pause;
-            isStale = await backfill.IsStoreStaleAsync(stopping).WaitAsync(patience, time, stopping).ConfigureAwait(false);
+            return await AskAsync().WaitAsync(_awaitsStore ? AfterRefusal : Pause, time, stopping).ConfigureAwait(false);
         }
         catch (Exception)
         {
-            _awaitsStore = true; // the tracker logs why
-            return;
+            return null; // the tracker logs why
         }
 
-        if (state.Stage == Stage.Undecided)
+        async Task<StoreAnswer> AskAsync()
         {
-            await SetAsync(isStale ? Stage.Memory : Stage.Store, stopping).ConfigureAwait(false);
+            bool isStale = await _backfill.IsStoreStaleAsync(stopping).ConfigureAwait(false);
+            MoveMark mark = await parts.Marker.ReadAsync(stopping).ConfigureAwait(false);
+            if (mark.Phase == MovePhase.Left)
+            {
+                // The tracker's own loop, which looks for strangers, begins only after the start.
+                await parts.Epochs.CallAsync(raises: false, stopping).ConfigureAwait(false);
+            }
+
+            return new StoreAnswer(isStale, mark.Phase);
+        }
+    }
+
+    /// <summary>Instances without the store may have served since the last one with the store has ended.</summary>
+    private async Task UseStoreAsync(CancellationToken stopping)
+    {
+        await _steps.CollectLoneWritesAsync(stopping).ConfigureAwait(false);
+        if (_state.Stage == Stage.Undecided)
+        {
+            await _steps.SetAsync(Stage.Store, stopping).ConfigureAwait(false);
         }
     }
 
     private Task UseSnapshotAsync(CancellationToken stopping)
     {
         log.SaveReplacesStore();
-        return SetAsync(Stage.Memory, stopping);
+        return _steps.SetAsync(Stage.Memory, stopping);
     }
 
     private Task DiscardSnapshotAsync(CancellationToken stopping)
     {
         log.SaveDiscarded();
-        return backfill.ClearMemoryAsync(ThrowIfInUse, stopping);
+        return _backfill.ClearMemoryAsync(ThrowIfInUse, stopping);
 
         void ThrowIfInUse()
         {
-            if (state.AreInMemory)
+            if (_state.AreInMemory)
             {
                 throw new InvalidOperationException("Another instance has begun to use the saved entries.");
             }
@@ -180,86 +297,39 @@ internal sealed class Migrator(MigrationState state, Roster roster, EpochTracker
     private Task DiscardLateEntriesAsync(CancellationToken stopping)
     {
         log.SaveCameLate();
-        return SetAsync(Stage.ClearingMemory, stopping);
+        return _steps.SetAsync(Stage.ClearingMemory, stopping);
     }
 
     private async Task BeginToLeaveStoreAsync(CancellationToken stopping)
     {
-        await epochs.CallAsync(raises: false, stopping).ConfigureAwait(false);
-        if (backfill.Obstacle is { } obstacle)
-        {
-            throw new InvalidOperationException(obstacle);
-        }
-
-        if (epochs.HasStranger || roster.Has(InstanceKind.StoreOnly))
-        {
-            throw new InvalidOperationException("Another instance still uses the store by itself. Stop it, or give it the same settings.");
-        }
-
+        await _steps.PrepareToLeaveStoreAsync(stopping).ConfigureAwait(false);
         await CopyToMemoryAsync(stopping).ConfigureAwait(false);
     }
 
-    /// <summary>After a failure, the entries are still in the store, and writes go on there.</summary>
+    private async Task CopyAgainAsync(CancellationToken stopping)
+    {
+        await _steps.CollectLoneWritesAsync(stopping).ConfigureAwait(false);
+        await CopyToMemoryAsync(stopping).ConfigureAwait(false);
+    }
+
     private async Task CopyToMemoryAsync(CancellationToken stopping)
     {
-        bool isCopied = await TryAsync(
-            token => RunStageAsync(Stage.LeavingStore, backfill.CopyToMemoryAsync, Stage.ClearingStore, token),
-            stopping).ConfigureAwait(false);
-        if (!isCopied && state.Stage == Stage.LeavingStore && state.Migrator == roster.Self)
+        MoveMark? copied = null;
+        await TryAsync(async token => copied = await _steps.CopyToMemoryAsync(token).ConfigureAwait(false), stopping).ConfigureAwait(false);
+        if (copied is not null)
+        {
+            await SucceedAsync(_steps.CommitAsync(copied, stopping)).ConfigureAwait(false);
+        }
+        else if (_state.Stage == Stage.LeavingStore && _state.Migrator == _roster.Self)
         {
             _refused = time.GetTimestamp();
-            await SetAsync(Stage.ClearingMemory, stopping).ConfigureAwait(false);
+            await _steps.AbandonAsync(stopping).ConfigureAwait(false);
         }
     }
 
-    private async Task BeginToLeaveMemoryAsync(CancellationToken stopping)
+    private Task FollowMissedMoveAsync(MovePhase phase, CancellationToken stopping)
     {
-        await epochs.CallAsync(raises: false, stopping).ConfigureAwait(false);
-        if (await backfill.IsStoreStaleAsync(stopping).ConfigureAwait(false))
-        {
-            backfill.ThrowUnlessClearable();
-            await RunStageAsync(Stage.Memory, backfill.ClearStoreAsync, Stage.Memory, stopping).ConfigureAwait(false);
-        }
-
-        await backfill.TryWritingAsync(stopping).ConfigureAwait(false);
-        await SetAsync(Stage.LeavingMemory, stopping).ConfigureAwait(false);
-
-        // An instance without a store links before it asks. So either it is found here, or it hears that it has to wait.
-        await epochs.UpdateRosterAsync(stopping).ConfigureAwait(false);
-        if (!roster.IsCurrent || roster.Has(InstanceKind.MemoryOnly) || roster.Has(InstanceKind.Unknown))
-        {
-            await SetAsync(Stage.Memory, stopping).ConfigureAwait(false);
-            return;
-        }
-
-        await CopyToStoreAsync(stopping).ConfigureAwait(false);
+        _missedMove = time.GetTimestamp();
+        return _steps.SetAsync(phase == MovePhase.Copied ? Stage.ClearingStore : Stage.Memory, stopping);
     }
-
-    private Task CopyToStoreAsync(CancellationToken stopping) =>
-        RunStageAsync(Stage.LeavingMemory, backfill.CopyToStoreAsync, Stage.ClearingMemory, stopping);
-
-    private async Task RunStageAsync(Stage stage, Func<Action, CancellationToken, Task> work, Stage next, CancellationToken stopping)
-    {
-        await SetAsync(stage, stopping).ConfigureAwait(false);
-        await work(Check, stopping).ConfigureAwait(false);
-        Check();
-        await SetAsync(next, stopping).ConfigureAwait(false);
-
-        // The reason of a refusal stays while its copies are cleared, because the waiting instance asks for it.
-        if (stage != Stage.ClearingMemory)
-        {
-            _failure = null;
-        }
-
-        void Check()
-        {
-            if (!state.IsSure || state.Stage != stage || state.Migrator != roster.Self)
-            {
-                throw new InvalidOperationException(
-                    "This instance has lost touch with the others, or another one has taken over. The move is tried again.");
-            }
-        }
-    }
-
-    private Task SetAsync(Stage stage, CancellationToken stopping) => state.SetAsync(stage, roster.Self, stopping);
 }

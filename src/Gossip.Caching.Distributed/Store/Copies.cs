@@ -10,8 +10,9 @@ namespace Gossip.Caching.Distributed.Store;
 internal readonly record struct Copy(Guid Write, ReadOnlyMemory<byte> Value, Guid? SealedUnder);
 
 /// <summary>
-/// The copies of the store's entries, in a map with confirmed writes. Each has two entries: the value with the id of its write, and a seal with that id
-/// and an epoch. A seal that comes late, or wins over a newer one, therefore only makes a read go to the store. Removing a copy is always safe.
+/// The copies of the store's entries, in a map with confirmed writes. Each has two entries: the value with the id of its write, and a seal
+/// with that id and an epoch. A seal that comes late, or wins over a newer one, therefore only makes a read go to the store. Removing a
+/// copy is always safe.
 /// </summary>
 internal sealed class Copies(Messenger messenger, GossipDistributedCacheOptions settings, TimeProvider time)
 {

@@ -1,9 +1,24 @@
+using Gossip.Caching.Distributed.Migration;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
 
-/// <summary>Reads and raises the <see cref="InvalidationEpoch"/> in the store, one call at a time, and lets writers wait for what the <see cref="InvalidationRule"/> demands.</summary>
-internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeProvider time, StoreLog log)
+/// <summary>Whether instances use the store with which this one has no link. They show by the epochs that they raise.</summary>
+internal enum Strangers
+{
+    /// <summary>This instance has not watched the store for long enough, or a linked instance is silent.</summary>
+    Unknown,
+
+    None,
+
+    Seen,
+}
+
+/// <summary>
+/// Reads and raises the <see cref="InvalidationEpoch"/> in the store, one call at a time, and lets writers wait for what the
+/// <see cref="InvalidationRule"/> demands. With each new epoch, it also reads the <see cref="MoveMarker"/>.
+/// </summary>
+internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, Roster roster, TimeProvider time, StoreLog log)
 {
     /// <summary>The same for all applications: those that share the keys of a store must not keep copies of them. Ends in the version of the format.</summary>
     public const string Key = "gossip-notice-1";
@@ -27,6 +42,11 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
     /// <summary>The instances at the last call that the store has answered.</summary>
     private volatile Instance[] _witnesses = [];
 
+    /// <summary>Since when a stranger would have been seen: the store has answered all along, and no instance has lost its link.</summary>
+    private TimeSpan _watchedSince;
+    private int _gaps;
+    private volatile MoveMark _marker = MoveMark.None;
+
     public Guid Seen => _rule.Seen.Id;
 
     /// <inheritdoc cref="InvalidationRule.Seals"/>
@@ -38,12 +58,36 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
     /// <summary>Whether an instance with which this one has no link may be using the store.</summary>
     public bool HasStranger => Now < _strangerSeen + InvalidationRule.Quiet;
 
+    public Strangers Strangers
+    {
+        get
+        {
+            if (HasStranger)
+            {
+                return Strangers.Seen;
+            }
+
+            bool hasWatched = _rule.Checked >= _watchedSince + InvalidationRule.Quiet && _rule.IsLeased(Now);
+            return hasWatched && !roster.HasSilent && !HasLostWitness ? Strangers.None : Strangers.Unknown;
+        }
+    }
+
+    /// <summary>The marker, as it was at most a lease ago; <see langword="null"/> if the store has not answered since.</summary>
+    public MoveMark? Marker => _rule.IsLeased(Now) ? _marker : null;
+
     /// <summary>Whether the store has failed, or is late with its answer.</summary>
     public bool IsStoreDown => _lastCall.Failure is not null || Now - _rule.Checked > 2 * Interval;
+
+    /// <summary>Changes whenever this process is paused, or the store fails, for some seconds.</summary>
+    public int Gaps => Volatile.Read(ref _gaps) + (IsInGap ? 1 : 0);
 
     public StoreCall LastCall => _lastCall;
 
     private TimeSpan Now => time.GetElapsedTime(_created);
+
+    private bool IsInGap => Now - _rule.Checked > InvalidationRule.Quiet;
+
+    private bool HasLostWitness => Array.Exists(_witnesses, witness => witness.Id != default && !roster.Has(witness.Id));
 
     /// <summary>Keeps the roster current.</summary>
     public Task FollowRosterAsync(CancellationToken stopping) => RepeatAsync(UpdateRosterAsync, stopping);
@@ -100,6 +144,18 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
         await WaitUntilAsync(_rule.AloneFrom, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Returns when every instance has read the marker since this call, or knows that it must do so before it answers.</summary>
+    /// <exception cref="InvalidOperationException">The store does not answer.</exception>
+    public async Task OutlastLeasesAsync(CancellationToken cancellationToken)
+    {
+        for (TimeSpan asked = Now; _rule.Raised < asked;)
+        {
+            await CallAsync(raises: true, cancellationToken).ConfigureAwait(false);
+        }
+
+        await WaitUntilAsync(Now + InvalidationRule.Lease, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Calls the store, or waits for the call that is under way.</summary>
     /// <exception cref="InvalidOperationException">The store does not answer.</exception>
     public async Task CallAsync(bool raises, CancellationToken cancellationToken)
@@ -124,8 +180,11 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
     private async Task RenewAsync(CancellationToken stopping)
     {
         (InvalidationRule rule, Instance[] witnesses, TimeSpan began) = (_rule, _witnesses, Now);
-        _ = Begin(raises: rule.IsSpoiled && rule.Seen != default && began - rule.Raised >= InvalidationRule.Lease); // RunAsync awaits the last call
-        if (began - rule.Checked > Interval * 1.5 && rule.Answers(began) is { } epoch && roster.Others.All(other => Array.Exists(witnesses, witness => witness.Id == other.Id)))
+        bool raises = rule.IsSpoiled && rule.Seen != default && began - rule.Raised >= InvalidationRule.Lease;
+        _ = Begin(raises); // RunAsync awaits the last call
+        bool isStoreLate = began - rule.Checked > Interval * 1.5;
+        bool areAllWitnesses = roster.Others.All(other => Array.Exists(witnesses, witness => witness.Id == other.Id));
+        if (isStoreLate && areAllWitnesses && rule.Answers(began) is { } epoch)
         {
             InstanceStatus?[] answers = await Task.WhenAll(witnesses.Select(witness => roster.TryAskAsync(witness.Member, stopping))).ConfigureAwait(false);
             if (Array.TrueForAll(answers, answer => answer?.Epoch == epoch))
@@ -156,8 +215,19 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
         try
         {
             _lastCall = _lastCall with { RunsSince = time.GetTimestamp() };
+            if (IsInGap)
+            {
+                Interlocked.Increment(ref _gaps);
+            }
+
+            if (IsInGap || _lastCall.Failure is not null || HasLostWitness)
+            {
+                _watchedSince = Now;
+            }
+
+            Instance[] others = roster.Others;
             await ReadOrRaiseAsync(raises).ConfigureAwait(false);
-            _witnesses = roster.Others;
+            _witnesses = others;
         }
         catch (Exception exception)
         {
@@ -182,19 +252,47 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
     private async Task ReadOrRaiseAsync(bool raises)
     {
         TimeSpan began = Now;
-        if (!raises && InvalidationEpoch.Read(await store.GetAsync(Key).ConfigureAwait(false)) is { } found)
+        if (InvalidationEpoch.Read(await store.GetAsync(Key).ConfigureAwait(false)) is { } found)
         {
-            Change(rule => rule.Saw(found, began, Now));
-            return;
+            // Also before a raise. Otherwise two instances that keep raising could each overwrite the other's epoch unseen.
+            LookForStranger(found);
+            if (!raises)
+            {
+                await FollowMarkerAsync(found).ConfigureAwait(false);
+                Change(rule => rule.Saw(found, began, Now));
+                return;
+            }
         }
 
         var epoch = new InvalidationEpoch(Guid.NewGuid(), roster.Self);
         began = Now;
         await store.SetAsync(Key, epoch.ToBytes(), Lasting).ConfigureAwait(false);
+        await FollowMarkerAsync(epoch).ConfigureAwait(false);
         Change(rule => rule.Wrote(epoch, began, Now));
     }
 
-    /// <summary>Of two groups of instances that have no link, the epoch can belong to only one. The other raises a new one, and so no copy is ever sealed.</summary>
+    private void LookForStranger(InvalidationEpoch found)
+    {
+        bool isNew = found != _rule.Seen && _rule.Seen != default;
+        if (isNew && !roster.Has(found.Author))
+        {
+            _strangerSeen = Now;
+        }
+    }
+
+    /// <summary>A move begins with a new epoch. From then until the entries are back, the marker can change at any time.</summary>
+    private async Task FollowMarkerAsync(InvalidationEpoch epoch)
+    {
+        if (epoch != _rule.Seen || _marker.Phase is not (MovePhase.None or MovePhase.Returned))
+        {
+            _marker = await marker.ReadAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Of two groups of instances that have no link, the epoch can belong to only one. The other raises a new one, and so no copy is ever
+    /// sealed.
+    /// </summary>
     private void Change(Func<InvalidationRule, InvalidationRule> change)
     {
         lock (_gate)
@@ -202,7 +300,6 @@ internal sealed class EpochTracker(IDistributedCache store, Roster roster, TimeP
             InvalidationRule rule = change(_rule);
             bool isStranger = rule.Seen != default && !roster.Has(rule.Seen.Author);
             string? doubt = roster.Doubt;
-            _strangerSeen = isStranger && rule.Seen != _rule.Seen && _rule.Seen != default ? Now : _strangerSeen;
             _rule = isStranger || doubt is not null ? rule with { IsSpoiled = true } : rule;
             doubt ??= HasStranger ? "an instance that has no link with this one uses the store." : null;
             if (Interlocked.Exchange(ref _doubt, doubt) is null && doubt is not null)

@@ -5,9 +5,10 @@ namespace Gossip.Caching.Distributed.Store;
 
 /// <summary>Memory in front of the application's store. A write that has returned is in the store. Memory answers while it is sure; otherwise the store does.</summary>
 /// <remarks>
-/// A write has three steps. It replaces the copy on all instances with one that does not answer, writes to the store, and then seals the copy. A writer that
-/// is killed in between leaves a key that is read from the store. If two write concurrently, the one whose copy has lost removes the other's after its own
-/// write to the store: that may have been the later one. An instance that cannot reach all copies silences them through the <see cref="EpochTracker"/>.
+/// A write has three steps. It replaces the copy on all instances with one that does not answer, writes to the store, and then seals the
+/// copy. A writer that is killed in between leaves a key that is read from the store. If two write concurrently, the one whose copy has
+/// lost removes the other's after its own write to the store: that may have been the later one. An instance that cannot reach all copies
+/// silences them through the <see cref="EpochTracker"/>.
 /// </remarks>
 internal sealed class FrontCache(IDistributedCache store, Copies copies, EpochTracker epochs, CopyChecker checker, StoreHealth health)
     : IDistributedCache

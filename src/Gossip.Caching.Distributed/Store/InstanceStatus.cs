@@ -15,7 +15,8 @@ internal sealed record InstanceStatus(Guid Id, CacheStoreRole Role, Guid Epoch, 
     /// <returns><see langword="null"/> if the text is none.</returns>
     public static InstanceStatus? Parse(string text) =>
         text.Split('\n') is [var id, var role, var epoch, var memory, var obstacle, ..] && Guid.TryParse(id, out Guid process)
-        && Enum.TryParse(role, out CacheStoreRole parsed) && Guid.TryParse(epoch, out Guid seen) && bool.TryParse(memory, out bool servesMemory)
+        && Enum.TryParse(role, out CacheStoreRole parsed) && Guid.TryParse(epoch, out Guid seen)
+        && bool.TryParse(memory, out bool servesMemory)
             ? new(process, parsed, seen, servesMemory, obstacle)
             : null;
 

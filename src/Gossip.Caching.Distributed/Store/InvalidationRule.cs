@@ -20,12 +20,14 @@ internal readonly record struct InvalidationEpoch(Guid Id, Guid Author)
 }
 
 /// <summary>
-/// What an instance knows of the <see cref="InvalidationEpoch"/>, and what follows from that. Immutable, without I/O and clock. Times count from any fixed moment.
+/// What an instance knows of the <see cref="InvalidationEpoch"/>, and what follows from that. Immutable, without I/O and clock. Times count
+/// from any fixed moment.
 /// </summary>
 /// <remarks>
-/// A copy is sealed only under an epoch that has stood for <see cref="Quiet"/>. It answers only while that epoch was seen within <see cref="Lease"/>. So
-/// from a lease after an instance has raised a new epoch, no copy answers anywhere. And no copy is sealed from a write or read that begins before the
-/// quiet time is over. In between, that instance may write to the store alone. It needs no link with any other for that.
+/// A copy is sealed only under an epoch that has stood for <see cref="Quiet"/>. It answers only while that epoch was seen within
+/// <see cref="Lease"/>. So from a lease after an instance has raised a new epoch, no copy answers anywhere. And no copy is sealed from a
+/// write or read that begins before the quiet time is over. In between, that instance may write to the store alone. It needs no link with
+/// any other for that.
 /// </remarks>
 internal sealed record InvalidationRule
 {
@@ -42,7 +44,9 @@ internal sealed record InvalidationRule
     /// <summary>When the last call that showed the epoch began.</summary>
     public TimeSpan Checked { get; private init; } = LongAgo;
 
-    /// <summary>From then on, no copy answers that was sealed by instances with which this one is not linked. Only if the epoch is not spoiled.</summary>
+    /// <summary>
+    /// From then on, no copy answers that was sealed by instances with which this one is not linked. Only if the epoch is not spoiled.
+    /// </summary>
     public TimeSpan OwnFrom { get; private init; }
 
     /// <summary>When the last raise of this instance began.</summary>
@@ -58,8 +62,11 @@ internal sealed record InvalidationRule
 
     private TimeSpan LeasedUntil { get; init; } = LongAgo;
 
+    /// <summary>Returns whether no other epoch can have been raised over a lease ago.</summary>
+    public bool IsLeased(TimeSpan now) => now < LeasedUntil;
+
     /// <summary>Returns the epoch under which copies answer; <see langword="null"/> if none does.</summary>
-    public Guid? Answers(TimeSpan now) => !IsSpoiled && now < LeasedUntil ? Seen.Id : null;
+    public Guid? Answers(TimeSpan now) => !IsSpoiled && IsLeased(now) ? Seen.Id : null;
 
     /// <summary>A read of the store has returned an epoch.</summary>
     public InvalidationRule Saw(InvalidationEpoch epoch, TimeSpan began, TimeSpan ended)
@@ -72,7 +79,10 @@ internal sealed record InvalidationRule
     public InvalidationRule Wrote(InvalidationEpoch epoch, TimeSpan began, TimeSpan ended) =>
         (this with { Raised = began, AloneFrom = FindAloneFrom(ended) }).Saw(epoch, began, ended);
 
-    /// <summary>The store does not answer, and all other instances have seen the same epoch. None of them has raised one, so an unbroken lease goes on.</summary>
+    /// <summary>
+    /// The store does not answer, and all other instances have seen the same epoch. None of them has raised one, so an unbroken lease goes
+    /// on.
+    /// </summary>
     public InvalidationRule Agreed(Guid epoch, TimeSpan began) =>
         epoch == Seen.Id && began < LeasedUntil && began + Lease > LeasedUntil ? this with { LeasedUntil = began + Lease } : this;
 

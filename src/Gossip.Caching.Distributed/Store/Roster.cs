@@ -57,7 +57,13 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
     /// <summary>Whether one of the others may be given up, so that its epoch says nothing about the copies here.</summary>
     public bool HasLongSilent => time.GetElapsedTime(Volatile.Read(ref _allHeard)) > LongestSilence && IsAnySilent();
 
+    /// <summary>Whether a linked instance does not answer now.</summary>
+    public bool HasSilent => IsAnySilent();
+
     public bool Has(Guid id) => id == Self || Array.Exists(Others, other => other.Id == id);
+
+    /// <summary>Returns whether an instance with the store has lost its link, and is still expected back.</summary>
+    public bool MayReturn(Guid id) => Array.Exists(_latest.Lost, lost => lost.Id == id && messenger.IsExpected(lost.Member.Name));
 
     public bool Has(InstanceKind kind) => Array.Exists(Others, other => other.Kind == kind);
 
@@ -76,7 +82,8 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
             missed();
         }
 
-        _latest = new Snapshot(others, members, linked);
+        Instance[] lost = [.. before.Others.Concat(before.Lost).Where(known => known.Id != default && IsLost(known, others))];
+        _latest = new Snapshot(others, members, linked) { Lost = lost };
         long now = time.GetTimestamp();
         if (!IsAnySilent())
         {
@@ -97,6 +104,9 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
         }
     }
 
+    private bool IsLost(Instance known, Instance[] others) => messenger.IsExpected(known.Member.Name)
+        && !Array.Exists(others, other => other.Member.Name == known.Member.Name && other.Kind != InstanceKind.Unknown);
+
     private bool IsAnySilent() => Array.Exists(Others, other => messenger.IsSilent(other.Member.Name));
 
     private async Task<Instance> ClassifyAsync(Member member, CancellationToken cancellationToken)
@@ -112,5 +122,8 @@ internal sealed class Roster(Messenger messenger, CacheStoreRole role, TimeProvi
             : new(member, InstanceKind.Unknown);
     }
 
-    private sealed record Snapshot(Instance[] Others, MemberSnapshot? Members, string[] Linked);
+    private sealed record Snapshot(Instance[] Others, MemberSnapshot? Members, string[] Linked)
+    {
+        public Instance[] Lost { get; init; } = [];
+    }
 }

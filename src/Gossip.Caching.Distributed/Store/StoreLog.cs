@@ -66,8 +66,9 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
     [LoggerMessage(
         14,
         LogLevel.Error,
-        "The distributed cache starts empty. Its entries, such as sessions, are still in the store, because all instances with the store had stopped before this one "
-        + "started. To keep them, go back, and leave the store by a rolling deployment. "
+        "The distributed cache starts empty. Its entries, such as sessions, are still in the store, because all instances with the "
+        + "store had stopped, or were out of reach, before they had moved them. "
+        + "To keep them, go back, and leave the store by a rolling deployment. "
         + "See \"Leaving Redis, and returning\" in the manual.")]
     public partial void LeftBehind();
 
@@ -92,8 +93,34 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
     [LoggerMessage(
         21,
         LogLevel.Error,
-        "An instance has brought saved entries, such as sessions, but the store is already in use. They are discarded, because they could undo logouts. "
+        "An instance has brought entries, such as sessions, but the store is already in use. They are discarded, because they could undo "
+        + "logouts. They are from a snapshot, or from an instance without the store that has ended. If that one has removed entries, the "
+        + "store still has them. "
         + "To take entries along to a store, use a rolling deployment, or one folder for all instances. "
         + "See \"Leaving Redis, and returning\" in the manual.")]
     public partial void SaveCameLate();
+
+    [LoggerMessage(
+        22,
+        LogLevel.Error,
+        "{Count} entries of the distributed cache, such as sessions, are removed. {Member} has no store, and wrote or removed them "
+        + "while it was out of touch with the instances that have one, so it is not known which value is the latest. "
+        + "Use a registry when you remove or add the store.")]
+    public partial void LoneWritesLost(int count, string member);
+
+    [LoggerMessage(
+        23,
+        LogLevel.Error,
+        "An instance without the store has served while it was out of touch with those that have one, and not all keys that it has changed "
+        + "are known. The store's values replace those changes, which can undo logouts. {Reason}")]
+    public partial void LoneWritesUnknown(string reason);
+
+    [LoggerMessage(
+        24,
+        LogLevel.Warning,
+        "This instance cannot tell where the entries of the distributed cache are, so calls to the cache wait, and then throw. {Reason}")]
+    public partial void PlaceInDoubt(string reason);
+
+    [LoggerMessage(25, LogLevel.Warning, "The entries of the distributed cache do not return to the store yet. {Reason}")]
+    public partial void ReturnDelayed(string reason);
 }

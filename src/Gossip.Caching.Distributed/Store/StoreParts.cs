@@ -14,6 +14,7 @@ internal sealed class StoreParts
     private readonly EpochTracker _epochs;
     private readonly CopyChecker _checker;
     private readonly MigrationState _entries;
+    private readonly MoveWatch _watch;
     private readonly Migrator _migrator;
     private readonly StoreHealth _health;
     private int _admissions;
@@ -23,14 +24,29 @@ internal sealed class StoreParts
         (_messenger, GossipDistributedCacheOptions settings, TimeProvider time, StoreLog log) = context;
         var copies = new Copies(_messenger, settings, time);
         _roster = new Roster(_messenger, settings.Store, time);
-        _epochs = new EpochTracker(store, _roster, time, log);
+        var marker = new MoveMarker(store, context.ApplicationId);
+        _epochs = new EpochTracker(store, marker, _roster, time, log);
         _checker = new CopyChecker(store, copies, _epochs, context);
         _entries = new MigrationState(_messenger, time);
         var mark = new StaleMark(store, context.ApplicationId);
         var backfill = new Backfill(store, memory, mark, settings.ListStore is { } list ? token => list(services, token) : null, context);
-        _migrator = new Migrator(_entries, _roster, _epochs, backfill, time, log) { TrustsSnapshot = trustsSave };
+        _watch = new MoveWatch(_entries, marker, _epochs);
         _health = new StoreHealth(_epochs, backfill.TryWritingAsync, time);
-        Cache = new CacheWithStore(new FrontCache(store, copies, _epochs, _checker, _health), memory, _entries, mark);
+        var front = new FrontCache(store, copies, _epochs, _checker, _health);
+        var history = new PlaceHistory(time);
+        var migration = new MigrationParts
+        {
+            State = _entries,
+            Roster = _roster,
+            Epochs = _epochs,
+            Backfill = backfill,
+            Marker = marker,
+            Watch = _watch,
+            History = history,
+            LoneWrites = new LoneWriteCollector(front, memory, _roster, history, context),
+        };
+        _migrator = new Migrator(migration, time, log) { TrustsSnapshot = trustsSave };
+        Cache = new CacheWithStore(front, memory, new EntryLocator(_entries, _watch, mark, context));
     }
 
     public IBufferDistributedCache Cache { get; }
@@ -49,6 +65,7 @@ internal sealed class StoreParts
         InstanceStatus.RequestOf(_messenger).Answer((_, _, _) => ValueTask.FromResult(TellStatus()));
         _messenger.RequireBeforeReady("the distributed cache", _migrator.LoadAsync);
         Supervisor.Of(_messenger).AddCheck(() => _health.Report);
+        Supervisor.Of(_messenger).AddCheck(() => _migrator.Report);
     }
 
     public void StartLoops(HostedPart part)
@@ -65,7 +82,7 @@ internal sealed class StoreParts
 
     private string TellStatus()
     {
-        bool servesMemory = _entries.Stage == Stage.Memory;
+        bool servesMemory = _watch.TryLook() is { Stage: Stage.Memory, Doubt: not MoveDoubt.MissedReturn };
         if (servesMemory)
         {
             Interlocked.Increment(ref _admissions);

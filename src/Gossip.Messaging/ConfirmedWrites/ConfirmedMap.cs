@@ -14,6 +14,7 @@ internal sealed class ConfirmedMap : MapConsistency
     private readonly Quorum _quorum;
     private readonly MapRoom _room;
     private bool _isOpen;
+    private int _lateMeetings;
     private bool? _startedEmpty;
 
     /// <summary>Whether entries from before an empty start are still to be reported. Members that are joined by hand expect them.</summary>
@@ -149,8 +150,9 @@ internal sealed class ConfirmedMap : MapConsistency
             return;
         }
 
-        // 1. The keeper notes that this copy has been behind, before a new verdict lets readers in again.
+        // 1. The keeper and the precondition note that this copy has been behind, before a new verdict lets readers in again.
         Keeper?.NoteIfBehind();
+        RepeatPrecondition();
 
         // 2. The answers of the others give the new verdict, and that ends the writes which it confirms.
         Partners.Pump();
@@ -174,6 +176,22 @@ internal sealed class ConfirmedMap : MapConsistency
     {
         Confirmations.End();
         Keeper?.End();
+    }
+
+    /// <summary>The precondition may no longer hold for instances that have served without this one.</summary>
+    private void RepeatPrecondition()
+    {
+        if (State.Options.Precondition?.IsDueAfterAbsence is not { } isDueAfterAbsence)
+        {
+            return;
+        }
+
+        int lateMeetings = _quorum.LateMeetings;
+        if (lateMeetings != _lateMeetings || (isDueAfterAbsence() && Replica.IsBehind))
+        {
+            _lateMeetings = lateMeetings;
+            Replica.RequireAgain();
+        }
     }
 
     /// <summary>Can be called from any thread.</summary>

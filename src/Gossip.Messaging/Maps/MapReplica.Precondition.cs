@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Messaging.Maps;
 
 // A copy with an unmet precondition takes part in replication, but the application cannot use it.
@@ -13,9 +15,39 @@ internal sealed partial class MapReplica
 
     public bool IsUsableAt(long age) => _unmet is null && !IsBehindAt(age);
 
-    public void ClearPrecondition()
+    /// <summary>Is set when the precondition has become unmet again.</summary>
+    public Signal PreconditionDue { get; } = new();
+
+    /// <summary>Counts the times at which it has. Guarded by the lock.</summary>
+    public int PreconditionDemands { get; private set; }
+
+    /// <summary>
+    /// Keeps the application from using this copy until a wait for the precondition has ended that begins after this call.
+    /// </summary>
+    public void RequireAgain()
     {
-        _unmet = null;
+        lock (_gate)
+        {
+            PreconditionDemands++;
+            _unmet = Options.Precondition;
+        }
+
+        PreconditionDue.Set();
+    }
+
+    /// <summary>Ends the wait, unless this copy is behind, or the precondition has been demanded again since the wait began.</summary>
+    public void ClearPrecondition(int demands)
+    {
+        lock (_gate)
+        {
+            if (IsBehind || demands != PreconditionDemands)
+            {
+                return;
+            }
+
+            _unmet = null;
+        }
+
         CaughtUp.Announce();
     }
 }

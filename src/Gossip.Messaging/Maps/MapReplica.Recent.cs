@@ -14,4 +14,14 @@ internal sealed partial class MapReplica
             return (last?.Stamp.Time ?? _map.History.Forgotten) >= since;
         }
     }
+
+    /// <summary>Returns the keys that were lately removed by a call, as far as this copy remembers.</summary>
+    public string[] FindRemoved(TimeSpan within)
+    {
+        long since = _map.TimeAt(Clock.Age) - within.Ticks;
+        lock (_gate)
+        {
+            return [.. _map.Contents.Shared.All.Where(entry => entry.IsRemoval && entry.Stamp.Time >= since).Select(entry => entry.Key)];
+        }
+    }
 }

@@ -44,6 +44,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     /// <summary>A pause in which a new instance may have taken itself for the first, until this one serves again.</summary>
     private LongPause? _absence;
     private int _lapses;
+    private int _lateMeetings;
 
     public ulong Key { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(what));
 
@@ -58,6 +59,9 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
 
     /// <summary>Can be read from any thread.</summary>
     public Verdict Verdict => _verdict;
+
+    /// <summary>How often this instance has first met another when both had already served. Can be read from any thread.</summary>
+    public int LateMeetings => Volatile.Read(ref _lateMeetings);
 
     /// <summary>The time by the clock of the verdicts.</summary>
     public long Now => leases.Read();
@@ -128,6 +132,11 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             if (_absence is not null)
             {
                 voter.Suspend(); // it may be a stand-in
+            }
+
+            if (_rule.Vote != VoteState.New && (status.Is(OwnState.Voting) || status.Is(OwnState.Serving)))
+            {
+                Interlocked.Increment(ref _lateMeetings);
             }
 
             if (sharesData && HasServedApart(peer, status))

@@ -50,7 +50,7 @@ internal sealed class InvalidationRuleTests
     [Test]
     public void An_epoch_of_format_1_is_read_and_written_as_it_was()
     {
-        byte[] stored = File.ReadAllBytes(Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures/epoch-1/gossip-notice-1"));
+        byte[] stored = File.ReadAllBytes(Path.Combine(Repository.Root, "test/Gossip.CompatibilityTests/Fixtures/notice-1/gossip-notice-1"));
         var epoch = new InvalidationEpoch(Guid.Parse("00010203-0405-0607-0809-0a0b0c0d0e0f"), Guid.Parse("10111213-1415-1617-1819-1a1b1c1d1e1f"));
 
         Assert.That(InvalidationEpoch.Read(stored), Is.EqualTo(epoch));

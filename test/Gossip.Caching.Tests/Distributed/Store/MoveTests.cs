@@ -25,7 +25,7 @@ internal sealed class MoveTests
         await old.Cache().SetStringAsync("ticket", "ann", Session);
 
         IHost canary = await _hosts.StartAsync(CacheStoreRole.None);
-        Assert.That(_hosts.Listed.Keys, Is.EqualTo([EpochTracker.Key]));
+        Assert.That(_hosts.Listed.Keys, Has.Count.EqualTo(2).And.One.EqualTo(EpochTracker.Key).And.One.StartsWith(MoveMarker.Prefix));
         Assert.That(canary.Cache().GetString("ticket"), Is.EqualTo("ann"));
         await canary.Cache().RemoveAsync("ticket");
         await old.Cache().SetStringAsync("cart", "bread", Session);

@@ -56,6 +56,11 @@ internal sealed class StoreHosts : IAsyncDisposable
     public IHost Build(CacheStoreRole? role = CacheStoreRole.Behind, bool joins = true, Action<GossipDistributedCacheOptions>? configure = null)
     {
         string[] seeds = [.. _hosts.Where(_ => joins).Select(host => host.Services.GetRequiredService<Hosting.IClusterView>().LocalMember?.EndPoint.ToString()).OfType<string>()];
+        return Build(role, seeds, configure);
+    }
+
+    private IHost Build(CacheStoreRole? role, string[] seeds, Action<GossipDistributedCacheOptions>? configure)
+    {
         _hosts.Add(Fixture.Build(services =>
         {
             services.AddGossip(Fixture.Quick($"instance-{_hosts.Count + 1}")).Configure(options => (options.Keyring, options.Seeds) = (new Keyring(_key), seeds)).AddMessaging();
@@ -75,6 +80,14 @@ internal sealed class StoreHosts : IAsyncDisposable
     public async Task<IHost> StartAsync(CacheStoreRole? role = CacheStoreRole.Behind, bool joins = true, Action<GossipDistributedCacheOptions>? configure = null)
     {
         IHost host = Build(role, joins, configure);
+        await host.StartAsync().WaitAsync(Patience.Limit);
+        return host;
+    }
+
+    /// <summary>Starts an instance that knows only one of the others.</summary>
+    public async Task<IHost> StartBesideAsync(IHost seed, CacheStoreRole role)
+    {
+        IHost host = Build(role, [$"{seed.Cluster().LocalMember.EndPoint}"], configure: null);
         await host.StartAsync().WaitAsync(Patience.Limit);
         return host;
     }
