@@ -77,6 +77,7 @@ internal sealed partial class ExplorerTests
     {
         Excuse.Takeover => "FailoverToAMinority",
         Excuse.LoneStart => "StartingAlone",
+        Excuse.LoneWrite => "WrittenWithoutTheStore",
         Excuse.ForgedReset => "ResetByAFirewall",
         Excuse.SaveElsewhere => "SnapshotElsewhere",
         Excuse.UncheckedSave => "UncheckedSnapshot",

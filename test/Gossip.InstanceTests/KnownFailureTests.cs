@@ -37,8 +37,6 @@ internal sealed class KnownFailureTests
         + "after:abcde:file after:abcde:file after:abcde:file term:adb:0 gone start:a ready", Rule.StopKeepsSessions)]
     [TestCase("registry 8106729 store container:a start:a ready start:b ready wait:1.2 start:c wait:1.065 pause:a wait:0.618 kill:b "
         + "wait:1.321 resume:a wait:3.941", Rule.ServiceGoesOn)]
-    [TestCase("seeds 1805544 store start:c ready bare:e cut:de wait:21", Rule.CopiesAgree)]
-    [TestCase("registry 1 store start:c ready wait:2 bare:e after:e:link wait:0.05 pause:c wait:21", Rule.NoOldAnswer)]
     [TestCase("seeds-own 9102888 latency:25 start:a start:b wait:1.2 cut:a start:c ready wait:0.52 wait:0.28 term:c:2",
         Rule.NoOldAnswer, "a1 Error 222")]
     [TestCase("folder 8104469 slow latency:10 savetime:40 container:abcde start:a ready start:e ready start:b ready wait:1.2 start:c "
@@ -60,8 +58,6 @@ internal sealed class KnownFailureTests
         + "term:db:5", Rule.StopKeepsSessions, "d3 Error 232")]
     [TestCase("registry 9204970 share container:abcde start:a start:b start:e after:c:load wait:2.963 heal kill:b term:aec:5 gone "
         + "start:a start:e", Rule.NoOldAnswer, "e5 Error 232")]
-    [TestCase("none 1 store latency:25 start:a start:c ready wait:2 bare:e outage after:e:link wait:1 wait:0.55 sever:c wait:3",
-        Rule.NoOldAnswer)]
     public async Task A_known_failure_still_fails(string text, Rule rule, string? logged = null)
     {
         var script = Script.Parse(text);

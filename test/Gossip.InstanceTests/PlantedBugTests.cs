@@ -45,6 +45,7 @@ internal sealed class PlantedBugTests
 
     private static IEnumerable<TestCaseData> Pairs =>
         from excuse in Enum.GetValues<Excuse>()
+        where excuse != Excuse.LoneWrite // it needs a store, beside which these bugs do no harm; MigrationTests plants one for it
         from bug in Bugs
         from layout in Faults[excuse].Layouts.Split(' ').Intersect(bug.Value.Layouts.Split(' ')).Take(1)
         select new TestCaseData(bug.Key, excuse, layout);

@@ -132,10 +132,20 @@ internal sealed class Checker
     /// <summary>Checks the answers of all instances for a key, once they serve again and the visitors rest.</summary>
     public void JudgeAtRest(Key key, IReadOnlyDictionary<Instance, int?> answers)
     {
-        if (new Recovery(_judge).FindFault(key, answers) is { } fault)
+        bool isMissed = answers.Values.All(value => value is null);
+        if (new Recovery(_judge).FindFault(key, answers) is not { } fault)
         {
-            Fail(Rule.CopiesAgree, fault);
+            return;
         }
+
+        Write? kept = Recovery.FindKept(key, answers);
+        if (isMissed && _observer.Moves.FindLoneWrite(kept!) is { } ground)
+        {
+            Accept(new WrongAnswer(kept!, answers.Keys.First(), Shown: null, [.. answers.Keys], _site.Log.Count), [ground]);
+            return;
+        }
+
+        Fail(Rule.CopiesAgree, fault);
     }
 
     /// <summary>Checks the log, once all instances serve again.</summary>
@@ -180,7 +190,7 @@ internal sealed class Checker
             return;
         }
 
-        if (grounds is not [var first, ..])
+        if (grounds is [])
         {
             bool isLoss = !answer.IsOld && Checks.Judge.IsGone(answer.Write);
             string holders = string.Join(", ", answer.Write.Holders.Keys);
@@ -188,6 +198,13 @@ internal sealed class Checker
             return;
         }
 
+        Accept(answer, grounds);
+    }
+
+    /// <summary>An exception allows a wrong answer, if the log reports it.</summary>
+    private void Accept(WrongAnswer answer, List<Ground> grounds)
+    {
+        Ground first = grounds[0];
         _site.Trace(null, $"==== {answer}: {first.Excuse}");
         Excuses.Add(first.Excuse);
         _firstLoss = Math.Min(_firstLoss, first.Since);
@@ -231,7 +248,7 @@ internal sealed class Checker
     private void CheckStatement(LogLine line)
     {
         bool statesLoss = line.Text.Contains("were lost", StringComparison.Ordinal);
-        if (statesLoss && _site.HasStore && !HadNoStore(line.Instance.Machine))
+        if (statesLoss && _site.HasStore && !_observer.Moves.MayBeInMemory && !HadNoStore(line.Instance.Machine))
         {
             Fail(Rule.LossIsLogged, $"{line.Instance} states a loss, although the store has the entries: {line.Text}");
         }

@@ -32,7 +32,10 @@ internal sealed class Judge(Site site, Observer observer)
         }
 
         bool mustHaveWrite = answer.Write.IsAt(answer.Reader) || Snapshots.Exists(snapshot => WasDueToLoad(snapshot, answer));
-        return mustHaveWrite ? FindRivals(answer.Write, answer.Shown) : FindDivisions(answer).Concat(FindLosses(answer));
+        IEnumerable<Ground> grounds = mustHaveWrite
+            ? FindRivals(answer.Write, answer.Shown)
+            : FindDivisions(answer).Concat(FindLosses(answer));
+        return !answer.IsOld && observer.Moves.FindLoneWrite(answer.Write) is { } lone ? grounds.Append(lone) : grounds;
     }
 
     /// <summary>Returns the reader, and the instances without the write whose entries could reach it by network or folder.</summary>
@@ -144,11 +147,20 @@ internal sealed class Judge(Site site, Observer observer)
             yield return new Ground(Excuse.LastCopyEnded, survivors.Min(survivor => write.KeptFrom[survivor]));
         }
 
+        // The entries were still in the store, or on their way, when the last instance with the store ended.
+        if (!answer.IsOld && write.Writer.HasStore && answer.Sources.FirstOrDefault(source => WasAwaiting(source, write)) is { } waiting)
+        {
+            yield return new Ground(Excuse.LastCopyEnded, waiting.Started);
+        }
+
         if (!answer.IsOld && _stops.FindGround(answer) is { } ground)
         {
             yield return ground;
         }
     }
+
+    private static bool WasAwaiting(Instance newcomer, Write write) =>
+        !newcomer.HasStore && write.Holders.Keys.Any(holder => holder.RanWithin(newcomer.Started, newcomer.Started));
 
     private bool HasOutlived(Instance survivor, Write write) =>
         write.Holders.Keys.All(holder => !(survivor.Ended < observer.Of(holder).LastServed));

@@ -11,13 +11,22 @@ internal sealed class Moves(Site site, Observer observer)
     /// <summary>In seconds. When healthy instances all have the store, the entries are back in it by then.</summary>
     private const double TimeToReturn = 6;
 
+    /// <summary>In seconds. Instances that have met again have dealt with each other's writes by then.</summary>
+    private const double TimeToReconcile = 3;
+
     private readonly Periods _inMemory = new(site.Clock);
+
+    /// <summary>While the writes of an instance without the store may not have reached those with one, or their store.</summary>
+    private readonly Periods _apart = new(site.Clock);
+    private double _lastApart = double.MinValue;
 
     /// <summary>When there last was a reason for the entries to be in memory, or a fault that could keep them there.</summary>
     private double _lastHeld;
 
     /// <summary>Whether an instance without the store waits for the entries, or has ended so that they are due to return.</summary>
     public bool IsUnderWay => site.HasStore && site.Running.Any(instance => instance.HasStore) && (IsAwaited || IsReturning);
+
+    public bool MayBeInMemory => _inMemory.IsOn;
 
     private double Now => site.Clock.Now;
 
@@ -42,8 +51,33 @@ internal sealed class Moves(Site site, Observer observer)
         }
 
         _inMemory.Set(isNeeded || (_inMemory.IsOn && Now - _lastHeld < TimeToReturn));
+        if (!AreAllLinked() || site.Store.Outages.IsOn || !site.Running.Any(instance => instance.HasStore))
+        {
+            _lastApart = Now;
+        }
+
+        _apart.Set(Now - _lastApart < TimeToReconcile);
     }
+
+    /// <summary>
+    /// Returns the ground on which a write may be missed: an instance without the store has changed the same key while it was apart from
+    /// those with one, and the write is not from after they had met.
+    /// </summary>
+    public Ground? FindLoneWrite(Write missed) => missed.Key.Writes
+        .Where(write => IsLone(write) && _apart.Covers(write.Began, Math.Max(write.Began, missed.Began)))
+        .Select(write => new Ground(Excuse.LoneWrite, write.Began))
+        .FirstOrDefault();
 
     /// <summary>Returns whether memory may have been the only place of a write, at any time since it began.</summary>
     public bool MayHaveMoved(Write write) => _inMemory.Overlaps(write.Began, Now);
+
+    private static bool IsLone(Write write) =>
+        !write.Writer.HasStore && !write.Holders.Keys.Any(one => one.HasStore && write.ReturnedWith(one));
+
+    private bool AreAllLinked()
+    {
+        List<Instance> running = [.. site.Running];
+        return running.TrueForAll(one =>
+            one.Links == running.Count - 1 && one.Clock.IsRunning && one.Machine.Side == running[0].Machine.Side);
+    }
 }

@@ -51,10 +51,16 @@ internal sealed class PlantedBugs(Site site, Observer observer)
 
     /// <summary>
     /// Called with each answer. With "unmerged" an instance never gets the removals that a fault has kept from it. With "revive" all
-    /// lose those when the sides have met. With "partial" an instance lacks the removals from before its start.
+    /// lose those when the sides have met. With "partial" an instance lacks the removals from before its start. With "overreach" a
+    /// key that only instances with the store have written is dropped together with those of a lone instance.
     /// </summary>
     public int? ChangeAnswer(Instance reader, Key key, int? value)
     {
+        if (site.Bug == "overreach" && site.Log.Exists(line => line.Id == LogLine.OfCache + 22))
+        {
+            return key.Writes.All(write => write.Writer.HasStore) ? null : value;
+        }
+
         if (key.Writes is not [{ IsRemoval: false } login, { IsRemoval: true } logout] || key.Latest != logout)
         {
             return value;

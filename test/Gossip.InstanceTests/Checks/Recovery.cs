@@ -16,7 +16,7 @@ internal sealed class Recovery(Judge judge)
             return $"At rest, {key.Name} is {string.Join(", ", answers.Select(answer => $"{Show(answer.Value)} on {answer.Key}"))}.";
         }
 
-        Write? kept = key.Writes.LastOrDefault(write => answers.Keys.Any(write.IsAt));
+        Write? kept = FindKept(key, answers);
         if (kept is null || key.Allows(value, kept))
         {
             return null;
@@ -26,6 +26,10 @@ internal sealed class Recovery(Judge judge)
             ? null
             : $"At rest, all answer {Show(value)}, although {answers.Keys.First(kept.IsAt)} has had {kept}.";
     }
+
+    /// <summary>Returns the latest write that one of the instances must have.</summary>
+    public static Write? FindKept(Key key, IReadOnlyDictionary<Instance, int?> answers) =>
+        key.Writes.LastOrDefault(write => answers.Keys.Any(write.IsAt));
 
     private static string Show(int? value) => value is null ? "nothing" : $"{value}";
 }

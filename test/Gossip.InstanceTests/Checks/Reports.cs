@@ -15,8 +15,8 @@ internal sealed class Reports(Site site, Observer observer, Judge judge)
     private const double TimeToReport = 0.25;
 
     private static readonly int[] MayLackWrites = [222, 223, 228];
-    private static readonly int[] SplitBrain = [227, 250, 252, 262];
-    private static readonly int[] StartsEmpty = [203, 226, 232, LogLine.OfCache + 12];
+    private static readonly int[] SplitBrain = [227, 250, 252, 262, LogLine.OfCache + 14, LogLine.OfCache + 22];
+    private static readonly int[] StartsEmpty = [203, 226, 232, LogLine.OfCache + 12, LogLine.OfCache + 14];
     private static readonly int[] NotSaved = [204, 260, 261];
 
     public bool IsReported(WrongAnswer answer, Ground ground) =>
@@ -25,7 +25,7 @@ internal sealed class Reports(Site site, Observer observer, Judge judge)
     /// <summary>Returns whether nothing could tell an instance of the wrong answer.</summary>
     public bool LeavesNoTrace(WrongAnswer answer, Ground ground) => ground.Excuse switch
     {
-        Excuse.LastCopyEnded or Excuse.LongPartition or Excuse.Takeover => false,
+        Excuse.LastCopyEnded or Excuse.LongPartition or Excuse.Takeover or Excuse.LoneWrite => false,
         Excuse.ForgedReset => HasOneSideEndedFirst(answer, ground.Division!),
         Excuse.LoneStart => !ShowsReplacedCopy(answer, ground) && HasOneSideEndedFirst(answer, ground.Division!),
         Excuse.UncheckedSave => !site.Layout.HasRegistry && !HasFolderMetAnother(answer, ground),
@@ -37,6 +37,11 @@ internal sealed class Reports(Site site, Observer observer, Judge judge)
         if (ground.Excuse == Excuse.UncheckedSave)
         {
             return line.Id == 240 && isBefore;
+        }
+
+        if (ground.Excuse == Excuse.LoneWrite)
+        {
+            return line.Id == LogLine.OfCache + 22;
         }
 
         bool isSplitBrain = ground.Division is { Excuse: not Excuse.Takeover } && !ShowsReplacedCopy(answer, ground);
@@ -60,9 +65,13 @@ internal sealed class Reports(Site site, Observer observer, Judge judge)
         SplitBrain.Contains(line.Id) || MayLackWrites.Contains(line.Id)
         || (line.Id == LogLine.OfHosting + 120 && ground.Excuse == Excuse.ForgedReset);
 
-    /// <summary>Returns whether an old value is from an instance that was paused for long while another took its place.</summary>
+    /// <summary>
+    /// Returns whether an old value is from an instance that was paused for long while another took its place. One with the store asks
+    /// that, and cannot know of an instance without it before the two meet.
+    /// </summary>
     private static bool ShowsReplacedCopy(WrongAnswer answer, Ground ground) =>
-        answer.IsOld && ground.Division is { Excuse: Excuse.LoneStart } start && answer.Shown!.IsAt(start.Other)
+        answer.IsOld && !(answer.Reader.HasStore && !answer.Write.Writer.HasStore)
+        && ground.Division is { Excuse: Excuse.LoneStart } start && answer.Shown!.IsAt(start.Other)
         && !answer.Write.ReturnedWith(start.Other) && start.Other.Pauses.LongestWithin(start.Began, start.Began) > Observer.LongPause;
 
     private bool HasLoadedSnapshot(WrongAnswer answer, Ground ground) => observer.Folders.All.Exists(snapshot =>

@@ -34,6 +34,7 @@ internal enum Excuse
     LongPartition,
     Takeover,
     LoneStart,
+    LoneWrite,
     ForgedReset,
     LastCopyEnded,
     NoFolder,

@@ -18,6 +18,12 @@ internal sealed class MoveDrawer(int seed)
     /// <summary>The machines of the instances without it.</summary>
     private string _without = "";
 
+    /// <summary>Whether a move can begin. If the last instance with the store ends before that, the deployment is no rolling one.</summary>
+    private bool _canMove;
+
+    /// <summary>Whether the role is Shared, with which the manual allows no full shutdown while the entries are in memory.</summary>
+    private bool _isShared;
+
     public Script Draw(bool hasCachedName)
     {
         Layout layout = Pick([.. Layout.All]);
@@ -25,9 +31,11 @@ internal sealed class MoveDrawer(int seed)
         _without = Pick("e", "e", "de");
         AddSometimes($"dns:{Pick(2, 5, 15, 30)}", hasCachedName ? 1 : 0);
         _steps.Add("store");
-        AddSometimes("role:Shared", 0.5);
+        _isShared = Chance(0.5);
+        AddSometimes("role:Shared", _isShared ? 1 : 0);
         AddSometimes("unowned", 0.3);
-        AddSometimes("nolist", 0.12);
+        _canMove = !Chance(0.12);
+        AddSometimes("nolist", _canMove ? 0 : 1);
         AddSometimes("busy", 0.3);
         AddSometimes($"latency:{Pick(3, 10, 25, 25)}", 0.7);
         AddSometimes($"container:{Site.MachineNames}", 0.25);
@@ -80,8 +88,9 @@ internal sealed class MoveDrawer(int seed)
         else
         {
             _steps.Add($"bare:{_without}");
-            _steps.AddRange(Pick<string[]>([After("link", _without)], [After("list")], [After("list")], [After("copied")], []));
-            Disturb();
+            string moment = Pick("link", "link", "list", "list", "copied");
+            _steps.Add(moment == "link" ? After(moment, _without) : After(moment));
+            Disturb(mayEndAll: _canMove && moment != "link");
         }
 
         _steps.Add("check");
@@ -103,14 +112,14 @@ internal sealed class MoveDrawer(int seed)
         if (hasFault)
         {
             _steps.Add(Pick(After("end", _without), After("trial"), After("trial"), After("list"), After("copied")));
-            Disturb();
+            Disturb(mayEndAll: !_isShared);
         }
 
         _steps.AddRange(["check", "wait:8", "check"]);
     }
 
     /// <summary>A fault begins within moments, and lasts for a while.</summary>
-    private void Disturb()
+    private void Disturb(bool mayEndAll)
     {
         AddSometimes(Wait(Pick(0.02, 0.1, 0.3, 1.5)), 0.75);
         string copier = _withStore[..1];
@@ -119,7 +128,7 @@ internal sealed class MoveDrawer(int seed)
         string fault = Pick($"cut:{side}", $"cut:{side}", $"sever:{hit}", $"abort:{hit}", $"pause:{hit}", $"pause:{hit}", "outage", "end");
         if (fault == "end")
         {
-            End(hit);
+            End(hit == _withStore && !mayEndAll ? One(_without) : hit);
             return;
         }
 

@@ -325,7 +325,8 @@ internal sealed class Operator(Site site, Checker checker)
     private async Task CompareCopiesAsync()
     {
         _visitors.Rest = true;
-        if (!await UntilAsync(() => !_visitors.AwaitAnswers && !checker.IsDivided && checker.AreAllOne, TimeToRecover))
+        double began = site.Clock.Now;
+        if (!await UntilAsync(IsAtRest, TimeToRecover))
         {
             checker.Fail(Rule.ServiceReturns, $"The instances have not come to rest in {TimeToRecover} s.");
         }
@@ -336,6 +337,12 @@ internal sealed class Operator(Site site, Checker checker)
         }
 
         _visitors.Rest = false;
+
+        bool IsAtRest()
+        {
+            RollBackRefusedMove(began);
+            return !_visitors.AwaitAnswers && !checker.IsDivided && checker.AreAllOne;
+        }
     }
 
     private async Task AimAsync(Machine[] machines, string moment)

@@ -306,6 +306,15 @@ internal sealed class Instance
 
         _site.Log.Add(new LogLine(this, _site.Clock.Now, id, level, text));
         _site.Trace(this, $"{level} {id}: {text}");
-        _site.Tell(this, id switch { 10 => "join", 11 => "leave", 230 => "save", 231 => "load", LogLine.OfCache + 5 => "copied", _ => "log" });
+        string moment = id switch
+        {
+            10 => "join",
+            11 => "leave",
+            230 => "save",
+            231 => "load",
+            LogLine.OfCache + 5 => "copied",
+            _ => "log",
+        };
+        _site.Tell(this, moment);
     }
 }

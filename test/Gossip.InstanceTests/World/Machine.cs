@@ -78,6 +78,8 @@ internal sealed class Periods(VirtualClock clock)
 
     public bool Overlaps(double from, double to) => _all.Exists(period => period.From <= to && period.To >= from);
 
+    public bool Covers(double from, double to) => _all.Exists(period => period.From <= from && period.To >= to);
+
     public bool BeginsWithin(double from, double to) => _all.Exists(period => period.From >= from && period.From <= to);
 
     /// <summary>Returns the lengths of the periods that overlap a time, so far.</summary>
