@@ -65,6 +65,7 @@
   - href: design/quorum.md
   - href: design/replication.md
   - href: design/snapshots.md
+  - href: design/migration.md
   - href: design/combined-faults.md
   - href: design/protocol.md
   - href: design/lessons-from-memberlist.md
