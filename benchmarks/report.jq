@@ -98,7 +98,7 @@ def topics: ["redis", "valkey", "garnet", "nats", "sockets"] as $peers |
 def signalr: ["forwarded", "redis"] as $peers |
   "## SignalR", "",
   "Three servers and 300 clients on WebSockets, all in one process. The sender awaits each call, which with Redis includes the server's answer.",
-  "Gossip is encrypted. Its first column and Redis have direct connections, as with sticky sessions. In the second, another server passes each one on.",
+  "Gossip is encrypted. Its first column and Redis have direct connections, as with sticky sessions. In the second, another server forwards each one.",
   table($peers),
   row($peers; "to a client of another server: median, µs"; true; .median_us; "less"),
   row($peers; "99th percentile, µs"; true; .p99_us; "less"),

@@ -32,6 +32,18 @@ internal sealed class MigrationTests
     public async Task The_misses_must_be_logged() =>
         Assert.That(await ResultAsync($"{LoneStart} bug:mute"), Does.Match($"^({Rule.LossIsLogged}|{Rule.OldAnswerIsLogged}):"));
 
+    [TestCase("outage heal", true)]
+    [TestCase("heal", false)]
+    public async Task A_lone_instance_warns_only_if_its_writes_stay_unchecked(string meeting, bool warns)
+    {
+        const string Apart = "seeds 1 store start:a ready wait:2 bare:c ready wait:3 cut:de lone:d lone:e wait:21";
+
+        string trace = await TraceAsync($"{Apart} {meeting} wait:15");
+
+        Assert.That(trace, warns ? Does.Contain("e4  Warning 1026:") : Does.Not.Contain("Warning 1026:"));
+        Assert.That(trace.Split('\n')[^1], Does.StartWith("passed"));
+    }
+
     [Test]
     public async Task An_instance_that_has_missed_the_move_throws_and_says_why([Values("seeds", "none")] string layout)
     {

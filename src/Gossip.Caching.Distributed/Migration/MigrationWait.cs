@@ -10,7 +10,7 @@ internal sealed class MigrationWait(Messenger messenger, StoreContact contact, L
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A migrator of an earlier version never fetches the lone writes.</summary>
+    /// <summary>The wait needs an end, because a migrator of an earlier version never fetches the lone writes.</summary>
     private static readonly TimeSpan TimeToHandOver = TimeSpan.FromSeconds(3);
 
     private volatile bool _hasMetStore;
@@ -102,6 +102,11 @@ internal sealed class MigrationWait(Messenger messenger, StoreContact contact, L
         while (!loneWrites.IsEmpty && (contact.ConfirmsWrites || time.GetElapsedTime(began) < TimeToHandOver))
         {
             await Task.Delay(Interval, time, stopping).ConfigureAwait(false);
+        }
+
+        if (!loneWrites.IsEmpty)
+        {
+            log.LoneWritesUnchecked();
         }
     }
 

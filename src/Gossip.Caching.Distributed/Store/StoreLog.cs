@@ -123,4 +123,12 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
 
     [LoggerMessage(25, LogLevel.Warning, "The entries of the distributed cache do not return to the store yet. {Reason}")]
     public partial void ReturnDelayed(string reason);
+
+    [LoggerMessage(
+        26,
+        LogLevel.Warning,
+        "This instance has no store, and has changed entries of the distributed cache while it was out of touch with the instances that "
+        + "have one. They have not checked these changes in time, and it serves again. Until they do, a read can return the store's "
+        + "older value, which can undo a logout. Check that the store answers, and that those instances run this version of Gossip.")]
+    public partial void LoneWritesUnchecked();
 }
