@@ -194,17 +194,19 @@ def waves: [$results[] | select(.who == "waves")] as $runs |
       "\($times | map(select(is_never)) | length) of \(length)"] | line);
 
 def news:
+  # In milliseconds. The programs wait for 120 s, and then report that time.
+  def known: if . >= 120000 then "over 120,000" else short end;
   "## Membership updates", "",
   "The time until every other member has raised the event for a change, up to 120 s. In each turn, metadata changes, a member joins, and it leaves.",
   heading(["", "changes", "median, ms", "longest, ms", "over a second"]),
   (each(select(.rate == null) | .n) as $n | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == null) | .known_s * 1000]
-    | ["\($n) members, \(names[$who])", (length | grouped), (median | short), (max | short), (map(select(. > 1000)) | length | grouped)] | line),
+    | ["\($n) members, \(names[$who])", (length | grouped), (median, max | known), (map(select(. > 1000)) | length | grouped)] | line),
   "",
   "Under steady change, random members change their metadata all the time. A change counts as known when every member has it or a later one.",
   "The processor time is that of the whole process, including the event handlers, divided by the members.",
   heading(["", "changes a second", "median, ms", "longest, ms", "processor time of a member, ms a second"]),
   (each(select(.rate != null) | [.n, .rate]) as [$n, $rate] | ("gossip", "memberlist") as $who | [$results[] | select(.who == $who and .n == $n and .rate == $rate)]
-    | ["\($n) members, \(names[$who])", ($rate | grouped), (map(.known_s * 1000) | (median, max) | short), (map(.cpu_ms) | median | short)] | line),
+    | ["\($n) members, \(names[$who])", ($rate | grouped), (map(.known_s * 1000) | (median, max) | known), (map(.cpu_ms) | median | short)] | line),
   source(cluster_versions);
 
 def pause: $results[0] as {$n, $seconds} |
