@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>The code in the documentation is code that was compiled here, to the letter.</summary>
 public sealed partial class SampleTests

@@ -1,9 +1,8 @@
-using Gossip.Tests.Documentation;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Gossip.Tests.Source;
+namespace Gossip.RepositoryTests.Source;
 
 /// <summary>
 /// A filter that asks a token lets every failure escape during a shutdown: <c>catch (Exception e) when (!token.IsCancellationRequested)</c>. A loop that

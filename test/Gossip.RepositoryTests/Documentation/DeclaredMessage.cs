@@ -4,9 +4,9 @@ using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.Extensions.Logging;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
-/// <summary>A <c>[LoggerMessage]</c> of any package. It is read from the source, because this project references only the core.</summary>
+/// <summary>A <c>[LoggerMessage]</c> of any package. It is read from the source, because this project references none of them.</summary>
 /// <param name="Key">The category, the id and the name.</param>
 /// <param name="Level"><see cref="LogLevel.None"/> if the caller chooses the level.</param>
 /// <param name="Text">Empty if a constant has the text.</param>

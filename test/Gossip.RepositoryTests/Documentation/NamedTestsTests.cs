@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>What the documentation claims it names a test for, and that test exists.</summary>
 public sealed partial class NamedTestsTests

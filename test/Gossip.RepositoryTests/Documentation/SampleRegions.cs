@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>The samples of the documentation where they are compiled: what stands between <c>#region</c> and <c>#endregion</c>.</summary>
 internal static partial class SampleRegions

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>Every page is found from the front page, and every link leads somewhere.</summary>
 public sealed partial class ReadmeLinksTests

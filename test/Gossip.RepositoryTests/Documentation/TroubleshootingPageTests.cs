@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>A reader searches docs/operations/troubleshooting.md for a message, so what it has in quotation marks is in the source to the letter.</summary>
 public sealed partial class TroubleshootingPageTests

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>
 /// A user of the packages has no folder docs. So a message says <c>"Deploy" in the manual</c>, or

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>Finds the texts that the manual quotes in the source of the product. In a quote, … stands for a part that varies.</summary>
 internal static partial class SourceText

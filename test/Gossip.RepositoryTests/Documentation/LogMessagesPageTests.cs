@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 
-namespace Gossip.Tests.Documentation;
+namespace Gossip.RepositoryTests.Documentation;
 
 /// <summary>docs/reference/log-messages.md has every warning and error of all packages, under its category, with a fix.</summary>
 public sealed partial class LogMessagesPageTests
