@@ -1,6 +1,5 @@
 using Gossip;
 using Gossip.Caching.Distributed;
-using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;

@@ -1,3 +1,4 @@
+using Gossip.Caching.Distributed.Store;
 using Gossip.Messaging;
 
 namespace Gossip.Caching.Distributed.Migration;

@@ -1,3 +1,5 @@
+using Gossip.Caching.Distributed.Store;
+
 namespace Gossip.Caching.Distributed.Migration;
 
 /// <summary>What the <see cref="MoveMarker"/> in the store says about an instance's own <see cref="Stage"/>.</summary>

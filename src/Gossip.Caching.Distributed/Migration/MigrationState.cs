@@ -1,3 +1,4 @@
+using Gossip.Caching.Distributed.Store;
 using Gossip.Diagnostics;
 using Gossip.Messaging;
 

@@ -62,7 +62,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
             if (_state.Stage != Stage.Undecided || !_state.IsSure || _awaitsStore)
             {
                 _hasUsedStore = _state.Stage == Stage.Undecided;
-                Remember(Observe(mark: null));
+                Remember(BeginStep(mark: null));
                 return;
             }
 
@@ -117,13 +117,13 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
     private async Task StepAsync(CancellationToken stopping)
     {
         MoveMark? mark = parts.Epochs.Marker;
-        MigrationFacts facts = Observe(mark);
+        MigrationFacts facts = BeginStep(mark);
         MigrationStep step = MigrationRule.Decide(facts);
         if (facts.Stage != Stage.Undecided && step.ChangesStageOrMarker())
         {
             // The tracker's marker can be a lease old.
             mark = await parts.Marker.ReadAsync(stopping).ConfigureAwait(false);
-            facts = Observe(mark);
+            facts = BeginStep(mark);
             step = MigrationRule.Decide(facts);
         }
 
@@ -133,29 +133,38 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         await TakeAsync(step, mark ?? MoveMark.None, stopping).ConfigureAwait(false);
     }
 
-    private MigrationFacts Observe(MoveMark? mark)
+    /// <summary>Notes the stage and the marker on which the next step builds, and returns the facts for choosing that step.</summary>
+    private MigrationFacts BeginStep(MoveMark? mark)
     {
+        // In this order, so that the stage is at least as new as the verdict on it.
         bool isSure = _state.IsSure;
         Stage stage = _steps.Begin();
-        return new MigrationFacts
+        if (mark is not null)
         {
-            Stage = stage,
-            KnowsAllInstances = isSure && _roster.IsCurrent && !_roster.Has(InstanceKind.Unknown),
-            IsMigrator = IsMigrator(stage),
-            NeedsMemory = _roster.Has(InstanceKind.MemoryOnly),
-            Marker = mark is null ? MarkerFinding.Unknown : parts.Watch.Follow(stage, mark),
-            Strangers = parts.Epochs.Strangers,
-            WasOutOfTouch = _wasOutOfTouch,
-            IsMemoryBehind = _backfill.IsMemoryBehind,
-            IsMemoryEmpty = _backfill.IsMemoryEmpty,
-            HasLiveEntries = stage == Stage.Store && !_backfill.IsMemoryEmpty && _backfill.HasLiveEntries,
-            HasMissedEntries = _missedMove is { } missed && time.GetElapsedTime(missed) < TimeToFindEntries,
-            WasJustRefused = _refused is { } refused && time.GetElapsedTime(refused) < AfterRefusal,
-            AwaitsStore = _awaitsStore,
-            HasUsedStore = _hasUsedStore,
-            TrustsSnapshot = TrustsSnapshot,
-        };
+            parts.Watch.Follow(stage, mark);
+        }
+
+        return Observe(isSure, stage, mark);
     }
+
+    private MigrationFacts Observe(bool isSure, Stage stage, MoveMark? mark) => new()
+    {
+        Stage = stage,
+        KnowsAllInstances = isSure && _roster.IsCurrent && !_roster.Has(InstanceKind.Unknown),
+        IsMigrator = IsMigrator(stage),
+        NeedsMemory = _roster.Has(InstanceKind.MemoryOnly),
+        Marker = mark is null ? MarkerFinding.Unknown : parts.Watch.Compare(stage, mark),
+        Strangers = parts.Epochs.Strangers,
+        WasOutOfTouch = _wasOutOfTouch,
+        IsMemoryBehind = _backfill.IsMemoryBehind,
+        IsMemoryEmpty = _backfill.IsMemoryEmpty,
+        HasLiveEntries = stage == Stage.Store && !_backfill.IsMemoryEmpty && _backfill.HasLiveEntries,
+        HasMissedEntries = _missedMove is { } missed && time.GetElapsedTime(missed) < TimeToFindEntries,
+        WasJustRefused = _refused is { } refused && time.GetElapsedTime(refused) < AfterRefusal,
+        AwaitsStore = _awaitsStore,
+        HasUsedStore = _hasUsedStore,
+        TrustsSnapshot = TrustsSnapshot,
+    };
 
     private bool IsMigrator(Stage stage)
     {
@@ -232,7 +241,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
     private async Task AskStoreAsync(CancellationToken stopping)
     {
         StoreAnswer? answer = await TryAskStoreAsync(stopping).ConfigureAwait(false);
-        MigrationFacts facts = Observe(mark: null);
+        MigrationFacts facts = BeginStep(mark: null);
         bool isStillAsking = MigrationRule.Decide(facts) == MigrationStep.AskStore;
         MigrationStep step = isStillAsking ? MigrationRule.Decide(facts, answer) : MigrationStep.Wait;
         _awaitsStore |= answer is null && step == MigrationStep.Wait;

@@ -61,8 +61,8 @@ internal sealed class MoveWatch(MigrationState state, MoveMarker marker, EpochTr
     public async ValueTask<MoveView> LookAsync(CancellationToken cancellationToken) =>
         TryLook() ?? ViewOf(await marker.ReadAsync(cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Compares a marker with the stage, and remembers a move that this instance has taken part in.</summary>
-    public MarkerFinding Follow(Stage stage, MoveMark mark)
+    /// <summary>Remembers a move that this instance has taken part in.</summary>
+    public void Follow(Stage stage, MoveMark mark)
     {
         // A marker from before its start is the others' concern. A migrator of an earlier version leaves it behind when it moves back.
         bool isFirst = !_hasCompared && stage != Stage.Undecided;
@@ -75,14 +75,12 @@ internal sealed class MoveWatch(MigrationState state, MoveMarker marker, EpochTr
         {
             _known = null;
         }
-
-        return Compare(stage, mark);
     }
 
     /// <summary>This instance is about to write a marker, which it will never take for that of a missed move.</summary>
     public void Know(MoveMark mark) => _known = mark;
 
-    private MarkerFinding Compare(Stage stage, MoveMark mark) => MigrationRule.Compare(stage, mark.Phase, mark.Id == _known?.Id);
+    public MarkerFinding Compare(Stage stage, MoveMark mark) => MigrationRule.Compare(stage, mark.Phase, mark.Id == _known?.Id);
 
     private MoveView ViewOf(MoveMark mark)
     {

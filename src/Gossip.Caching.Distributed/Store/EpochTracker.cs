@@ -1,4 +1,3 @@
-using Gossip.Caching.Distributed.Migration;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;

@@ -1,5 +1,5 @@
 using Gossip.Caching.Distributed;
-using Gossip.Caching.Distributed.Migration;
+using Gossip.Caching.Distributed.Store;
 using Gossip.Caching.Tests.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Hosting;

@@ -1,5 +1,4 @@
 using Gossip.Caching.Distributed;
-using Gossip.Caching.Distributed.Migration;
 using Gossip.Caching.Distributed.Store;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Hosting;

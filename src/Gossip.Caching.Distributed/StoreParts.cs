@@ -1,10 +1,11 @@
 using Gossip.Caching.Distributed.Migration;
+using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 
-namespace Gossip.Caching.Distributed.Store;
+namespace Gossip.Caching.Distributed;
 
 /// <summary>The parts of a cache with a store: wires them, and runs their loops.</summary>
 internal sealed class StoreParts

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Caching.Distributed;
 
-namespace Gossip.Caching.Distributed.Migration;
+namespace Gossip.Caching.Distributed.Store;
 
 /// <summary>
 /// The entry of the store that tells of moves. An instance that is cut off from the others still reaches the store, so it learns there of

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Caching.Distributed;
 
-namespace Gossip.Caching.Distributed.Migration;
+namespace Gossip.Caching.Distributed.Store;
 
 /// <summary>
 /// An entry which says that the application has left the store without clearing it. The store then has entries that were removed or changed since, so it

@@ -1,4 +1,4 @@
-namespace Gossip.Caching.Distributed.Migration;
+namespace Gossip.Caching.Distributed.Store;
 
 /// <summary>How far the latest move has come. The numbers are stored.</summary>
 internal enum MovePhase : byte

@@ -1,6 +1,6 @@
 using Gossip.Hosting.Order;
 
-namespace Gossip.Caching.Distributed.Store;
+namespace Gossip.Caching.Distributed;
 
 /// <summary>Runs the loops of a cache with a store. They end after the web server, whose last requests need them, and before the messenger.</summary>
 /// <param name="open">Returns the parts, or <see langword="null"/> without a store.</param>
