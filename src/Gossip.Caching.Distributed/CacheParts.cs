@@ -137,9 +137,10 @@ internal sealed class CacheParts : IDisposable
             return null;
         }
 
-        if (Memory.Map.IsBehind)
+        if (Memory.Map.Obstacle is { } obstacle)
         {
-            return new CacheWait(CacheWait.Quorum, Memory.Map.Statistics.BehindReason);
+            // The map's only precondition is that the entries have left the store.
+            return new CacheWait(obstacle is Obstacle.Precondition ? CacheWait.Move : CacheWait.Quorum, obstacle.Describe());
         }
 
         return isWrite ? new CacheWait(CacheWait.Confirmation) : null;

@@ -3,6 +3,7 @@ using Gossip.Caching.Distributed;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -58,6 +59,7 @@ public static class GossipDistributedCacheExtensions
             .PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) => options.Folder = hosting.Get(cluster).DesignTime ? null : options.Folder)
             .ValidateOnStart();
         services.AddKeyedSingleton(cluster, (provider, _) => new CacheParts(provider, cluster));
+        services.AddKeyedSingleton<IConditionSource>(cluster, (provider, _) => new CacheConditions(provider, cluster));
         HostedPart.Add(services, cluster, (provider, part) =>
             new PartSweeper(() => PartsOf(provider).Memory.Values, TimeOf(provider)).AddSteps(part));
         HostedPart.Add(services, cluster, (provider, part) =>

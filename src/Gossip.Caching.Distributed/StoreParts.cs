@@ -60,13 +60,15 @@ internal sealed class StoreParts
     /// </summary>
     public int Admissions => Volatile.Read(ref _admissions);
 
+    /// <inheritdoc cref="IConditionSource.Conditions"/>
+    public IEnumerable<Condition> Conditions =>
+        [.. Condition.Degraded(ConditionKind.BackingStore, _health.Report), .. Condition.Degraded(ConditionKind.Move, _migrator.Report)];
+
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
     public void Open()
     {
         InstanceStatus.RequestOf(_messenger).Answer((_, _, _) => ValueTask.FromResult(TellStatus()));
         _messenger.RequireBeforeReady("the distributed cache", _migrator.LoadAsync);
-        Supervisor.Of(_messenger).AddCheck(() => _health.Report);
-        Supervisor.Of(_messenger).AddCheck(() => _migrator.Report);
     }
 
     public void StartLoops(HostedPart part)

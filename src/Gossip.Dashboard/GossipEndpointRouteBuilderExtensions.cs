@@ -4,6 +4,7 @@ using Gossip.Dashboard.Data;
 using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -42,6 +43,8 @@ public static class GossipEndpointRouteBuilderExtensions
             services.GetClusterService<IJobMonitor>(clusterName),
             () => services.GetRequiredService<IOptionsMonitor<GossipOptions>>().Get(clusterName))
         {
+            FindParts = () => services.GetClusterServices<IConditionSource>(clusterName),
+
             // Lamar would create a public class that is not registered.
             Summary = clusterName.Length == 0
                 && services.GetService<IServiceProviderIsService>()?.IsService(typeof(SharingSummary)) != false

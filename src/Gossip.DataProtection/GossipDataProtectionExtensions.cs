@@ -3,6 +3,7 @@ using Gossip.DataProtection;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.DependencyInjection;
@@ -104,7 +105,7 @@ public static class GossipDataProtectionExtensions
         services.AddSingleton(provider => new KeyFolderMonitor(
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider,
             provider.GetRequiredService<KeyLog>()));
-        services.AddKeyedSingleton<IClusterReadiness>(
+        services.AddKeyedSingleton<IConditionSource>(
             Options.DefaultName, (provider, _) => provider.GetRequiredService<KeyFolderMonitor>());
         HostedPart.Add(services, Options.DefaultName, (provider, part) =>
         {
@@ -142,7 +143,7 @@ public static class GossipDataProtectionExtensions
         });
         HostedPart.Add(
             services, Options.DefaultName, (provider, part) => provider.GetRequiredClusterService<KeyArchiver>(name).AddSteps(part));
-        services.AddKeyedSingleton<IClusterReadiness>(
+        services.AddKeyedSingleton<IConditionSource>(
             Options.DefaultName, (provider, _) => provider.GetRequiredClusterService<KeyArchiver>(name));
         services.OpenWithMessenger((provider, messenger) => provider.GetRequiredClusterService<KeyArchiver>(name).Open(messenger));
     }

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
-using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 
 namespace Gossip.DataProtection;
@@ -11,7 +11,7 @@ namespace Gossip.DataProtection;
 /// <param name="time">The clock.</param>
 /// <param name="log">The log.</param>
 internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys, IKeyManager Manager)?> open, TimeProvider time, KeyLog log)
-    : IClusterReadiness
+    : IConditionSource
 {
     /// <summary>The least time between two comparisons.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
@@ -39,7 +39,10 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
     public string? Description => _parts?.Archive.Description;
 
     /// <inheritdoc />
-    public string? NotReadyReason => GuardsReadiness && _lacksKeys ? $"The data protection keys cannot be read from {Description}. {_failure}" : null;
+    public IEnumerable<Condition> Conditions => Condition.NotReady(ConditionKind.KeyArchive, NotReadyReason);
+
+    private string? NotReadyReason =>
+        GuardsReadiness && _lacksKeys ? $"The data protection keys cannot be read from {Description}. {_failure}" : null;
 
     private bool HasChanged => _parts is { } parts && (parts.Keys.Version != _version || parts.Archive.IsDue);
 

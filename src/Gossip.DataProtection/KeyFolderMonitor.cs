@@ -1,5 +1,5 @@
 using Gossip.Diagnostics;
-using Gossip.Hosting.Health;
+using Gossip.Supervision;
 
 namespace Gossip.DataProtection;
 
@@ -7,7 +7,7 @@ namespace Gossip.DataProtection;
 /// Reports what fails in the key folder, and has the folder checked again until it works. A folder that works costs no timer: it is checked
 /// whenever the keys are read, and once more at a graceful shutdown. It is thread-safe.
 /// </summary>
-internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IHealthWarning, IDisposable
+internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditionSource, IDisposable
 {
     private const int MostFilesNamed = 3;
 
@@ -27,7 +27,7 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IHealthW
     public string? Warning => _warning;
 
     /// <summary>The instance serves with the keys that it has. One bad file may be in the folders of all instances.</summary>
-    public string? NotReadyReason => null;
+    public IEnumerable<Condition> Conditions => Condition.Degraded(ConditionKind.KeyFolder, Warning);
 
     private TimeSpan TimeToNextCheck => _warning is null ? Timeout.InfiniteTimeSpan : AfterFailure;
 

@@ -1,8 +1,8 @@
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Health;
-using Gossip.Hosting.Order;
 using Gossip.Hosting.Running;
+using Gossip.Supervision;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
 
@@ -42,8 +42,7 @@ public static class GossipHealthChecksBuilderExtensions
                     $"The health check is for {ClusterAccessor.Describe(cluster)}, which was not added with AddGossip. The first argument of "
                     + "AddHealthChecks().AddGossip is the name of the cluster, the second is the name of the check."),
                 services.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster),
-                services.GetClusterServices<IClusterReadiness>(cluster),
-                () => services.GetRequiredService<Supervisors>().Of(cluster).Report),
+                services.GetClusterServices<IConditionSource>(cluster)),
             failureStatus,
             tags));
     }

@@ -3,9 +3,11 @@ using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Configuration;
 using Gossip.Hosting.Containers;
+using Gossip.Hosting.Health;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Running;
+using Gossip.Supervision;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -149,13 +151,15 @@ public static class GossipServiceCollectionExtensions
         }
 
         services.AddKeyedSingleton(name, (provider, _) => new ClusterAccessor(name, () => ClusterHost.StartOnDemand(provider, name)));
-        services.AddKeyedSingleton<IClusterReadiness>(
+        services.AddKeyedSingleton<IConditionSource>(
             name, (provider, _) => new NameReadiness(provider.GetRequiredClusterService<ClusterAccessor>(name)));
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
         services.AddKeyedSingleton(
             name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredClusterService<ClusterHost>(name)));
         HostedPart.Add(services, name, (provider, part) => provider.GetRequiredClusterService<ClusterHost>(name).AddSteps(part));
         RegistryHost.Add(services, name);
+        services.AddKeyedSingleton<IConditionSource>(name, (provider, _) => provider.GetRequiredService<Supervisors>().Of(name));
+        PublicReadiness.Add(services, name);
         AddInjectable<IClusterAccessor>(services, name, accessor => accessor);
         AddInjectable<IClusterView>(services, name, accessor => accessor);
         AddInjectable(services, name, accessor => accessor.Required);

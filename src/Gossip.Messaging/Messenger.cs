@@ -51,8 +51,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// </summary>
     public string? NotReadyReason => _parts.NotReadyReason;
 
-    /// <summary>What the health check reports although this instance is ready, if anything.</summary>
-    internal string? Warning => _parts.Snapshots.Assumption;
+    /// <inheritdoc cref="IConditionSource.Conditions"/>
+    internal IEnumerable<Condition> Conditions =>
+        Condition.NotReady(ConditionKind.Messenger, NotReadyReason).Concat(_parts.Snapshots.Conditions);
 
     internal TaskScheduler Scheduler => _parts.Context.Scheduler;
 

@@ -59,6 +59,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// </summary>
     public bool IsBehind => !_replica.IsUsable;
 
+    /// <summary>What a call would wait for now; <see langword="null"/> unless this copy <see cref="IsBehind"/>.</summary>
+    internal Obstacle? Obstacle => IsBehind ? _replica.Obstacle : null;
+
     /// <summary>
     /// Whether this copy had no entries when it was first served; <see langword="null"/> until then, and without
     /// <see cref="ReplicatedMapOptions.ConfirmWrites"/>. It is public for Gossip's own packages.

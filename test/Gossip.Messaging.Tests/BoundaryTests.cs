@@ -13,7 +13,7 @@ public sealed class BoundaryTests
     /// <summary>These hold no state of a node.</summary>
     private static readonly string[] Helpers =
     [
-        "WireException", "EnumTags`1", "LeftOut", "Supervisor", "ISupervised",
+        "WireException", "EnumTags`1", "LeftOut", "Supervisor", "ISupervised", "Condition", "ConditionKind", "IConditionSource",
         "LoggerGuard", "TimerGuard", "GuardedLogger", "GuardedMeter", "GuardedCounter", "GuardedActivity", "GuardedActivitySource",
     ];
 

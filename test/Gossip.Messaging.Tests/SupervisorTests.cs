@@ -16,11 +16,11 @@ public sealed class SupervisorTests
 
         cluster.Advance(TimeSpan.FromSeconds(47));
         Assert.That(starts, Is.EqualTo([0, 0.1, 0.3, 0.7, 1.5, 3.1, 6.3, 12.7, 22.7, 32.7]).Within(0.01));
-        Assert.That(supervisor.Report, Is.EqualTo("The loop that prints has failed, and is restarted. No paper."));
+        Assert.That(ReportOf(supervisor), Is.EqualTo("The loop that prints has failed, and is restarted. No paper."));
         Assert.That(log.Entries.Single().Id, Is.EqualTo(113));
 
         cluster.Advance(TimeSpan.FromSeconds(1));
-        Assert.That(supervisor.Report, Is.Null);
+        Assert.That(ReportOf(supervisor), Is.Null);
 
         Task PrintAsync(CancellationToken token)
         {
@@ -39,7 +39,7 @@ public sealed class SupervisorTests
         cluster.Run(() => supervisor.RunWithoutRestartAsync("prints", _ => throw new IOException("No paper."), default));
         cluster.Advance(TimeSpan.FromDays(1));
 
-        Assert.That(supervisor.Report, Does.Contain("Restart this instance"));
+        Assert.That(ReportOf(supervisor), Does.Contain("Restart this instance"));
         Assert.That(log.Entries.Single().Id, Is.EqualTo(112));
     }
 
@@ -50,7 +50,7 @@ public sealed class SupervisorTests
         using var stopping = new CancellationTokenSource();
         var supervisor = new Supervisor("the cluster", TimeProvider.System, log);
         Task running = supervisor.RunAsync("prints", _ => throw new OperationCanceledException(), stopping.Token);
-        Assert.That(supervisor.Report, Is.Not.Null, "A cancellation that is not the owner's is a failure.");
+        Assert.That(ReportOf(supervisor), Is.Not.Null, "A cancellation that is not the owner's is a failure.");
 
         await stopping.CancelAsync();
 
@@ -70,11 +70,11 @@ public sealed class SupervisorTests
 
         messengers.Advance(30);
         Assert.That(map.IsBehind);
-        Assert.That(Supervisor.Of(messengers[0]).Report, Does.Contain("the map 'carts'").And.Contain("No prices."));
+        Assert.That(ReportOf(Supervisor.Of(messengers[0])), Does.Contain("the map 'carts'").And.Contain("No prices."));
 
         isBroken = false;
         messengers.Advance(11);
-        Assert.That((map.IsBehind, Supervisor.Of(messengers[0]).Report), Is.EqualTo((false, (string?)null)));
+        Assert.That((map.IsBehind, ReportOf(Supervisor.Of(messengers[0]))), Is.EqualTo((false, (string?)null)));
     }
 
     [Test]
@@ -110,7 +110,7 @@ public sealed class SupervisorTests
         messengers.Advance(60);
 
         Assert.That(Supervisor.Of(messengers[0]).Loops.Select(loop => loop.Work), Has.None.Contains("keeps the link"));
-        Assert.That(Supervisor.Of(messengers[0]).Report, Is.Null);
+        Assert.That(ReportOf(Supervisor.Of(messengers[0])), Is.Null);
     }
 
     [Test]
@@ -136,6 +136,8 @@ public sealed class SupervisorTests
 
         Assert.That(here.Read("key").IsFound);
         Assert.That(loops.Select(loop => loop.IsRunning), Has.All.True);
-        Assert.That(supervisor.Report, Is.Null);
+        Assert.That(ReportOf(supervisor), Is.Null);
     }
+
+    private static string? ReportOf(Supervisor supervisor) => Condition.Collect([supervisor]).SingleOrDefault()?.Text;
 }

@@ -2,6 +2,7 @@ using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Messaging;
 using Gossip.Security;
+using Gossip.Supervision;
 
 namespace Gossip.Dashboard.Data;
 
@@ -40,6 +41,9 @@ internal interface INode
 
     /// <inheritdoc cref="MessengerStatistics.UnstableMembers"/>
     IReadOnlyList<KeyValuePair<string, string>> UnstableMembers => [];
+
+    /// <summary>What its parts report to the health check.</summary>
+    IReadOnlyList<Condition> Conditions => [];
 
     /// <summary>What its messenger has done; <see langword="null"/> if it has none.</summary>
     string? Messages { get; }

@@ -2,6 +2,7 @@ using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Messaging;
 using Gossip.Security;
+using Gossip.Supervision;
 
 namespace Gossip.Dashboard.Data;
 
@@ -31,6 +32,10 @@ internal sealed class LocalNode(IClusterAccessor cluster, IClusterView view, IMe
     public string? Messages => messenger?.Current?.GetStatistics() is { } all ? Describe(all) : null;
 
     public IReadOnlyList<KeyValuePair<string, string>> UnstableMembers => messenger?.Current?.GetStatistics().UnstableMembers ?? [];
+
+    public required Func<IEnumerable<IConditionSource>> FindParts { get; init; }
+
+    public IReadOnlyList<Condition> Conditions => IsRunning ? Condition.Collect(FindParts()) : [];
 
     public MemberReport? Report() => cluster.Current is { } current ? MemberReport.Of(current, messenger?.Current) : null;
 

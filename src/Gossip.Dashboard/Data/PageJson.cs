@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Gossip.Messaging;
+using Gossip.Supervision;
 
 namespace Gossip.Dashboard.Data;
 
@@ -33,6 +34,7 @@ internal static class PageJson
         }
 
         json.WriteEndArray();
+        WriteConditions(json, node.Conditions);
         if (node.Summary is { } summary)
         {
             WriteTexts(json, "shared", summary.Shared);
@@ -105,6 +107,21 @@ internal static class PageJson
         json.WriteEndArray();
         json.WriteEndObject();
     });
+
+    private static void WriteConditions(Utf8JsonWriter json, IReadOnlyList<Condition> conditions)
+    {
+        json.WriteStartArray("conditions");
+        foreach (Condition condition in conditions)
+        {
+            json.WriteStartObject();
+            json.WriteString("kind", condition.Kind.ToString());
+            json.WriteString("effect", condition.Effect.ToString());
+            json.WriteString("text", condition.Text);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
 
     private static void WriteTexts(Utf8JsonWriter json, string name, IReadOnlyList<string> texts)
     {

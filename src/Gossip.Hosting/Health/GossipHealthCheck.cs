@@ -1,11 +1,11 @@
 using Gossip.Hosting.Running;
+using Gossip.Supervision;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Gossip.Hosting.Health;
 
 /// <summary>Checks whether this node is a healthy member of its cluster.</summary>
-internal sealed class GossipHealthCheck(
-    ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IClusterReadiness> parts, Func<string?> findFailedLoop)
+internal sealed class GossipHealthCheck(ClusterAccessor accessor, GossipHostingOptions hosting, IEnumerable<IConditionSource> parts)
     : IHealthCheck
 {
     private const int MostFailuresReported = 3;
@@ -13,18 +13,29 @@ internal sealed class GossipHealthCheck(
     /// <inheritdoc />
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(accessor is { IsRunning: true, Current: { } cluster }
-            ? WithFailedLoop(Check(cluster, context))
+            ? Check(cluster, context)
             : new HealthCheckResult(context.Registration.FailureStatus, $"The node of {accessor.Description} is not running."));
 
-    /// <summary>Only degrades: the same defect may hit all instances. A part that cannot serve says that it is not ready.</summary>
-    private HealthCheckResult WithFailedLoop(HealthCheckResult result) => findFailedLoop() is { } failure
-        ? new HealthCheckResult(
-            result.Status == HealthStatus.Healthy ? HealthStatus.Degraded : result.Status,
-            $"{result.Description} {failure}",
-            data: result.Data)
-        : result;
-
     private HealthCheckResult Check(Cluster cluster, HealthCheckContext context)
+    {
+        ILookup<bool, Condition> conditions = Condition.Collect(parts).ToLookup(IsAlwaysNamed);
+        HealthCheckResult result = FindWorst(cluster, [.. conditions[false]], context);
+        if (!conditions.Contains(true))
+        {
+            return result;
+        }
+
+        HealthStatus status = result.Status == HealthStatus.Healthy ? HealthStatus.Degraded : result.Status;
+        return new HealthCheckResult(status, $"{result.Description} {TextOf(conditions[true])}", data: result.Data);
+    }
+
+    /// <summary>These can be the cause of a worse finding, so their texts follow it.</summary>
+    private static bool IsAlwaysNamed(Condition condition) =>
+        condition is { Effect: ConditionEffect.Degraded, Kind: ConditionKind.Loop or ConditionKind.BackingStore or ConditionKind.Move };
+
+    private static string TextOf(IEnumerable<Condition> conditions) => string.Join(' ', conditions.Select(condition => condition.Text));
+
+    private HealthCheckResult FindWorst(Cluster cluster, Condition[] conditions, HealthCheckContext context)
     {
         MemberSnapshot members = cluster.Members;
         int score = cluster.HealthScore;
@@ -34,12 +45,12 @@ internal sealed class GossipHealthCheck(
             return new HealthCheckResult(context.Registration.FailureStatus, $"This node has left {accessor.Description}.", data: data);
         }
 
-        if (parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null) is { } notReady)
+        if (conditions is [{ Effect: ConditionEffect.NotReady } notReady, ..])
         {
-            return new HealthCheckResult(context.Registration.FailureStatus, notReady, data: data);
+            return new HealthCheckResult(context.Registration.FailureStatus, notReady.Text, data: data);
         }
 
-        string warning = string.Join(' ', parts.OfType<IHealthWarning>().Select(part => part.Warning).OfType<string>());
+        string warning = TextOf(conditions);
         if (members.Count == 1 && cluster.JoinState == JoinState.Joining)
         {
             HealthStatus alone = hosting.AloneStatus == HealthStatus.Unhealthy ? context.Registration.FailureStatus : hosting.AloneStatus;

@@ -13,7 +13,7 @@ namespace Gossip.Hosting.Registry;
 
 /// <summary>Runs the <see cref="Registry.Registration"/> of a cluster that has a registry, from the start of its node until the host stops.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and a second stop may still cancel it.")]
-internal sealed class RegistryHost(string name, IServiceProvider services)
+internal sealed class RegistryHost(string name, IServiceProvider services) : IConditionSource
 {
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
@@ -26,14 +26,19 @@ internal sealed class RegistryHost(string name, IServiceProvider services)
     /// <summary>Sentences that say where the registry is; <see langword="null"/> without one, and before the start.</summary>
     public string? Summary => _store is { } store ? $"The registry is {store.Location}. {store.Doubt}".TrimEnd() : null;
 
+    /// <summary>An instance without a live entry still serves, but a new instance would not find it.</summary>
+    public IEnumerable<Condition> Conditions =>
+    [
+        .. Condition.NotReady(ConditionKind.Registry, services.GetRequiredClusterService<RegistryView>(name).NotReadyReason),
+        .. Condition.Degraded(ConditionKind.Registry, Registration?.Warning),
+    ];
+
     /// <summary>Adds the services for the registry of a cluster. They do nothing unless the options name one.</summary>
     public static void Add(IServiceCollection services, string name)
     {
         services.AddKeyedSingleton(name, (provider, _) => new RegistryHost(name, provider));
         services.AddKeyedSingleton(name, (provider, _) => new RegistryView(provider.GetRequiredClusterService<ClusterAccessor>(name)));
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<RegistryView>(name));
-        services.AddKeyedSingleton<IClusterReadiness>(
-            name, (provider, _) => new EntryHealth(provider.GetRequiredClusterService<RegistryHost>(name)));
+        services.AddKeyedSingleton<IConditionSource>(name, (provider, _) => provider.GetRequiredClusterService<RegistryHost>(name));
         services.TryAddSingleton(provider => new ApiClient(
             ServiceAccount.Of(provider), provider.GetClusterService<TimeProvider>(typeof(RegistryHost)) ?? TimeProvider.System));
         services.AddSingleton<IValidateOptions<GossipOptions>>(provider => new RegistrySetting(name, provider));

@@ -4,7 +4,7 @@ using Gossip.Hosting.Running;
 namespace Gossip.Hosting.Registry;
 
 /// <summary>The latest result of the registry, as seeds for the node and as readiness for the health check. It never calls the store.</summary>
-internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IClusterReadiness
+internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider
 {
     private const int MostInstancesNamed = 5;
 
@@ -39,7 +39,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IC
     /// <summary>Whether the registry has a say in readiness.</summary>
     public bool GuardsReadiness { get; set; }
 
-    /// <inheritdoc />
+    /// <summary>Why the registry does not let this instance be ready; <see langword="null"/> if it does.</summary>
     public string? NotReadyReason => !GuardsReadiness || accessor.Current is not { } cluster || IsAdmitted(cluster) ? null
         : _latest is not { } round ? "This instance has not yet registered itself and read the registry."
         : round.Incomplete ?? Explain(cluster);

@@ -58,9 +58,9 @@ internal sealed class ConfirmedMap : MapConsistency
 
     public override MapCoverage Coverage { get; }
 
-    public override string? BehindReason => ServiceRule.Explain(Observe()).Describe();
+    public override Obstacle? Obstacle => ServiceRule.Explain(Observe());
 
-    public override string? WaitReason => ServiceRule.Decide(Observe())?.Describe();
+    public override Obstacle? LastingObstacle => ServiceRule.Decide(Observe());
 
     public override bool AwaitsRegistry => _quorum.Verdict.AwaitsRegistry;
 

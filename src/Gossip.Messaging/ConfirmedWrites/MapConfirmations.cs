@@ -1,6 +1,5 @@
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.ConfirmedWrites;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.ConfirmedWrites;
 

@@ -2,6 +2,7 @@ using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Gossip.Messaging.Hosting;
+using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 
@@ -39,7 +40,7 @@ public static class GossipMessagingExtensions
         HostedPart.Add(services, name, (provider, part) => provider.GetRequiredClusterService<MessengerHost>(name).AddSteps(part));
         services.AddKeyedSingleton<IMessengerAccessor>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
         services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name).Messenger);
-        services.AddKeyedSingleton<IClusterReadiness>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
+        services.AddKeyedSingleton<IConditionSource>(name, (provider, _) => provider.GetRequiredClusterService<MessengerHost>(name));
         services.AddKeyedSingleton(
             name, (provider, _) => new MessengerHost.EarlyDisposal(provider.GetRequiredClusterService<MessengerHost>(name)));
         if (name.Length == 0)

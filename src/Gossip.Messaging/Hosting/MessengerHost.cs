@@ -1,9 +1,9 @@
 using Gossip.Hosting;
 using Gossip.Hosting.Configuration;
-using Gossip.Hosting.Health;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Storage;
+using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -14,7 +14,7 @@ namespace Gossip.Messaging.Hosting;
 /// Runs a messenger in the host. It starts right after the node, and the host goes on when it is ready. It stops after all other services, before
 /// the node.
 /// </summary>
-internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHealthWarning, IAsyncDisposable
+internal sealed class MessengerHost : IMessengerAccessor, IConditionSource, IAsyncDisposable
 {
     private const string AdviceAfterSignal =
         "If this is a server that a probe or a time limit has stopped, allow more time: in Kubernetes, with a startupProbe";
@@ -43,10 +43,8 @@ internal sealed class MessengerHost : IMessengerAccessor, IClusterReadiness, IHe
     public Messenger Messenger => _messenger.Value;
 
     /// <inheritdoc />
-    public string? NotReadyReason => Current is { } messenger ? messenger.NotReadyReason : "The messenger has not started.";
-
-    /// <inheritdoc />
-    public string? Warning => Current?.Warning;
+    public IEnumerable<Condition> Conditions =>
+        Current?.Conditions ?? Condition.NotReady(ConditionKind.Messenger, "The messenger has not started.");
 
     /// <inheritdoc />
     public Task<Messenger> WaitUntilStartedAsync(CancellationToken cancellationToken = default)

@@ -13,10 +13,10 @@ internal class MapConsistency(MapParts parts)
     public virtual MapCoverage Coverage => MapCoverage.None;
 
     /// <summary>Why the application cannot use this copy, if it cannot.</summary>
-    public virtual string? BehindReason => null;
+    public virtual Obstacle? Obstacle => null;
 
     /// <summary>The same, once the wait has lasted long enough to report it.</summary>
-    public virtual string? WaitReason => null;
+    public virtual Obstacle? LastingObstacle => null;
 
     /// <summary>Whether this copy waits only for the registry, which may take for ever.</summary>
     public virtual bool AwaitsRegistry => false;

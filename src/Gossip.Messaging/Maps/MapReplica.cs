@@ -65,11 +65,14 @@ internal sealed partial class MapReplica
     /// <summary>Whether this copy may lack a confirmed write. Can be called from any thread, and does not wait.</summary>
     public bool IsBehind => IsBehindAt(Clock.Age);
 
-    /// <inheritdoc cref="MapConsistency.BehindReason"/>
-    public string? BehindReason => _consistency.BehindReason;
+    /// <inheritdoc cref="MapConsistency.Obstacle"/>
+    public Obstacle? Obstacle => _consistency.Obstacle;
+
+    /// <summary>The same, as sentences.</summary>
+    public string? BehindReason => Obstacle?.Describe();
 
     /// <summary>Why the instance is not ready on account of this map; <see langword="null"/> if it is.</summary>
-    public string? WaitReason => Options.AffectsReadiness ? _consistency.WaitReason : null;
+    public string? WaitReason => Options.AffectsReadiness ? _consistency.LastingObstacle?.Describe() : null;
 
     /// <inheritdoc cref="MapState.Discards"/>
     public int Discards => _map.Discards;

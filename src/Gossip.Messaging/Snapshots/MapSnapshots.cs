@@ -1,6 +1,7 @@
 using Gossip.Messaging.ConfirmedWrites;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Ports;
+using Gossip.Supervision;
 
 namespace Gossip.Messaging.Snapshots;
 
@@ -12,8 +13,9 @@ internal sealed class MapSnapshots(MessengerContext context)
     /// <summary>Replaced, never changed. Maps are created one at a time.</summary>
     private volatile Kept[] _all = [];
 
-    /// <inheritdoc cref="SnapshotState.Assumption"/>
-    public string? Assumption => _all.Select(kept => kept.State.Assumption).FirstOrDefault(text => text is not null);
+    /// <inheritdoc cref="IConditionSource.Conditions"/>
+    public IEnumerable<Condition> Conditions =>
+        _all.SelectMany(kept => Condition.Degraded(ConditionKind.Snapshots, kept.State.Assumption));
 
     /// <summary>Starts the loops of a map that is not open yet.</summary>
     public void Add(ConfirmedMap map)

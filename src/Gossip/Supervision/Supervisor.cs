@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Gossip.Diagnostics;
 using Gossip.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -12,7 +11,7 @@ namespace Gossip.Supervision;
 /// <param name="cluster">Describes the cluster in the log.</param>
 /// <param name="time">The clock.</param>
 /// <param name="loggers">The log.</param>
-internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFactory loggers)
+internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFactory loggers) : IConditionSource
 {
     /// <summary>Far shorter than a lease, so that one failure costs no vote.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
@@ -23,7 +22,6 @@ internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFacto
     private readonly List<SupervisedLoop> _loops = [];
     private readonly SupervisorLog _log = new(loggers.CreateGuardedLogger(SupervisorLog.Category));
     private readonly LineThrottle _timerFailures = new(LogInterval, time);
-    private ImmutableArray<Func<string?>> _checks = [];
     private volatile AttachedNode? _node;
     private volatile bool _expectsDisposal;
 
@@ -39,15 +37,8 @@ internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFacto
         }
     }
 
-    /// <summary>Sentences that name each loop or part that does not work; <see langword="null"/> if all work.</summary>
-    public string? Report
-    {
-        get
-        {
-            IEnumerable<string?> reports = Loops.Select(loop => loop.Report).Concat(_checks.Select(check => check()));
-            return string.Join(' ', reports.OfType<string>().Distinct()) is [_, ..] text ? text : null;
-        }
-    }
+    /// <summary>A failed loop only degrades: the same defect may hit all instances. A part that cannot serve says so itself.</summary>
+    public IEnumerable<Condition> Conditions => Loops.SelectMany(loop => Condition.Degraded(ConditionKind.Loop, loop.Report));
 
     /// <summary>For tests: called as the first step of each run. What it throws is a failure of that loop.</summary>
     public Action<SupervisedLoop>? Starting { get; set; }
@@ -56,10 +47,6 @@ internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFacto
 
     /// <summary>The node has started. Its meter counts the failures, and no loop is restarted once it shuts down.</summary>
     public void Attach(GossipMetrics metrics, CancellationToken nodeStopping) => _node = new AttachedNode(metrics, nodeStopping);
-
-    /// <summary>Adds a part that can fail while its loops run, such as a store. It degrades the health check meanwhile.</summary>
-    /// <param name="findFailure">Returns sentences for people, or <see langword="null"/> if the part works. Must not block.</param>
-    public void AddCheck(Func<string?> findFailure) => ImmutableInterlocked.Update(ref _checks, checks => checks.Add(findFailure));
 
     /// <summary>The messenger refuses work from now on. A loop that meets its <see cref="ObjectDisposedException"/> has ended.</summary>
     public void ExpectDisposal() => _expectsDisposal = true;

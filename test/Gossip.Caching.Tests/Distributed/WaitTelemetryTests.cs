@@ -53,6 +53,27 @@ public sealed class WaitTelemetryTests
     }
 
     [Test]
+    [Category("Medium")]
+    public async Task Calls_of_an_instance_without_the_store_say_that_they_wait_for_the_move()
+    {
+        await using var hosts = new StoreHosts();
+        IHost old = await hosts.StartAsync(configure: options => options.ListStore = null);
+        await old.Cache().SetStringAsync("cart", "apples", StoreHosts.Session);
+        IHost next = hosts.Build(CacheStoreRole.None);
+        using var gone = new CancellationTokenSource();
+        Task start = next.StartAsync(gone.Token);
+        await hosts.LoggedAsync("cannot list its entries");
+        await Eventually.Async(() => next.CacheStatistics().BehindReason?.Contains("backing store", StringComparison.Ordinal) == true);
+        using var request = new Request();
+
+        Task read = next.Cache().GetAsync("cart", gone.Token);
+        await gone.CancelAsync();
+        await Task.WhenAll(start, read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        Assert.That(request.Waits, Is.EqualTo(["gossip.cache.get move"]));
+    }
+
+    [Test]
     public async Task The_wait_for_a_store_has_its_own_span()
     {
         await using var hosts = new StoreHosts();

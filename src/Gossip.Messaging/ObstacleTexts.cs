@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Gossip.Messaging.Quorums;
 
-namespace Gossip.Messaging.Quorums;
+namespace Gossip.Messaging;
 
 /// <summary>Puts each <see cref="Obstacle"/> into sentences, for the log, the health check and exceptions.</summary>
 internal static class ObstacleTexts

@@ -1,6 +1,7 @@
 using System.Net;
+using Gossip.Messaging.Quorums;
 
-namespace Gossip.Messaging.Quorums;
+namespace Gossip.Messaging;
 
 /// <summary>Why an instance may not start or serve, as the <see cref="ServiceRule"/> has found. Immutable.</summary>
 internal abstract record Obstacle

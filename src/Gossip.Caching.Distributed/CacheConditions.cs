@@ -1,0 +1,16 @@
+using Gossip.Messaging;
+using Gossip.Supervision;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Gossip.Caching.Distributed;
+
+/// <summary>The conditions of a cache with a store. Asking for them does not create the cache, which opens with the messenger.</summary>
+internal sealed class CacheConditions(IServiceProvider services, string cluster) : IConditionSource
+{
+    /// <inheritdoc />
+    public IEnumerable<Condition> Conditions => OpenCache?.Store?.Conditions ?? [];
+
+    private CacheParts? OpenCache => services.GetRequiredClusterService<IMessengerAccessor>(cluster).Current is null
+        ? null
+        : services.GetRequiredClusterService<CacheParts>(cluster);
+}
