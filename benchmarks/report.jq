@@ -242,6 +242,17 @@ def broadcasts:
       ([.reads, .wanted, .reached, .missing | grouped] | line)),
   source(cluster_versions);
 
+def reliable: ["memberlist"] as $peers |
+  "## Reliable messages", "",
+  "One member sends messages of 100 bytes to another in the same process, without a key. A message is in flight until the call has returned",
+  "and the receiving application has it. Gossip's `SendAsync` uses the link between the two, and waits for a receipt.",
+  "memberlist's `SendReliable` opens a connection for each message, as Gossip does for a member with which it has no link.",
+  table($peers),
+  spread_row($peers; "one in flight: messages a second"; .window == 1; .per_s; "more"),
+  spread_row($peers; "64 in flight: messages a second"; .window == 64; .per_s; "more"),
+  spread_row($peers; "processor time of both members for each, µs"; .window == 64; .cpu_us; "less"),
+  source(cluster_versions);
+
 def joins: (["memberlist"] + with_akka) as $peers |
   "## Joins", "",
   "All nodes join through the first at the same time. A join that fails is tried again after 100 ms.",
@@ -312,6 +323,7 @@ elif $part == "start" then start
 elif $part == "news" then news
 elif $part == "pause" then pause
 elif $part == "broadcasts" then broadcasts
+elif $part == "reliable" then reliable
 elif $part == "joins" then joins
 elif $part == "rest" then rest
 elif $part == "pings" then pings

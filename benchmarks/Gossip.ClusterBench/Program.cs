@@ -2,6 +2,7 @@ using System.CommandLine;
 using Gossip.ClusterBench.Acks;
 using Gossip.ClusterBench.Broadcasts;
 using Gossip.ClusterBench.Clusters;
+using Gossip.ClusterBench.Messages;
 using Gossip.ClusterBench.News;
 using Gossip.ClusterBench.Pauses;
 
@@ -12,6 +13,7 @@ root.Add(NewsCommand.Create());
 root.Add(SteadyCommand.Create());
 root.Add(BroadcastsCommand.Create());
 root.Add(SlowReaderCommand.Create());
+root.Add(ReliableCommand.Create());
 root.Add(PauseCommand.Create());
 root.Add(HostCommand.Create());
 return await root.Parse(args).InvokeAsync();

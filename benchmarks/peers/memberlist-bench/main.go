@@ -35,6 +35,10 @@ func main() {
 		broadcasts(os.Args[2:])
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "reliable" {
+		reliable(os.Args[2:])
+		return
+	}
 	if len(os.Args) > 1 && os.Args[1] == "micro" {
 		testing.Init()
 		exitOn(flag.CommandLine.Parse(os.Args[2:])) // such as -test.benchtime

@@ -1,0 +1,71 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Threading.Channels;
+using Gossip.ClusterBench.Broadcasts;
+
+namespace Gossip.ClusterBench.Messages;
+
+/// <summary>Lets one member send reliable messages to another. A message is in flight until the receiver's application has it.</summary>
+internal sealed class ReliableCommand(Cluster sender, Cluster receiver, int window)
+{
+    private const int Bytes = 100;
+    private const int WarmUpTurns = 2;
+
+    /// <summary>One for each loop that sends. The first four bytes of a message are the number of its loop.</summary>
+    private readonly Channel<bool>[] _arrivals = [.. Enumerable.Range(0, window).Select(_ => Channel.CreateUnbounded<bool>())];
+
+    public static Command Create()
+    {
+        var window = new Option<int>("--window") { Description = "How many messages are in flight.", DefaultValueFactory = _ => 1 };
+        var turn = new Option<int>("--turn") { Description = "The milliseconds of each turn.", DefaultValueFactory = _ => 2000 };
+        var command = new Command("reliable", "Prints the rate of reliable messages between two members.") { window, turn };
+        command.SetAction((result, _) => MeasureAsync(result.GetValue(window), TimeSpan.FromMilliseconds(result.GetValue(turn))));
+        return command;
+    }
+
+    private static async Task MeasureAsync(int window, TimeSpan duration)
+    {
+        Cluster[] nodes = await BroadcastsCommand.StartAsync(2);
+        var bench = new ReliableCommand(nodes[0], nodes[1], window);
+        Task reading = bench.ReadAsync();
+        for (int turn = -WarmUpTurns; turn < Figures.Turns; turn++)
+        {
+            TimeSpan before = ProcessUsage.OfThis().Cpu;
+            var clock = Stopwatch.StartNew();
+            int[] sent = await Task.WhenAll(Enumerable.Range(0, window).Select(loop => bench.SendAsync(loop, clock, duration)));
+            double rate = sent.Sum() / clock.Elapsed.TotalSeconds;
+            double cost = (ProcessUsage.OfThis().Cpu - before).TotalMicroseconds / sent.Sum();
+            if (turn >= 0)
+            {
+                Console.WriteLine(FormattableString.Invariant($$"""{"window":{{window}},"per_s":{{rate:F0}},"cpu_us":{{cost:F2}}}"""));
+            }
+        }
+
+        await Task.WhenAll(nodes.Select(node => node.ShutdownAsync()));
+        await reading;
+    }
+
+    private async Task<int> SendAsync(int loop, Stopwatch clock, TimeSpan duration)
+    {
+        NodeAddress address = receiver.LocalMember;
+        byte[] message = [.. BitConverter.GetBytes(loop), .. new byte[Bytes - sizeof(int)]];
+        int sent = 0;
+        do
+        {
+            await sender.SendAsync(address, message, Delivery.Reliable);
+            await _arrivals[loop].Reader.ReadAsync();
+            sent++;
+        }
+        while (clock.Elapsed < duration);
+
+        return sent;
+    }
+
+    private async Task ReadAsync()
+    {
+        await foreach (UserMessage message in receiver.ReceiveAsync())
+        {
+            _arrivals[BitConverter.ToInt32(message.Payload.Span)].Writer.TryWrite(true);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"encoding/binary"
+	"flag"
+	"fmt"
+	"time"
+
+	"github.com/hashicorp/memberlist"
+)
+
+const reliableBytes = 100
+
+// inbox tells each loop that sends when its message has arrived. The first four bytes of a message are the number of its loop.
+type inbox struct {
+	observer
+	arrivals []chan struct{}
+}
+
+func (i *inbox) NodeMeta(int) []byte { return nil }
+
+func (i *inbox) NotifyMsg(message []byte) {
+	i.arrivals[binary.LittleEndian.Uint32(message)] <- struct{}{}
+}
+
+// reliable prints the rate of SendReliable between two members. A message is in flight until the receiver's delegate has it.
+func reliable(arguments []string) {
+	window := flag.Int("window", 1, "how many messages are in flight")
+	milliseconds := flag.Int("turn", 2000, "the milliseconds of each turn")
+	exitOn(flag.CommandLine.Parse(arguments))
+	received := &inbox{}
+	for i := 0; i < *window; i++ {
+		received.arrivals = append(received.arrivals, make(chan struct{}, 1))
+	}
+	config := configure("receiver", 0)
+	config.Delegate = received
+	receiver, err := memberlist.Create(config)
+	exitOn(err)
+	sender, err := start("sender", 0)
+	exitOn(err)
+	address := receiver.LocalNode()
+	_, err = sender.Join([]string{address.Address()})
+	exitOn(err)
+
+	counts := make(chan int)
+	send := func(loop int, end time.Time) {
+		message, sent := make([]byte, reliableBytes), 0
+		binary.LittleEndian.PutUint32(message, uint32(loop))
+		for ; sent == 0 || time.Now().Before(end); sent++ {
+			exitOn(sender.SendReliable(address, message))
+			<-received.arrivals[loop]
+		}
+		counts <- sent
+	}
+	for turn := -warmUpTurns; turn < loadTurns; turn++ {
+		before, started, sent := usageNow(), time.Now(), 0.0
+		for loop := range received.arrivals {
+			go send(loop, started.Add(time.Duration(*milliseconds)*time.Millisecond))
+		}
+		for range received.arrivals {
+			sent += float64(<-counts)
+		}
+		if turn >= 0 {
+			rate, cost := sent/time.Since(started).Seconds(), usageNow().since(before).cpu.Seconds()*1e6/sent
+			fmt.Printf("{\"window\":%d,\"per_s\":%.0f,\"cpu_us\":%.2f}\n", *window, rate, cost)
+		}
+	}
+}
