@@ -180,8 +180,8 @@ internal sealed class TopicRun : IDisposable
                 });
                 break;
             case Step.AwaitLink:
-                // The next steps fall into the first moments of a link.
-                Cluster.RunUntil(() => other == life || LinkBetween(life, other) is not null, TimeSpan.FromSeconds(10));
+                // The next steps fall into the first moments of a link. A fault can prevent the link, and then they run without it.
+                _ = Cluster.RunUntil(() => other == life || LinkBetween(life, other) is not null, TimeSpan.FromSeconds(10));
                 break;
             case Step.Pause:
                 Tell(life, "pauses");

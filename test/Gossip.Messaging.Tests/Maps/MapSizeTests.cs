@@ -23,7 +23,7 @@ public sealed class MapSizeTests
         });
 
         FakeMember other = network.Add("other");
-        Measure("first sync", network, () => RunUntil(network, () => other.Map.Count == Count));
+        Measure("first sync", network, () => Assert.That(RunUntil(network, () => other.Map.Count == Count)));
         network.Run(TimeSpan.FromSeconds(10));
 
         foreach ((int differences, long maximum) in new[] { (0, 5_000L), (1, 20_000L), (1000, 3_000_000L) })
@@ -38,7 +38,7 @@ public sealed class MapSizeTests
             long bytes = Measure($"repair of {differences} differences", network, () =>
             {
                 network.Side = _ => 0;
-                RunUntil(network, () => one.Replica.Hash == other.Replica.Hash);
+                Assert.That(RunUntil(network, () => one.Replica.Hash == other.Replica.Hash));
                 network.Run(TimeSpan.FromSeconds(1));
             });
             Assert.That(bytes, Is.LessThan(maximum));
@@ -46,12 +46,14 @@ public sealed class MapSizeTests
         }
     }
 
-    private static void RunUntil(FakeNetwork network, Func<bool> isDone)
+    private static bool RunUntil(FakeNetwork network, Func<bool> isDone)
     {
         for (int i = 0; i < 10_000 && !isDone(); i++)
         {
             network.Run(TimeSpan.FromMilliseconds(1));
         }
+
+        return isDone();
     }
 
     private static long Measure(string what, FakeNetwork network, Action work)

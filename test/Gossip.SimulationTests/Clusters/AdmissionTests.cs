@@ -55,7 +55,7 @@ public sealed class AdmissionTests
         Assert.That(cluster.Nodes[0].StateOf(changed), Is.EqualTo(MemberState.Alive));
 
         changed.Pause();
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(changed) == MemberState.Suspect, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(changed) == MemberState.Suspect, Enough));
         changed.Resume();
         Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(changed) == MemberState.Failed, Enough));
     }

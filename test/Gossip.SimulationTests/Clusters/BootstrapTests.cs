@@ -39,7 +39,7 @@ public sealed class BootstrapTests
     public void A_cluster_at_rest_exchanges_no_more_than_the_interval_says()
     {
         using var cluster = VirtualCluster.Start(20, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(30));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(30)));
         cluster.Advance(TimeSpan.FromSeconds(10));
         long before = cluster.Network.Statistics.Connections;
 

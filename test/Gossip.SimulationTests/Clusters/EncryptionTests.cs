@@ -22,7 +22,7 @@ public sealed class EncryptionTests
         }
 
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         foreach (Action<Keyring> step in new Action<Keyring>[] { ring => ring.Add(New), ring => ring.Use(New), ring => ring.Remove(Old) })
         {
             foreach (Keyring ring in rings)
@@ -43,7 +43,7 @@ public sealed class EncryptionTests
     public void Turning_on_encryption_with_rolling_restarts_loses_no_member()
     {
         using var cluster = VirtualCluster.Start(4, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         var ring = new Keyring(New);
         Func<GossipOptions, GossipOptions>[] steps =
         [

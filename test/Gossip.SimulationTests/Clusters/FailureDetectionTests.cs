@@ -12,7 +12,7 @@ public sealed class FailureDetectionTests
     public void All_members_detect_a_crash_without_false_positives([Values(2, 3, 5, 20)] int nodes, [Values(1, 2, 3, 4, 5)] int seed)
     {
         using var cluster = VirtualCluster.Start(nodes, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode crashed = cluster.Nodes[^1];
 
         crashed.Crash();
@@ -26,11 +26,11 @@ public sealed class FailureDetectionTests
     public void A_member_of_two_does_not_fail_before_the_minimum_suspicion()
     {
         using var cluster = VirtualCluster.Start(2, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         TimeSpan crashedAt = cluster.Elapsed;
         cluster.Nodes[1].Crash();
 
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[1]) == MemberState.Failed, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[1]) == MemberState.Failed, Enough));
 
         // One probe of a second at most two seconds away, then four seconds of suspicion: with two members there is no one to confirm.
         Assert.That(cluster.Elapsed - crashedAt, Is.InRange(TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(8)));
@@ -41,7 +41,7 @@ public sealed class FailureDetectionTests
     public void A_member_that_only_one_node_cannot_reach_does_not_fail([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(6, seed, GossipOptions.Lan() with { AllowStreamPing = _ => false });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Network.Mute([cluster.Nodes[0].Transport], [cluster.Nodes[1].Transport]);
         cluster.Network.Mute([cluster.Nodes[1].Transport], [cluster.Nodes[0].Transport]);
 
@@ -55,7 +55,7 @@ public sealed class FailureDetectionTests
     public void Stream_pings_keep_members_alive_when_all_packets_are_lost()
     {
         using var cluster = VirtualCluster.Start(2, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Network.Conditions = LinkConditions.Default with { PacketLoss = 1 };
 
         cluster.Advance(TimeSpan.FromMinutes(3));
@@ -68,7 +68,7 @@ public sealed class FailureDetectionTests
     public void Members_fail_when_all_packets_are_lost_and_stream_pings_are_off()
     {
         using var cluster = VirtualCluster.Start(2, seed: 1, GossipOptions.Lan() with { AllowStreamPing = _ => false });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Network.Conditions = LinkConditions.Default with { PacketLoss = 1 };
 
         Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[1]) == MemberState.Failed, Enough));
@@ -79,7 +79,7 @@ public sealed class FailureDetectionTests
     public void A_suspected_member_refutes_when_it_resumes([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(8, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode stalled = cluster.Nodes[3];
         stalled.Stall();
         Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(stalled) == MemberState.Suspect, Enough), $"seed {seed}");
@@ -96,10 +96,11 @@ public sealed class FailureDetectionTests
     public void A_member_given_up_while_it_stalled_comes_back_as_joined([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(5, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode stalled = cluster.Nodes[2];
         stalled.Stall();
-        cluster.RunUntil(() => cluster.Nodes.Where(node => node != stalled).All(node => node.StateOf(stalled) == MemberState.Failed), Enough);
+        Assert.That(cluster.RunUntil(
+            () => cluster.Nodes.Where(node => node != stalled).All(node => node.StateOf(stalled) == MemberState.Failed), Enough));
 
         stalled.Resume();
 
@@ -112,10 +113,10 @@ public sealed class FailureDetectionTests
     public void Failed_and_departed_members_are_removed_after_the_same_time()
     {
         using var cluster = VirtualCluster.Start(4, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Nodes[3].Crash();
         cluster.Nodes[2].Leave();
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[3]) == MemberState.Failed, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[3]) == MemberState.Failed, Enough));
         Assert.That(cluster.Nodes[0].Cluster.Members.Departed.Count(), Is.EqualTo(2));
 
         cluster.Advance(TimeSpan.FromSeconds(60));

@@ -14,7 +14,7 @@ public sealed class HealingTests
     public void A_cluster_in_three_partitions_heals_within_two_heal_intervals([Values(1, 2, 3, 4, 5)] int seed)
     {
         using var cluster = VirtualCluster.Start(15, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         DivideFor(cluster, PastTheReapTime, parts: 3);
         Assert.That(cluster.Nodes.Select(node => node.Cluster.AliveCount), Is.All.EqualTo(5), $"seed {seed}");
 
@@ -26,7 +26,7 @@ public sealed class HealingTests
     public void Members_that_never_return_do_not_delay_healing([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(4, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode[] lasting = [.. cluster.Nodes];
         for (int i = 0; i < 4; i++)
         {
@@ -50,7 +50,7 @@ public sealed class HealingTests
     public void Two_nodes_that_are_left_of_many_heal_as_fast_as_two()
     {
         using var cluster = VirtualCluster.Start(200, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Run(() => Task.WhenAll(cluster.Nodes.Skip(2).Select(node => node.LeaveAsync())));
         cluster.Advance(TimeSpan.FromMinutes(1));
 
@@ -67,7 +67,7 @@ public sealed class HealingTests
     public void A_node_whose_members_have_all_vanished_trusts_itself_again()
     {
         using var cluster = VirtualCluster.Start(5, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         foreach (VirtualNode node in cluster.Nodes.Skip(1))
         {
             node.Crash();
@@ -80,7 +80,7 @@ public sealed class HealingTests
     public void Partitions_stay_apart_when_healing_is_off()
     {
         using var cluster = VirtualCluster.Start(6, seed: 1, GossipOptions.Lan() with { HealInterval = TimeSpan.Zero });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         DivideFor(cluster, PastTheReapTime, parts: 2);
 
         Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(20)), Is.False);
@@ -104,10 +104,10 @@ public sealed class HealingTests
     public void Another_node_at_the_address_of_a_lost_member_is_left_alone()
     {
         using var cluster = VirtualCluster.Start(3, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode lost = cluster.Nodes[2];
         lost.Crash(CrashKind.ProcessLost);
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(lost) is null && cluster.Nodes[1].StateOf(lost) is null, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(lost) is null && cluster.Nodes[1].StateOf(lost) is null, Enough));
 
         VirtualNode stranger = cluster.AddNode("stranger", endPoint: lost.EndPoint);
         cluster.Advance(TimeSpan.FromMinutes(30));
@@ -119,7 +119,7 @@ public sealed class HealingTests
     public void A_lost_member_is_forgotten_in_the_end()
     {
         using var cluster = VirtualCluster.Start(2, seed: 1, GossipOptions.Lan() with { Limits = new() { RememberLostMembers = TimeSpan.FromMinutes(10) } });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Nodes[1].Crash();
         cluster.Advance(TimeSpan.FromMinutes(12));
         long before = cluster.Network.Statistics.PacketsSent + cluster.Network.Statistics.Connections;

@@ -85,7 +85,7 @@ public sealed class JoinTests
     public void A_few_members_are_enough_when_a_name_has_many_addresses()
     {
         using var cluster = VirtualCluster.Start(20, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1)));
         SeedTarget[] targets = [.. cluster.Nodes.Select(node => new SeedTarget(new NodeAddress("", node.EndPoint)))];
         VirtualNode joiner = cluster.AddNode(configure: options => options with
         {

@@ -13,7 +13,7 @@ public sealed class LeaveTests
     public void A_paused_node_does_not_revive_members_that_left_meanwhile([Values(1, 2)] int seed)
     {
         using var cluster = VirtualCluster.Start(6, seed);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         VirtualNode[] first = [.. cluster.Nodes];
         VirtualNode watcher = first[0], paused = first[5];
         paused.Stall();

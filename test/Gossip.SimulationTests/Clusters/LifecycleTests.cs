@@ -13,7 +13,7 @@ public sealed class LifecycleTests
     public void A_leave_is_heard_before_it_returns_and_peers_say_left([Values(2, 3, 10)] int nodes, [Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(nodes, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode leaver = cluster.Nodes[^1];
 
         bool heard = cluster.Run(() => leaver.Cluster.LeaveAsync());
@@ -29,7 +29,7 @@ public sealed class LifecycleTests
     public void A_leave_is_heard_when_a_third_of_all_packets_is_lost([Values(1, 2, 3, 4, 5)] int seed)
     {
         using var cluster = VirtualCluster.Start(5, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Network.Conditions = LinkConditions.Default with { PacketLoss = 0.33 };
 
         Assert.That(cluster.Run(() => cluster.Nodes[4].Cluster.LeaveAsync()), $"seed {seed}");
@@ -73,7 +73,7 @@ public sealed class LifecycleTests
     public void An_unheard_leave_ends_after_its_timeout()
     {
         using var cluster = VirtualCluster.Start(3, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         TimeSpan started = cluster.Elapsed;
         cluster.Network.Divide([cluster.Nodes[2].Transport]);
 
@@ -145,7 +145,7 @@ public sealed class LifecycleTests
     public void Shutting_down_cuts_a_leave_short()
     {
         using var cluster = VirtualCluster.Start(3, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         TimeSpan started = cluster.Elapsed;
         cluster.Network.Conditions = LinkConditions.Default with { PacketLoss = 1 };
 
@@ -164,7 +164,7 @@ public sealed class LifecycleTests
     public void New_metadata_reaches_all_members_as_an_update([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(10, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
 
         cluster.Run(() => cluster.Nodes[4].Cluster.UpdateMetadataAsync("version=2"u8.ToArray()));
 
@@ -215,7 +215,7 @@ public sealed class LifecycleTests
     public void A_second_node_of_the_same_name_is_a_conflict_and_the_first_keeps_it()
     {
         using var cluster = VirtualCluster.Start(3, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode impostor = cluster.AddNode("node-1");
 
         cluster.Run(() => impostor.JoinAsync(cluster.Nodes[0]));
@@ -231,7 +231,7 @@ public sealed class LifecycleTests
     public void A_node_may_come_back_under_its_name_at_another_address_once_it_has_left()
     {
         using var cluster = VirtualCluster.Start(3, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Nodes[2].Leave();
         cluster.Advance(TimeSpan.FromSeconds(2));
 
@@ -246,7 +246,7 @@ public sealed class LifecycleTests
     public void A_newcomer_under_a_known_name_refutes_its_predecessor_as_it_joins(MemberState predecessor)
     {
         using var cluster = VirtualCluster.Start(10, seed: 1, GossipOptions.Lan() with { DeadNodeReclaimTime = TimeSpan.FromSeconds(1) });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode former = cluster.Nodes[9];
         for (int i = 0; i < 5; i++)
         {
@@ -262,7 +262,7 @@ public sealed class LifecycleTests
             former.Crash();
         }
 
-        cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(former) == predecessor), Enough);
+        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(former) == predecessor), Enough));
         cluster.Advance(TimeSpan.FromSeconds(2));
         VirtualNode back = cluster.AddNode(former.Name);
         cluster.Run(() => back.JoinAsync(cluster.Nodes[0]));

@@ -11,7 +11,7 @@ public sealed class LongPauseTests
     public void A_paused_node_does_not_revive_members_that_failed_meanwhile([Range(1, 100)] int seed)
     {
         using var cluster = VirtualCluster.Start(8, seed);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         cluster.Advance(TimeSpan.FromSeconds(seed % 10));
         VirtualNode sleeper = cluster.Nodes[5];
         VirtualNode young = cluster.AddNode("young");
@@ -44,7 +44,7 @@ public sealed class LongPauseTests
     public void A_paused_node_does_not_gossip_about_members_that_came_and_failed([Range(1, 20)] int seed)
     {
         using var cluster = VirtualCluster.Start(6, seed);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         VirtualNode sleeper = cluster.Nodes[5];
         sleeper.Pause();
         VirtualNode brief = cluster.AddNode("brief");
@@ -95,7 +95,7 @@ public sealed class LongPauseTests
     public void Nodes_that_were_all_paused_for_a_night_are_one_cluster([Values(1, 2, 3)] int seed, [Values(0, 2)] int apart)
     {
         using var cluster = VirtualCluster.Start(30, seed);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         cluster.Advance(TimeSpan.FromSeconds(20));
         foreach (VirtualNode node in cluster.Nodes)
         {
@@ -148,7 +148,7 @@ public sealed class LongPauseTests
     public void A_paused_node_declares_no_member_failed([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(8, seed);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         VirtualNode sleeper = cluster.Nodes[5];
 
         sleeper.Pause();
@@ -185,7 +185,7 @@ public sealed class LongPauseTests
     public void A_pause_of_two_seconds_changes_nothing()
     {
         using var cluster = VirtualCluster.Start(8, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         cluster.Advance(TimeSpan.FromSeconds(20));
         int[] told = [.. cluster.Nodes.Select(node => node.Events.Count)];
 

@@ -76,7 +76,7 @@ public sealed class MassRestartTests
             cluster.Simulator.Start(() => back.JoinAsync(seed));
         }
 
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         return cluster.Elapsed - started;
     }
 

@@ -28,7 +28,7 @@ public sealed class MuteMemberTests
     private static string[] WronglyGivenUp(int seed, ProtocolRules rules)
     {
         using VirtualCluster cluster = VirtualCluster.Start(5, seed, GossipOptions.Local() with { Rules = rules });
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         VirtualNode mute = cluster.Nodes[^1];
         VirtualNode[] others = [.. cluster.Nodes.Except([mute])];
         cluster.Network.Mute([mute.Transport], others.Select(node => node.Transport));

@@ -42,7 +42,7 @@ public sealed class NameTakeoverTests
         VirtualNode former = cluster.Nodes[7];
         RaiseIncarnation(cluster, former, to: 6);
         former.Crash();
-        cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(former) == MemberState.Failed), Enough);
+        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(former) == MemberState.Failed), Enough));
 
         VirtualNode back = cluster.RestartElsewhere(former);
         cluster.Run(() => back.JoinAsync(cluster.Nodes[2]));
@@ -140,10 +140,10 @@ public sealed class NameTakeoverTests
     public void The_application_can_have_names_of_the_failed_kept_for_a_while()
     {
         using var cluster = VirtualCluster.Start(5, seed: 1, GossipOptions.Lan() with { DeadNodeReclaimTime = TimeSpan.FromSeconds(20) });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode former = cluster.Nodes[3];
         former.Crash();
-        cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(former) == MemberState.Failed), Enough);
+        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(former) == MemberState.Failed), Enough));
         TimeSpan failed = cluster.Elapsed;
 
         VirtualNode back = cluster.RestartElsewhere(former);
@@ -163,7 +163,7 @@ public sealed class NameTakeoverTests
     internal static VirtualCluster AgreeingCluster(int nodes, int seed)
     {
         VirtualCluster cluster = VirtualCluster.Start(nodes, seed);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         return cluster;
     }
 

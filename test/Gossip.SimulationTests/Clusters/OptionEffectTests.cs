@@ -26,8 +26,10 @@ public sealed class OptionEffectTests
         Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         using var muted = cluster.Network.Mute([node.Transport], [others[0].Transport]);
 
-        cluster.RunUntil(() => node.StateOf(others[0]) == MemberState.Suspect, indirectChecks == 0 ? Enough : TimeSpan.FromSeconds(30));
+        TimeSpan limit = indirectChecks == 0 ? Enough : TimeSpan.FromSeconds(30);
+        bool isSuspected = cluster.RunUntil(() => node.StateOf(others[0]) == MemberState.Suspect, limit);
 
+        Assert.That(isSuspected, Is.EqualTo(indirectChecks == 0), "an indirect ping prevents the suspicion");
         int[] asked = [.. _sent.Where(packet => packet.Types.Contains(MessageType.IndirectPing)).GroupBy(packet => packet.Time).Select(probe => probe.Count())];
         Assert.That(asked, indirectChecks == 0 ? Is.Empty : Is.Not.Empty.And.All.EqualTo(indirectChecks));
     }
@@ -46,7 +48,7 @@ public sealed class OptionEffectTests
         }
 
         cluster.JoinAll(node);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Advance(Enough);
         _sent.Clear();
 
@@ -62,14 +64,17 @@ public sealed class OptionEffectTests
     [Test]
     public void A_probe_interval_of_zero_turns_off_pings_and_failure_detection()
     {
-        using var cluster = VirtualCluster.Start(3, seed: 1, GossipOptions.Lan() with { ProbeInterval = TimeSpan.Zero });
-        cluster.RunUntil(cluster.AllAgree, Enough);
-        VirtualNode crashed = cluster.Nodes[2];
+        using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { ProbeInterval = TimeSpan.Zero });
+        VirtualNode[] nodes = [AddObserved(cluster), AddObserved(cluster), AddObserved(cluster)];
+        cluster.JoinAll();
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
+        VirtualNode crashed = nodes[2];
 
         crashed.Crash();
         cluster.Advance(TimeSpan.FromMinutes(10));
 
         Assert.That(cluster.RunningNodes.Select(node => node.StateOf(crashed)), Is.All.EqualTo(MemberState.Alive));
+        Assert.That(_sent.SelectMany(packet => packet.Types), Is.Not.Empty.And.None.AnyOf(MessageType.Ping, MessageType.IndirectPing));
     }
 
     [Test]
@@ -111,7 +116,7 @@ public sealed class OptionEffectTests
     public void The_health_score_follows_failed_and_answered_probes()
     {
         using var cluster = VirtualCluster.Start(5, seed: 1, GossipOptions.Lan() with { Limits = new() { AwarenessMaximumMultiplier = 4 } });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         Cluster node = cluster.Nodes[0].Cluster;
         var scores = new List<int> { node.HealthScore };
 
@@ -119,7 +124,7 @@ public sealed class OptionEffectTests
         cluster.Advance(TimeSpan.FromSeconds(20));
         scores.Add(node.HealthScore);
         cluster.Nodes[0].Resume();
-        cluster.RunUntil(() => node.HealthScore == 0, TimeSpan.FromMinutes(5));
+        Assert.That(cluster.RunUntil(() => node.HealthScore == 0, TimeSpan.FromMinutes(5)));
         scores.Add(node.HealthScore);
 
         Assert.That(scores, Is.EqualTo(new[] { 0, 3, 0 }));

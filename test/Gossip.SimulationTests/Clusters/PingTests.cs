@@ -105,7 +105,7 @@ public sealed class PingTests
         VirtualNode node = cluster.AddNode(configure: options => options with { PingObserver = observer });
         VirtualNode[] others = [cluster.AddNode(), cluster.AddNode()];
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, MessagingFixture.Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, MessagingFixture.Enough));
         using var toFirst = cluster.Network.Mute([node.Transport], [others[0].Transport]);
         cluster.Advance(TimeSpan.FromSeconds(2));
         observer.Told.Clear();

@@ -26,7 +26,7 @@ public sealed class ProbeTests
         VirtualNode[] others = [cluster.AddNode(), cluster.AddNode(), cluster.AddNode()];
         (VirtualNode node, TransportUnderTest transport) = AddObserved(cluster);
         cluster.JoinAll(others[0]);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         transport.RefusedDestinations.Add(others[1].EndPoint);
 
         cluster.Advance(TimeSpan.FromMinutes(3));
@@ -42,13 +42,13 @@ public sealed class ProbeTests
         VirtualNode[] others = [cluster.AddNode(), cluster.AddNode(), cluster.AddNode()];
         (VirtualNode node, TransportUnderTest transport) = AddObserved(cluster, options => options with { PushPullInterval = TimeSpan.Zero });
         cluster.JoinAll(others[0]);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         int joins = transport.ConnectsBegun;
         using var muted = cluster.Network.Mute([node.Transport], [others[1].Transport]);
 
         cluster.Advance(TimeSpan.FromMinutes(2));
         // The relays' acks come within the interval of the probe; anything still in progress then belongs to the current probe.
-        cluster.RunUntil(() => transport.ConnectsUnderWay == 0, TimeSpan.FromSeconds(1));
+        Assert.That(cluster.RunUntil(() => transport.ConnectsUnderWay == 0, TimeSpan.FromSeconds(1)));
 
         Assert.That(transport.ConnectsBegun, Is.GreaterThan(joins + 10));
         Assert.That(transport.ConnectsUnderWay, Is.Zero);

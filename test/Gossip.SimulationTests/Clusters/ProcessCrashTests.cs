@@ -213,7 +213,7 @@ public sealed class ProcessCrashTests
     private static VirtualCluster Agreeing(int nodes, GossipOptions? options = null, int seed = 1)
     {
         VirtualCluster cluster = VirtualCluster.Start(nodes, seed, options);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Advance(5.Seconds());
         return cluster;
     }

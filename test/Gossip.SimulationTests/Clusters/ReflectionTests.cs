@@ -61,7 +61,7 @@ public sealed class ReflectionTests
     public void Forged_pings_of_a_departed_member_do_not_use_up_news()
     {
         using VirtualCluster cluster = VirtualCluster.Start(6, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1)));
         VirtualNode node = cluster.Nodes[0], gone = cluster.Nodes[5];
         InMemoryTransport stranger = Listen(cluster);
         gone.Crash(CrashKind.ProcessLost);
@@ -101,10 +101,10 @@ public sealed class ReflectionTests
     public void A_strangers_indirect_ping_of_a_dead_member_gets_only_a_nack()
     {
         using VirtualCluster cluster = VirtualCluster.Start(3, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1)));
         VirtualNode node = cluster.Nodes[0], dead = cluster.Nodes[1];
         dead.Crash();
-        cluster.RunUntil(() => node.StateOf(dead) == MemberState.Failed, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(() => node.StateOf(dead) == MemberState.Failed, TimeSpan.FromMinutes(2)));
         InMemoryTransport stranger = Listen(cluster);
         var request = new ArrayBufferWriter<byte>();
         PingMessage.WriteIndirect(request, 7, dead.EndPoint.Address.GetAddressBytes(), (ushort)dead.EndPoint.Port, dead.Name, wantsNack: true);
@@ -122,7 +122,7 @@ public sealed class ReflectionTests
     {
         GossipOptions options = GossipOptions.Lan();
         using VirtualCluster cluster = VirtualCluster.Start(2, seed: 1, options);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1)));
         cluster.Advance(TimeSpan.FromSeconds(30));
         VirtualNode accused = cluster.Nodes[0], member = cluster.Nodes[1];
         var sent = new SentTo(accused.Transport, member.EndPoint);
@@ -139,7 +139,7 @@ public sealed class ReflectionTests
     public void Accusations_in_a_strangers_name_send_nothing_to_their_source()
     {
         using VirtualCluster cluster = VirtualCluster.Start(2, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1)));
 
         InMemoryTransport stranger = Accuse(cluster, cluster.Nodes[0], "stranger");
         cluster.Advance(TimeSpan.FromSeconds(1));
@@ -173,7 +173,7 @@ public sealed class ReflectionTests
     public void A_lie_about_a_node_does_not_silence_it()
     {
         using var cluster = VirtualCluster.Start(4, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         cluster.Advance(TimeSpan.FromMinutes(5));
         VirtualNode accused = cluster.Nodes[2];
         InMemoryTransport stranger = cluster.Network.CreateTransport();

@@ -27,6 +27,6 @@ public sealed class RefusingHostTests
         }
 
         TestContext.Out.WriteLine($"{loss:P0} lost, crash detection {(detectsCrashes ? "on" : "off")}: {failures} failures");
-        Assert.That(failures, Is.AtMost(30), "once in ten minutes, seeds 1 to 10");
+        Assert.That(failures, Is.AtMost(loss == 0 ? 0 : 5), "never without loss, and otherwise once an hour; seeds 1 to 10");
     }
 }

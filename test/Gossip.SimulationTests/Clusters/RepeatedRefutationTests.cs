@@ -41,7 +41,7 @@ public sealed class RepeatedRefutationTests
             5,
             seed,
             GossipOptions.Lan() with { PushPullInterval = TimeSpan.FromMinutes(10), SuspicionMultiplier = 16, AllowStreamPing = _ => false, Rules = rules });
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         cluster.Advance(TimeSpan.FromSeconds(30));
         cluster.Network.Mute(cluster.Nodes.Skip(1).Select(node => node.Transport), [cluster.Nodes[0].Transport]);
         cluster.Advance(TimeSpan.FromSeconds(8));

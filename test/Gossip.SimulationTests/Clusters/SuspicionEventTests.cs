@@ -12,12 +12,12 @@ public sealed class SuspicionEventTests
     public void A_refuted_suspicion_is_reported_with_its_accuser([Values(1, 2, 3)] int seed)
     {
         using var cluster = VirtualCluster.Start(8, seed, GossipOptions.Lan() with { ReportSuspicions = true });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode stalled = cluster.Nodes[3];
         stalled.Stall();
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(stalled) == MemberState.Suspect, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(stalled) == MemberState.Suspect, Enough));
         stalled.Resume();
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(stalled) == MemberState.Alive, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(stalled) == MemberState.Alive, Enough));
         cluster.Advance(TimeSpan.FromMilliseconds(10));
 
         NodeEvent[] told = [.. cluster.Nodes[0].Events.Where(change => change.Member.Name == stalled.Name)];
@@ -30,10 +30,10 @@ public sealed class SuspicionEventTests
     public void A_failure_follows_its_suspicion_and_names_the_declaring_node()
     {
         using var cluster = VirtualCluster.Start(5, seed: 1, GossipOptions.Lan() with { ReportSuspicions = true });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         VirtualNode crashed = cluster.Nodes[4];
         crashed.Crash();
-        cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(crashed) == MemberState.Failed), Enough);
+        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => node.StateOf(crashed) == MemberState.Failed), Enough));
         cluster.Advance(TimeSpan.FromMilliseconds(10));
 
         NodeEvent[] told = [.. cluster.Nodes[0].Events.Where(change => change.Member.Name == crashed.Name)];
@@ -52,7 +52,7 @@ public sealed class SuspicionEventTests
     public void Suspicions_are_not_reported_by_default()
     {
         using var cluster = VirtualCluster.Start(5, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Nodes[4].Crash();
 
         cluster.Advance(Enough);

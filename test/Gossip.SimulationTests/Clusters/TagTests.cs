@@ -87,7 +87,7 @@ public sealed class TagTests
         });
         VirtualNode other = cluster.AddNode();
         cluster.Run(() => other.JoinAsync(cluster.Nodes[0]));
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         return cluster;
     }
 

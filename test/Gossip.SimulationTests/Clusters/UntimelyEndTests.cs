@@ -86,7 +86,7 @@ public sealed class UntimelyEndTests
     private static double Late(VirtualCluster cluster, VirtualNode gone)
     {
         TimeSpan started = cluster.Elapsed;
-        cluster.RunUntil(() => !cluster.RunningNodes.Any(node => node.Sees(gone)), Ms(120_000));
+        Assert.That(cluster.RunUntil(() => !cluster.RunningNodes.Any(node => node.Sees(gone)), Ms(120_000)));
         return (cluster.Elapsed - started).TotalSeconds is > 1 and var s ? s : 0;
     }
 

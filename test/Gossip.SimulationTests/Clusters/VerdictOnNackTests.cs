@@ -34,13 +34,13 @@ public sealed class VerdictOnNackTests
     private static TimeSpan TimeToNotice(int seed, ProtocolRules rules)
     {
         using VirtualCluster cluster = VirtualCluster.Start(5, seed, GossipOptions.Local() with { Rules = rules });
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         cluster.Advance(TimeSpan.FromSeconds(30));
         VirtualNode crashed = cluster.Nodes[^1];
         TimeSpan start = cluster.Elapsed;
 
         crashed.Crash();
-        cluster.RunUntil(() => cluster.RunningNodes.All(node => !node.Sees(crashed)), TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(() => cluster.RunningNodes.All(node => !node.Sees(crashed)), TimeSpan.FromMinutes(2)));
         return cluster.Elapsed - start;
     }
 }

@@ -71,7 +71,7 @@ public sealed class ActivityTests
         cluster.Advance(TimeSpan.FromSeconds(1));
 
         cancelled.Cancel();
-        cluster.RunUntil(() => join.IsCompleted, Enough);
+        Assert.That(cluster.RunUntil(() => join.IsCompleted, Enough));
 
         Assert.That(activities.Of("joiner-c", "gossip.join").Single().GetTagItem("gossip.outcome"), Is.EqualTo("cancelled"));
         Assert.That(activities.Of("joiner-c", "gossip.join.seed").Count(), Is.EqualTo(1));
@@ -118,7 +118,7 @@ public sealed class ActivityTests
         VirtualNode other = cluster.AddNode();
         VirtualNode leaver = cluster.AddNode(name);
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         using var muted = isHeard ? null : cluster.Network.Mute([leaver.Transport], [other.Transport]);
 
         cluster.Run(() => leaver.Cluster.LeaveAsync());

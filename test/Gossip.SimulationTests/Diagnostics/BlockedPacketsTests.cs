@@ -51,7 +51,7 @@ public sealed class BlockedPacketsTests
         VirtualNode node = cluster.AddNode(), other = cluster.AddNode();
         VirtualNode walledIn = cluster.AddNode(configure: BehindTheWall);
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
 
         _isWalled = true;
         cluster.Advance(Enough);

@@ -15,14 +15,14 @@ public sealed class NodeMetricsTests
         VirtualNode node = cluster.AddNode("counts-members");
         VirtualNode[] others = [cluster.AddNode(), cluster.AddNode(), cluster.AddNode(), cluster.AddNode()];
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         Assert.That((readings["gossip.members alive"], readings["gossip.members failed"]), Is.EqualTo((5.0, 0.0)));
 
         others[0].Crash();
         others[1].Leave();
-        cluster.RunUntil(() => node.StateOf(others[0]) == MemberState.Suspect, Enough);
+        Assert.That(cluster.RunUntil(() => node.StateOf(others[0]) == MemberState.Suspect, Enough));
         Assert.That((readings["gossip.members suspect"], readings["gossip.suspicions"]), Is.EqualTo((1.0, 1.0)));
-        cluster.RunUntil(() => node.StateOf(others[0]) == MemberState.Failed, Enough);
+        Assert.That(cluster.RunUntil(() => node.StateOf(others[0]) == MemberState.Failed, Enough));
 
         Assert.That(
             (readings["gossip.members alive"], readings["gossip.members failed"], readings["gossip.members left"], readings["gossip.members.lost"]),
@@ -40,19 +40,19 @@ public sealed class NodeMetricsTests
         VirtualNode stalled = cluster.AddNode("stood-still");
         cluster.AddNode();
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
 
         stalled.Stall();
-        cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Suspect, Enough);
+        Assert.That(cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Suspect, Enough));
         stalled.Resume();
-        cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Alive, Enough);
+        Assert.That(cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Alive, Enough));
         Assert.That((readings["gossip.false_alarms suspicion"], readings["gossip.false_alarms failure"]), Is.EqualTo((1.0, 0.0)));
         Assert.That(ofStalled["gossip.refutations"], Is.GreaterThanOrEqualTo(1));
 
         stalled.Stall();
-        cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Failed, Enough);
+        Assert.That(cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Failed, Enough));
         stalled.Resume();
-        cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Alive, Enough);
+        Assert.That(cluster.RunUntil(() => node.StateOf(stalled) == MemberState.Alive, Enough));
         Assert.That((readings["gossip.false_alarms suspicion"], readings["gossip.false_alarms failure"]), Is.EqualTo((1.0, 1.0)));
     }
 

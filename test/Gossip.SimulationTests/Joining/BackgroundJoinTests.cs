@@ -174,7 +174,7 @@ public sealed class BackgroundJoinTests
         VirtualNode first = cluster.AddNode(), apart = cluster.AddNode();
         var provider = new Seeds(cluster.Simulator.Time, $"{first.EndPoint}");
         VirtualNode node = cluster.AddNode(configure: options => options with { SeedProvider = provider });
-        cluster.RunUntil(() => node.Sees(first), Longest);
+        Assert.That(cluster.RunUntil(() => node.Sees(first), Longest));
 
         provider.Now = [$"{first.EndPoint}", $"{apart.EndPoint}"];
 
@@ -188,7 +188,7 @@ public sealed class BackgroundJoinTests
         using var cluster = new VirtualCluster(seed);
         string[] seeds = [.. cluster.Network.NextFreeEndPoints(3).Select(endPoint => $"{endPoint}")];
         VirtualNode[] nodes = [.. Enumerable.Range(0, 3).Select(_ => Add(cluster, seeds))];
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(1)));
 
         using (cluster.Network.Divide([nodes[2].Transport]))
         {
@@ -312,7 +312,7 @@ public sealed class BackgroundJoinTests
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode first = cluster.AddNode();
         VirtualNode node = Add(cluster, [$"{first.EndPoint}"]);
-        cluster.RunUntil(cluster.AllAgree, Longest);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Longest));
 
         cluster.Run(() => node.Cluster.LeaveAsync());
         cluster.Advance(TimeSpan.FromMinutes(30));

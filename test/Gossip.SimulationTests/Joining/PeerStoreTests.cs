@@ -19,7 +19,7 @@ public sealed class PeerStoreTests
         using var cluster = new VirtualCluster(seed);
         AddRemembering(cluster, nodes);
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Advance(TimeSpan.FromMinutes(1));
 
         VirtualNode[] stopped = [.. cluster.Nodes];
@@ -39,7 +39,7 @@ public sealed class PeerStoreTests
         using var cluster = new VirtualCluster(seed: 1);
         MemoryPeerStore[] stores = AddRemembering(cluster, 2);
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Advance(TimeSpan.FromMinutes(1));
         VirtualNode[] stopped = [.. cluster.Nodes];
         Stop(cluster, stopped, leaves: false);
@@ -80,7 +80,7 @@ public sealed class PeerStoreTests
         using var cluster = new VirtualCluster(seed: 1);
         MemoryPeerStore store = AddRemembering(cluster, 3)[0];
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         cluster.Advance(TimeSpan.FromMinutes(1));
         int before = store.Saves.Count;
 
@@ -96,7 +96,7 @@ public sealed class PeerStoreTests
         using var cluster = new VirtualCluster(seed: 1);
         MemoryPeerStore[] stores = AddRemembering(cluster, 3);
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, PeerRecorder.SaveInterval / 2);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, PeerRecorder.SaveInterval / 2));
 
         cluster.Run(() => Task.WhenAll(cluster.Nodes.Select(node => node.Cluster.ShutdownAsync())));
 

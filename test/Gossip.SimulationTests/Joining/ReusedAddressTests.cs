@@ -152,7 +152,7 @@ public sealed class ReusedAddressTests
         using var cluster = new VirtualCluster(seed);
         IPEndPoint address = cluster.Network.NextFreeEndPoint();
         VirtualNode[] nodes = [.. Enumerable.Range(0, 3).Select(_ => cluster.AddNode(configure: options => options with { Seeds = [$"{address}"] }))];
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         nodes[0].Leave();
         cluster.Advance(Enough);
 
@@ -172,7 +172,7 @@ public sealed class ReusedAddressTests
             Seeds = [$"{address}"],
             LoggerFactory = i == 2 ? log : options.LoggerFactory,
         }))];
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         orders[1].Leave();
         orders[0].Leave();
         VirtualNode company = cluster.AddNode("orders-3");
@@ -182,7 +182,7 @@ public sealed class ReusedAddressTests
 
         VirtualNode[] billing = [cluster.AddNode("billing-0"), cluster.AddNode("billing-1", endPoint: address)];
         cluster.Run(() => billing[0].JoinAsync(billing[1]));
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
 
         Assert.That(Warnings(), label.Length > 0 ? Is.Empty : Is.EqualTo(
             new[] { $"Seed {address} brought in 2 members that this node did not know. If they belong to another cluster, give each cluster its own name (ClusterName or Label)" }));
@@ -228,7 +228,7 @@ public sealed class ReusedAddressTests
         VirtualNode crashed = cluster.AddNode("orders-0"), other = cluster.AddNode("orders-1");
         cluster.Run(() => other.JoinAsync(crashed));
         cluster.AddNode("orders-2", options => options with { Seeds = [$"orders-0/{crashed.EndPoint}"], LoggerFactory = log });
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         crashed.Crash(CrashKind.ProcessLost);
         cluster.Advance(TimeSpan.FromSeconds(10));
 

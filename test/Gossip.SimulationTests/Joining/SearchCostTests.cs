@@ -21,7 +21,7 @@ public sealed class SearchCostTests
 
         VirtualNode lost = cluster.AddNode("lost");
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2));
+        Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromMinutes(2)));
         lost.Crash(CrashKind.ProcessLost);
         cluster.Advance(TimeSpan.FromMinutes(5));
         using var tries = MetricRecorder.OfNode(counted, "gossip.heal.tries");

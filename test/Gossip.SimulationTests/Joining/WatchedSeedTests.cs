@@ -50,7 +50,7 @@ public sealed class WatchedSeedTests
         int asked = provider.Asked.Count;
 
         provider.Now = ["10.255.255.1:1"];
-        cluster.RunUntil(() => provider.Asked.Count > asked, AtOnce);
+        Assert.That(cluster.RunUntil(() => provider.Asked.Count > asked, AtOnce));
         provider.Now = ["10.255.255.1:1", $"{other.EndPoint}"];
 
         Assert.That(cluster.RunUntil(cluster.AllAgree, TimeSpan.FromSeconds(0.5)));

@@ -58,7 +58,7 @@ public sealed class DeterminismTests
     {
         using var simulator = new Simulator(seed);
         var run = new RandomActors(simulator);
-        simulator.RunUntil(() => run.Steps >= Steps, TimeSpan.FromDays(1));
+        Assert.That(simulator.RunUntil(() => run.Steps >= Steps, TimeSpan.FromDays(1)));
         return run.Trace;
     }
 

@@ -23,7 +23,7 @@ public sealed class KeyChangeTests
         }
 
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         var traffic = new NumberedTraffic(cluster, delivery);
 
         foreach (Action<Keyring> step in new Action<Keyring>[] { ring => ring.Add(New), ring => ring.Use(New), ring => ring.Remove(Old) })
@@ -49,7 +49,7 @@ public sealed class KeyChangeTests
         }
 
         cluster.JoinAll();
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         var ring = new Keyring(New);
         Func<GossipOptions, GossipOptions>[] steps =
         [
@@ -98,7 +98,7 @@ public sealed class KeyChangeTests
         public void Restart(string name, Func<GossipOptions, GossipOptions> step)
         {
             _isPaused = true;
-            _cluster.RunUntil(() => _underWay == 0, Enough);
+            Assert.That(_cluster.RunUntil(() => _underWay == 0, Enough));
             _cluster.Advance(TimeSpan.FromMilliseconds(100));
             _cluster.RunningNodes.Single(node => node.Name == name).Leave();
             VirtualNode restarted = _cluster.AddNode(name, step);

@@ -69,7 +69,7 @@ public sealed class RefusedMessageTests
         cluster.Advance(TimeSpan.FromMilliseconds(6));
 
         cluster.Run(cluster.Nodes[1].Cluster.ShutdownAsync);
-        cluster.RunUntil(() => ends.Count == 100, Enough);
+        Assert.That(cluster.RunUntil(() => ends.Count == 100, Enough));
 
         Assert.That(ends, Has.Count.EqualTo(100).And.Some.True.And.Some.False, $"seed {seed}");
         Assert.That(ends.Count(delivered => delivered), Is.LessThanOrEqualTo(received.Count), $"seed {seed}");

@@ -103,7 +103,7 @@ public sealed class RestartTests
         DateTimeOffset crashed = cluster.Nodes[0].Clock.GetUtcNow();
         cluster.Nodes[3].Crash();
 
-        cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[3]) == MemberState.Failed, Enough);
+        Assert.That(cluster.RunUntil(() => cluster.Nodes[0].StateOf(cluster.Nodes[3]) == MemberState.Failed, Enough));
         cluster.Advance(TimeSpan.Zero);
 
         MemberFailed failed = cluster.Nodes[0].Events.OfType<MemberFailed>().Single();
@@ -116,7 +116,7 @@ public sealed class RestartTests
         using VirtualCluster cluster = AgreeingCluster();
         VirtualNode observer = cluster.Nodes[0];
         cluster.Nodes[3].Crash();
-        cluster.RunUntil(() => observer.StateOf(cluster.Nodes[3]) == MemberState.Failed, Enough);
+        Assert.That(cluster.RunUntil(() => observer.StateOf(cluster.Nodes[3]) == MemberState.Failed, Enough));
 
         observer.JumpClock(TimeSpan.FromSeconds(seconds));
 
@@ -129,7 +129,7 @@ public sealed class RestartTests
     private static VirtualCluster AgreeingCluster()
     {
         VirtualCluster cluster = VirtualCluster.Start(4, seed: 1);
-        cluster.RunUntil(cluster.AllAgree, Enough);
+        Assert.That(cluster.RunUntil(cluster.AllAgree, Enough));
         return cluster;
     }
 }

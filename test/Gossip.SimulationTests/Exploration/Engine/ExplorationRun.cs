@@ -143,7 +143,8 @@ internal sealed class ExplorationRun : IDisposable
         TimeSpan rest = TimeSpan.FromSeconds(seconds) - _cluster.Elapsed;
         if (rest > TimeSpan.Zero)
         {
-            _cluster.RunUntil(() => _monitor.Breach is not null, rest);
+            // The time passes in full unless there is a breach, which the monitor keeps.
+            _ = _cluster.RunUntil(() => _monitor.Breach is not null, rest);
         }
     }
 
@@ -162,7 +163,8 @@ internal sealed class ExplorationRun : IDisposable
 
         while (_cluster.Elapsed - _equalSince < s_calm)
         {
-            _cluster.RunUntil(() => _monitor.Breach is not null, s_step);
+            // The time passes in full unless there is a breach, which the monitor keeps.
+            _ = _cluster.RunUntil(() => _monitor.Breach is not null, s_step);
             if (Convergence.FindDifference(running) is not { } difference)
             {
                 continue;

@@ -35,7 +35,9 @@ internal sealed class RestartCheck(VirtualCluster cluster, ExplorationPlan plan,
         for (int run = 0; run < Runs && monitor.Breach is null; run++)
         {
             VirtualNode receiver = Start(endPoint);
-            cluster.RunUntil(() => _informed.Count == _senders.Length, s_learning);
+
+            // Only the senders that have learnt of the run by then are checked.
+            _ = cluster.RunUntil(() => _informed.Count == _senders.Length, s_learning);
             cluster.Advance(_random.NextDouble() * TimeSpan.FromSeconds(1));
             _receiver = null;
             _informed.ForEach(sender => Send(sender, receiver));
