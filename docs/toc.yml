@@ -1,9 +1,7 @@
 - name: Start
   items:
   - href: is-it-for-me.md
-  - href: tutorial.md
-  - href: how-it-works.md
-- name: The cluster in your own code
+- name: The core
   items:
   - href: cluster/getting-started.md
   - href: cluster/membership.md
@@ -11,13 +9,17 @@
   - href: cluster/failure-detection.md
   - href: cluster/broadcasts.md
   - href: cluster/transports.md
+  - href: cluster/simulation.md
+  - href: cluster/coming-from-memberlist.md
+- name: Built on the core
+  items:
   - href: cluster/hosting.md
   - href: cluster/messaging.md
   - href: cluster/replicated-maps.md
-  - href: cluster/simulation.md
-  - href: cluster/coming-from-memberlist.md
 - name: Web applications
   items:
+  - href: tutorial.md
+  - href: how-it-works.md
   - href: web/web-applications.md
   - href: web/local-development.md
   - href: web/data-protection.md
@@ -30,11 +32,15 @@
 - name: Operations
   items:
   - href: operations/deploy.md
+  - href: operations/kubernetes.md
+  - href: operations/platforms.md
+  - href: operations/registry.md
   - href: operations/operating.md
   - href: operations/snapshots.md
   - href: operations/security.md
   - href: operations/looking-into-a-cluster.md
   - href: operations/troubleshooting.md
+  - href: operations/recovery.md
   - href: operations/redis.md
   - href: operations/upgrading.md
   - href: operations/earlier-versions.md
@@ -68,7 +74,8 @@
   - href: design/migration.md
   - href: design/combined-faults.md
   - href: design/protocol.md
-  - href: design/lessons-from-memberlist.md
+  - href: design/protocol-extensions.md
+  - href: design/formats.md
 - name: Contributing
   items:
   - href: CONTRIBUTING.md

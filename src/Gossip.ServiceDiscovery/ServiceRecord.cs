@@ -5,7 +5,7 @@ using System.Text;
 namespace Gossip.ServiceDiscovery;
 
 /// <summary>
-/// Reads and writes the record in a member's metadata that lists its services (docs/design/protocol.md), such as
+/// Reads and writes the record in a member's metadata that lists its services (docs/design/formats.md), such as
 /// <c>svc1;orders=http:8080,admin/http:9000</c>. The record is at the end of the metadata. Bytes before it belong to the application and are
 /// separated from it by a zero byte.
 /// </summary>

@@ -51,7 +51,7 @@ internal sealed partial class RegistryCopyTests : InstanceTest
         Assert.That((await StartWithKeysAsync("c", next)).Read(secret), Is.EqualTo("secret"));
     }
 
-    /// <summary>The steps of docs/web/data-protection.md.</summary>
+    /// <summary>The steps of docs/operations/recovery.md.</summary>
     [Test]
     public async Task The_steps_in_the_error_undo_a_revocation_with_a_future_date()
     {

@@ -36,7 +36,7 @@ internal sealed record Variant(string Name, GossipOptions Options)
     /// <summary>Like <see cref="All"/>, with the adaptive probe timeout.</summary>
     public static Variant Adaptive { get; } = Of(All, "all on, adaptive timeout", adaptive: true);
 
-    /// <summary>The rules that docs/design/protocol.md section 10 adds to detection and dissemination: none, each alone, and all.</summary>
+    /// <summary>The rules that protocol section 10 adds to detection and dissemination: none, each alone, and all.</summary>
     public static IReadOnlyList<Variant> OfItems { get; } =
     [
         Memberlist,

@@ -2,7 +2,7 @@ namespace Gossip.Members;
 
 /// <summary>
 /// The rules with which this library goes beyond memberlist on the same wire, and those that Lifeguard adds to SWIM. Each can be switched off, so
-/// that its effect can be measured (docs/design/protocol.md section 10). Lifeguard's timeouts are switched off by public options: a maximum of 1 for the
+/// that its effect can be measured (protocol section 10). Lifeguard's timeouts are switched off by public options: a maximum of 1 for the
 /// health score, and of 1 for the longest suspicion.
 /// </summary>
 internal sealed record ProtocolRules

@@ -31,12 +31,15 @@ internal sealed class Recipe(object? value)
     public Recipe this[string path] =>
         path.Split('.').Aggregate(this, (part, name) => (part.Items is [var only] ? only : part).Fields.GetValueOrDefault(name) ?? new Recipe(null));
 
-    /// <summary>Reads the block of docs/operations/deploy.md that has a word.</summary>
+    /// <summary>Reads the TOML block of docs/operations/platforms.md that has a word.</summary>
     public static Recipe FromDocs(string word)
     {
-        (string language, string text) = new DocumentationPage("docs/operations/deploy.md").Blocks.Single(block => block.Text.Contains(word, StringComparison.Ordinal));
-        return language == "toml" ? new Recipe(Toml.ToModel(text)) : FromYaml(text);
+        var page = new DocumentationPage("docs/operations/platforms.md");
+        return new Recipe(Toml.ToModel(page.Blocks.Single(block => block.Text.Contains(word, StringComparison.Ordinal)).Text));
     }
+
+    /// <summary>Reads a file that docs/operations/platforms.md tells its readers to copy.</summary>
+    public static Recipe FromSample(string file) => FromYaml(Repository.Read($"docs/samples/deploy/{file}"));
 
     public static Recipe FromYaml(string text) => new(new Deserializer().Deserialize<object>(text));
 }

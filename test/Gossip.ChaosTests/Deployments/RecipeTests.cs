@@ -1,12 +1,12 @@
 namespace Gossip.ChaosTests.Deployments;
 
-/// <summary>The recipes of docs/operations/deploy.md, each in its platform's order of steps. Their starts would disturb other tests.</summary>
+/// <summary>The recipes of docs/operations/platforms.md, each in its platform's order of steps. Their starts would disturb other tests.</summary>
 [NonParallelizable]
 internal sealed class RecipeTests : ChaosTest
 {
     [Test]
     [Category("Release")]
-    public Task The_recipe_for_Swarm_keeps_sessions_and_logins() => KeepsAllAsync(new Swarm(Recipe.FromDocs("update_config")));
+    public Task The_recipe_for_Swarm_keeps_sessions_and_logins() => KeepsAllAsync(new Swarm(Recipe.FromSample("stack.yaml")));
 
     [Test]
     [Category("Release")]
@@ -14,7 +14,7 @@ internal sealed class RecipeTests : ChaosTest
 
     [Test]
     [Category("Release")]
-    public Task The_recipe_for_ECS_keeps_sessions_and_logins() => KeepsAllAsync(new Ecs(Recipe.FromDocs("AWS::ECS::Service")));
+    public Task The_recipe_for_ECS_keeps_sessions_and_logins() => KeepsAllAsync(new Ecs(Recipe.FromSample("ecs.yaml")));
 
     /// <summary>The start takes longer here, so that the old tasks are gone before it ends even on a busy machine.</summary>
     [Test]

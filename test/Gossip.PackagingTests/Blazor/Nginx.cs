@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Gossip.PackagingTests.Blazor;
 
-/// <summary>An nginx that gives each request to the next instance, configured as docs/operations/deploy.md says.</summary>
+/// <summary>An nginx that gives each request to the next instance, configured as docs/operations/platforms.md says.</summary>
 internal sealed class Nginx : IAsyncDisposable
 {
     private readonly string _folder = TemporaryFolder.Create("nginx");
@@ -90,7 +90,7 @@ internal sealed class Nginx : IAsyncDisposable
         return children.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    private string Recipe(IEnumerable<WebInstance> instances) => string.Join('\n', new DocumentationPage("docs/operations/deploy.md").Blocks
+    private string Recipe(IEnumerable<WebInstance> instances) => string.Join('\n', new DocumentationPage("docs/operations/platforms.md").Blocks
         .Single(block => block.Text.Contains("proxy_pass", StringComparison.Ordinal)).Text.Split('\n')
         .SelectMany(line => line.Trim().Split(' ') switch
         {

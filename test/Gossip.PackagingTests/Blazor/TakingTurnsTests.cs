@@ -39,7 +39,7 @@ public sealed class TakingTurnsTests
         await DeployAsync(nginx, count: 1);
         await SeeAsync("kill -9 of the circuit's instance", () => KillAsync(owner), () => pages.WaitForCircuitAsync(otherThan: circuit), count: 1);
 
-        // The steps of docs/operations/deploy.md. A reload would count from 0 again.
+        // The steps of docs/operations/platforms.md. A reload would count from 0 again.
         int clicks = 1;
         foreach (WebInstance old in _running.ToArray())
         {

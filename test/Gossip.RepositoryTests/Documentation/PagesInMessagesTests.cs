@@ -37,6 +37,22 @@ public sealed partial class PagesInMessagesTests
             !section.Success || new DocumentationPage(path).Anchors.Contains(DocumentationPage.AnchorOf(section.Value)));
     }
 
+    /// <summary>Released versions keep logging these names, whatever the present source says.</summary>
+    [TestCase("Web applications", "Checklist", "A command", "Decorators")]
+    [TestCase("Data Protection keys", "Adding Gossip", "If Gossip already runs")]
+    [TestCase("Data Protection keys", "Sharing cookies between applications", "Undoing a revocation with a future date")]
+    [TestCase("Cache invalidation", "FusionCache")]
+    [TestCase("Replicated maps", "Encrypting the file")]
+    [TestCase("Leaving Redis, and returning")]
+    [TestCase("Evaluation")]
+    public void A_page_that_a_released_message_names_keeps_its_headings(string title, params string[] sections)
+    {
+        string[] pages = [.. Repository.Files("docs", "*.md").Where(path => Repository.Read(path).Split('\n')[0] == $"# {title}")];
+
+        Assert.That(pages, Has.Length.EqualTo(1));
+        Assert.That(sections.Select(DocumentationPage.AnchorOf), Is.SubsetOf(new DocumentationPage(pages[0]).Anchors));
+    }
+
     [GeneratedRegex(@"docs[/\\]+[\w/\\-]+\.md")]
     private static partial Regex PathOfPage();
 

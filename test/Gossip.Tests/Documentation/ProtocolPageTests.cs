@@ -2,10 +2,10 @@ using Gossip.Members;
 
 namespace Gossip.Tests.Documentation;
 
-/// <summary>The tables of states in docs/design/protocol.md are those of the code.</summary>
+/// <summary>The tables of states in docs/design/protocol-extensions.md are those of the code.</summary>
 public sealed class ProtocolPageTests
 {
-    private static readonly string s_page = Repository.Read("docs/design/protocol.md");
+    private static readonly string s_page = Repository.Read("docs/design/protocol-extensions.md");
 
     [Test]
     public void The_table_of_load_has_every_response_with_its_states()

@@ -62,7 +62,7 @@ internal sealed class FaultExperiment : Experiment
             A member that hears the others but is rarely heard is declared failed when all copies of one refutation are lost: it has already
             refuted the incarnation in the dead message, so it does not answer. It may also accuse others. If its suspicion is lost, the dead message
             is the first that the accused member hears. By memberlist's rules all members believe it immediately, which causes the false
-            positives. Here, the accused member has time to answer ([protocol.md](../design/protocol.md), section 10).
+            positives. Here, the accused member has time to answer ([the protocol](../design/protocol-extensions.md), section 10).
 
             {rapid-views}
             """);

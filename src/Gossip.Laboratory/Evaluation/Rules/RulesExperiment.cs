@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Gossip.Laboratory.Evaluation.Rules;
 
-/// <summary>Compares the rules that this library adds to memberlist's (docs/design/protocol.md): none, each alone, and all together.</summary>
+/// <summary>Compares the rules that this library adds to memberlist's (protocol section 10): none, each alone, and all together.</summary>
 internal sealed class RulesExperiment : Experiment
 {
     private const string Conclusion = """
 
         ### The defaults
 
-        Rules 1 to 10 are on by default; [protocol.md](../design/protocol.md#10-what-this-library-does-beyond-memberlist-on-the-same-wire) gives their reasons. Rule 4 alone slows detection
+        Rules 1 to 10 are on by default; [the protocol](../design/protocol-extensions.md#10-what-this-library-does-beyond-memberlist-on-the-same-wire) gives their reasons. Rule 4 alone slows detection
         after many crashes, which rule 1 prevents. Rule 10 matters in clusters smaller than these, and depends on rule 8.
         Rule 5 alone also spreads false verdicts faster, so it is only used with the rules that prevent them.
 
@@ -78,7 +78,7 @@ internal sealed class RulesExperiment : Experiment
         text.Append(CultureInfo.InvariantCulture, $"""
             ## This library's rules against memberlist's
 
-            [The added rules](../design/protocol.md): none, each alone, and all. LAN defaults.
+            [The added rules](../design/protocol-extensions.md): none, each alone, and all. LAN defaults.
             "first" is the median time until the first member detects a crash, "notice" the median and the 99th percentile over all members,
             "agreement" the median and the longest time until all views are correct after a change.
 

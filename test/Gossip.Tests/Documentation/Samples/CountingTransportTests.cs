@@ -1,0 +1,34 @@
+using System.Net;
+using Gossip.Simulation.Network;
+using Gossip.TransportConformance;
+using Gossip.Transports;
+
+namespace Gossip.Tests.Documentation.Samples;
+
+/// <summary>The transport of docs/cluster/transports.md.</summary>
+[Category("Medium")]
+public sealed class CountingTransportTests
+{
+    [Test]
+    public async Task Only_the_bytes_of_packets_that_were_sent_are_counted()
+    {
+        await using var transport = new CountingTransport(new InMemoryNetwork().CreateTransport());
+        await transport.StartAsync(CancellationToken.None);
+
+        Assert.That(transport.TrySendPacket("sent"u8, new NodeAddress("self", transport.LocalEndPoints[0])), Is.True);
+        Assert.That(transport.TrySendPacket("no port"u8, new NodeAddress("other", new IPEndPoint(IPAddress.Loopback, 0))), Is.False);
+        Assert.That(transport.SentBytes, Is.EqualTo(4));
+    }
+
+    #region the checks of the small transport
+    [TestCaseSource(typeof(TransportChecks), nameof(TransportChecks.All))]
+    public async Task The_transport_keeps_the_contract(TransportCheck check) => await check.RunAsync(new Factory());
+
+    private sealed class Factory : TransportFactory
+    {
+        private readonly InMemoryNetwork _network = new(); // from the package Gossip.Simulation
+
+        public override ITransport Create() => new CountingTransport(_network.CreateTransport());
+    }
+    #endregion
+}
