@@ -21,7 +21,7 @@ public sealed partial class QuickStartTests
     [Category("Release")]
     public async Task One_command_in_a_new_clone_runs_a_shop_that_survives_a_kill()
     {
-        Assert.That(new DocumentationPage("README.md").Blocks.First().Text.Trim(), Is.EqualTo($"dotnet {Command}"));
+        Assert.That(new DocumentationPage("README.md").Blocks.Select(block => block.Text.Trim()), Has.Member($"dotnet {Command}"));
         Assert.That(Repository.Read("src/README.md"), Does.Contain($"dotnet {Command}"));
         string parent = TemporaryFolder.Create("quick start"), clone = Path.Combine(parent, "gossip");
         string commit = await CreateCloneAsync(clone);

@@ -20,6 +20,7 @@ public sealed class ReleaseScriptTests
         Assert.That(await _clone.RunAsync("git rev-parse v1.9.0^{commit}"), Is.EqualTo(commit));
         Assert.That(await _clone.RunAsync("git status --porcelain"), Is.Empty);
         Assert.That(_clone.Read("Directory.Build.props"), Is.EqualTo("<Version>1.10.0</Version>\n"));
+        Assert.That(_clone.Read("README.md"), Is.EqualTo("This is version 1.10.0.\n"));
         Assert.That(_clone.Read("src/Core/PublicAPI.Shipped.txt"), Is.EqualTo("#nullable enable\nOld\nNew\n"));
         Assert.That(_clone.Read("src/Core/PublicAPI.Unshipped.txt"), Is.EqualTo("#nullable enable\n"));
         Assert.That(

@@ -22,6 +22,7 @@ internal sealed class ScratchClone
 
         echo artifacts > .gitignore
         echo '<Version>1.9.0</Version>' > Directory.Build.props
+        echo 'This is version 1.9.0.' > README.md
         printf '#nullable enable\nOld\n' > src/Core/PublicAPI.Shipped.txt
         printf '#nullable enable\nNew\n' > src/Core/PublicAPI.Unshipped.txt
         printf '| 1.8 | 1234abcd |\n\n## From 1.8\n\n- New.\n\n## From 1.7\n\n- Old.\n' > docs/operations/upgrading.md
