@@ -1,6 +1,7 @@
 using Gossip.Caching.Fusion;
 using Gossip.Caching.Notices;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -119,17 +120,5 @@ public sealed class GossipBackplane : IFusionCacheBackplane
     }
 
     /// <summary>Blocks, as the cache's synchronous methods do, without the caller's context: a task that needed it could not complete.</summary>
-    private static void Wait(Func<ValueTask> action)
-    {
-        SynchronizationContext? context = SynchronizationContext.Current;
-        SynchronizationContext.SetSynchronizationContext(null);
-        try
-        {
-            action().AsTask().GetAwaiter().GetResult();
-        }
-        finally
-        {
-            SynchronizationContext.SetSynchronizationContext(context);
-        }
-    }
+    private static void Wait(Func<ValueTask> action) => CallerContext.Hide(action).AsTask().GetAwaiter().GetResult();
 }

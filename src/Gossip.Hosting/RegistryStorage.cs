@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Storage;
+using Gossip.Scheduling;
 using Gossip.Security;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -67,7 +68,10 @@ public sealed class RegistryStorage
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The documents, also those that do not open, unless Gossip has made the key for Development.</returns>
     /// <exception cref="InvalidOperationException">The database refuses the statement. Other exceptions are those of the file system or the driver.</exception>
-    public async Task<IReadOnlyList<RegistryDocument>> ReadAsync(CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<RegistryDocument>> ReadAsync(CancellationToken cancellationToken = default) =>
+        CallerBoundary.Default.CallAsync(() => ReadDocumentsAsync(cancellationToken));
+
+    private async Task<IReadOnlyList<RegistryDocument>> ReadDocumentsAsync(CancellationToken cancellationToken)
     {
         List<(string Id, byte[] Content)> found = [];
         await CallAsync(async token => found = await _store.ReadAsync(_scope, token), cancellationToken);
@@ -80,7 +84,7 @@ public sealed class RegistryStorage
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Its <see cref="RegistryDocument.Id"/>.</returns>
     public Task<string> AddAsync(ReadOnlyMemory<byte> content, CancellationToken cancellationToken = default) =>
-        AddAsync(Guid.NewGuid().ToString("N"), content, cancellationToken);
+        CallerBoundary.Default.CallAsync(() => AddAsync(Guid.NewGuid().ToString("N"), content, cancellationToken));
 
     /// <summary>Adds a document under a chosen id of 32 hexadecimal digits. An id can be read without the key.</summary>
     internal async Task<string> AddAsync(string id, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
@@ -100,7 +104,8 @@ public sealed class RegistryStorage
     public Task RemoveAsync(RegistryDocument document, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(document);
-        return CallAsync(token => _store.RemoveAsync(_scope, document.Id, token), cancellationToken);
+        return CallerBoundary.Default.CallAsync(
+            () => CallAsync(token => _store.RemoveAsync(_scope, document.Id, token), cancellationToken));
     }
 
     /// <inheritdoc cref="IDocumentStore.FlushAsync"/>

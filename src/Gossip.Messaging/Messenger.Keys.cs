@@ -18,7 +18,10 @@ public sealed partial class Messenger
     /// <exception cref="InvalidOperationException">The cluster is not encrypted: <see cref="GossipOptions.Keyring"/> is not set, or not yet required.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
-    public async Task<KeyRotation> RotateKeyAsync(ReadOnlyMemory<byte> key, CancellationToken cancellationToken = default)
+    public Task<KeyRotation> RotateKeyAsync(ReadOnlyMemory<byte> key, CancellationToken cancellationToken = default) =>
+        Boundary.CallAsync(() => RotateWhenLinkedAsync(key, cancellationToken));
+
+    private async Task<KeyRotation> RotateWhenLinkedAsync(ReadOnlyMemory<byte> key, CancellationToken cancellationToken)
     {
         _parts.Keys.RequireKeyring();
 

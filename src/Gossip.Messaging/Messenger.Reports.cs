@@ -42,7 +42,10 @@ public sealed partial class Messenger
     /// <returns>The report, or <see langword="null"/> if the member does not answer.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
-    public async Task<MemberReport?> AskForReportAsync(Member member, CancellationToken cancellationToken = default)
+    public Task<MemberReport?> AskForReportAsync(Member member, CancellationToken cancellationToken = default) =>
+        Boundary.CallAsync(() => FetchReportAsync(member, cancellationToken));
+
+    private async Task<MemberReport?> FetchReportAsync(Member member, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(member);
         try

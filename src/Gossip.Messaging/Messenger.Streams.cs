@@ -46,7 +46,7 @@ public sealed partial class Messenger
     {
         MessengerGuard.CheckName(name);
         _parts.ThrowIfClosing();
-        return _parts.Streams.OpenAsync(instanceId, name, cancellationToken);
+        return Boundary.CallAsync(() => _parts.Streams.OpenAsync(instanceId, name, cancellationToken));
     }
 
     /// <summary>Accepts the streams that other instances of this application <see cref="OpenStreamAsync">open</see>, until the result is disposed.</summary>

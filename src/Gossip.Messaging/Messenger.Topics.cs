@@ -25,24 +25,35 @@ public sealed partial class Messenger
     /// <param name="message">The message, at most <see cref="MaximumMessageLength"/> bytes when serialised.</param>
     /// <param name="cancellationToken">Cancels publishing. Has no effect after the message is queued.</param>
     /// <returns>
-    /// A task that completes when the message is queued for every subscriber. Each gets it once, and the messages of one publisher in the order of
-    /// these calls, unless a connection breaks or it is too slow. Then it is told how many it missed.
+    /// A task that completes when the message is queued for every subscriber. Each gets it once, unless a connection breaks or it is too
+    /// slow. Then it is told how many it missed.
     /// </returns>
+    /// <remarks>
+    /// The messages that one thread publishes on one topic arrive in the order of the calls, awaited or not. Messages on different topics
+    /// keep their order only if each call is awaited before the next.
+    /// </remarks>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or the message is too long.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
-    public async ValueTask PublishAsync<T>(string topic, T message, CancellationToken cancellationToken = default)
+    public ValueTask PublishAsync<T>(string topic, T message, CancellationToken cancellationToken = default) => Boundary.CallAsync(
+        static call => call.Messenger.PublishInOrderAsync(call.Topic, call.Message, call.Token),
+        (Messenger: this, Topic: topic, Message: message, Token: cancellationToken));
+
+    private async ValueTask PublishInOrderAsync<T>(string topic, T message, CancellationToken cancellationToken)
     {
         MessengerGuard.CheckName(topic);
-        await _parts.LinkedAsync(cancellationToken);
+        _parts.ThrowIfClosing();
+        cancellationToken.ThrowIfCancellationRequested();
         using GuardedActivity activity = Tracing.Start("publish", ActivityKind.Producer, topic, NodeName);
         Memory<byte> bytes = _parts.Codec.Write(message, TopicMessage.HeaderLength, MessageLog.LongestCopied, out RentedBytes? rented);
-        await _parts.Topics.PublishAsync(
-            new Publication(topic, Cluster.LocalMember, bytes, rented, Tracing.ContextOf(activity.Value)), cancellationToken);
+        await _parts.Publications.PublishAsync(new Publication(topic, bytes, rented, Tracing.ContextOf(activity.Value)), cancellationToken);
         rented?.Release();
     }
 
-    /// <summary>Creates a subscription that can follow any number of topics. Messages of one publisher come in order, whatever their topic.</summary>
+    /// <summary>
+    /// Creates a subscription that can follow any number of topics. Messages of a publisher that awaits each call come in order, whatever
+    /// their topic.
+    /// </summary>
     /// <typeparam name="T">The type of the messages.</typeparam>
     /// <returns>The subscription. Dispose it to end it.</returns>
     public Subscription<T> Subscribe<T>() => Subscribe<T>(MessageScope.Cluster);

@@ -1,6 +1,7 @@
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Ports;
 using Gossip.Messaging.Topics;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 
 namespace Gossip.Messaging;
@@ -55,7 +56,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     internal IEnumerable<Condition> Conditions =>
         Condition.NotReady(ConditionKind.Messenger, NotReadyReason).Concat(_parts.Snapshots.Conditions);
 
-    internal TaskScheduler Scheduler => _parts.Context.Scheduler;
+    internal CallerBoundary Boundary => _parts.Context.Boundary;
 
     Supervisor ISupervised.Supervisor => _parts.Context.Supervisor;
 
@@ -82,7 +83,10 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <param name="timeProvider">The clock; by default the system's.</param>
     /// <returns>The messenger, which is ready. Disposing it shuts its node down.</returns>
     /// <exception cref="ArgumentException">An option is not valid. The message names it.</exception>
-    public static async Task<Messenger> StartAloneAsync(MessengerOptions? options = null, TimeProvider? timeProvider = null)
+    public static Task<Messenger> StartAloneAsync(MessengerOptions? options = null, TimeProvider? timeProvider = null) =>
+        CallerBoundary.Default.CallAsync(() => StartWithNodeAsync(options, timeProvider));
+
+    private static async Task<Messenger> StartWithNodeAsync(MessengerOptions? options, TimeProvider? timeProvider)
     {
         options?.Validate();
         var node = new GossipOptions
@@ -107,7 +111,8 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <exception cref="InvalidOperationException">The messenger was injected, and its host has not started in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger has stopped.</exception>
-    public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) => _parts.Life.WaitUntilReadyAsync(cancellationToken);
+    public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
+        Boundary.CallAsync(() => _parts.Life.WaitUntilReadyAsync(cancellationToken));
 
     /// <summary>Adds a step to the start, for a library that shares its own state: the messenger is not ready before that is loaded.</summary>
     /// <param name="what">What is loaded, for the log, such as "the exchange rates".</param>
@@ -143,6 +148,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// Waits until every other member has received what this messenger has published, and applied what it has written to maps. Disposing does the
     /// same, and logs a failure. Call this where the caller has to know, such as at the end of a job.
     /// </summary>
+    /// <remarks>It includes earlier calls that were not awaited, except for writes that still wait for their map to catch up.</remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when all have confirmed it. Their subscribers may not have read the messages yet.</returns>
     /// <exception cref="FlushFailedException">
@@ -151,7 +157,10 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
-    public async Task FlushAsync(CancellationToken cancellationToken = default)
+    public Task FlushAsync(CancellationToken cancellationToken = default) =>
+        Boundary.CallAsync(() => FlushOrThrowAsync(cancellationToken));
+
+    private async Task FlushOrThrowAsync(CancellationToken cancellationToken)
     {
         await _parts.LinkedAsync(cancellationToken);
         if (await _parts.FlushAsync(cancellationToken) is { } failure)
@@ -196,7 +205,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// and requests fail. May be called any number of times.
     /// </summary>
     /// <returns>A task that completes when everything has ended.</returns>
-    public async ValueTask DisposeAsync() => await _stopping.Value;
+    public ValueTask DisposeAsync() => new(Boundary.CallAsync(() => _stopping.Value));
 
     /// <summary>Creates a messenger for a node that starts later. <see cref="Attach"/> must follow.</summary>
     internal static Messenger Create(GossipOptions node, MessengerOptions options) =>

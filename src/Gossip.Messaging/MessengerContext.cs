@@ -17,7 +17,6 @@ internal sealed class MessengerContext
     {
         (NodeOptions, Options) = (node, options);
         Services = services;
-        Scheduler = scheduler;
         ILogger logger = node.LoggerFactory.CreateGuardedLogger("Gossip");
         Logger = options.IsDevelopment ? services.ForDevelopment(logger) : logger;
         (Log, QuorumLog) = (new MessengerLog(Logger), new QuorumLog(Logger));
@@ -37,8 +36,8 @@ internal sealed class MessengerContext
 
     public MessengerOptions Options { get; }
 
-    /// <summary>The scheduler of the node. A simulation has its own.</summary>
-    public TaskScheduler Scheduler { get; }
+    /// <inheritdoc cref="ActorHost.Boundary"/>
+    public CallerBoundary Boundary => Host.Boundary;
 
     public TimeProvider Time => NodeOptions.TimeProvider;
 

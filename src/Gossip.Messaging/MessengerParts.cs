@@ -50,12 +50,13 @@ internal sealed class MessengerParts
         Life = new LifeCycle(context, Mesh, admission.Seeds);
         Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
+        Publications = new Publications(context, Life, Topics);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
         var diagnostics = new MapDiagnostics(context.Logger, _metrics, context.Time);
         Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(
             context.Instance, context.Time, context.Services, serializer, diagnostics)
         {
-            Scheduler = context.Scheduler,
+            Boundary = context.Boundary,
             Changes = Peers.Changes,
             Confirm = (replica, parts) => new ConfirmedMap(replica, parts, _leases) { Keep = Snapshots.Add },
             Opened = map => Life.Load(
@@ -69,7 +70,7 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)
         {
-            Scheduler = context.Scheduler,
+            Boundary = context.Boundary,
             Leases = _leases,
             WaitUntilLinkedAsync = Life.WaitUntilLinkedAsync,
         };
@@ -93,6 +94,8 @@ internal sealed class MessengerParts
     public LifeCycle Life { get; }
 
     public TopicExchange Topics { get; }
+
+    public Publications Publications { get; }
 
     public RequestExchange Requests { get; }
 
@@ -170,6 +173,12 @@ internal sealed class MessengerParts
     public async Task<FlushFailedException?> FlushAsync(CancellationToken cancellationToken)
     {
         using var deadline = new Deadline(Context.Options.FlushTimeout, Context.Time, cancellationToken);
+        Maps.ApplyDueWrites();
+        if (!await Publications.DrainAsync(deadline.Token))
+        {
+            return new FlushFailedException([.. Peers.Connections.Select(connection => connection.Member.Name)]);
+        }
+
         return await _confirmations.ConfirmAllAsync(isLast: _isClosing, deadline.Token);
     }
 
@@ -179,8 +188,9 @@ internal sealed class MessengerParts
         Context.Supervisor.ExpectDisposal();
         _isClosing = true;
         Life.MoveTo(MessengerState.Draining);
+        Maps.ApplyDueWrites();
         Maps.Close();
-        Topics.Close();
+        await CloseTopicsAsync();
         if (!Context.HasNode)
         {
             End();
@@ -208,6 +218,18 @@ internal sealed class MessengerParts
         }
 
         Context.Node.SetHasMessenger(false);
+    }
+
+    /// <summary>Publications that wait for room, or behind another, still go out. Those that remain fail.</summary>
+    private async Task CloseTopicsAsync()
+    {
+        if (Life.IsLinked)
+        {
+            using var deadline = new Deadline(Context.Options.FlushTimeout, Context.Time, CancellationToken.None);
+            await Publications.DrainAsync(deadline.Token);
+        }
+
+        Topics.Close();
     }
 
     private async Task RunErrandsAsync(CancellationToken stopping)

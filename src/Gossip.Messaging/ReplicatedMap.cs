@@ -4,7 +4,6 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Gossip.Messaging.Maps;
-using Gossip.Scheduling;
 
 namespace Gossip.Messaging;
 
@@ -27,6 +26,7 @@ namespace Gossip.Messaging;
 /// Readers of a value share one object: do not change it. An entry whose value cannot be deserialized as <typeparamref name="T"/> is logged
 /// and left out, but counted in <see cref="Count"/>. All members are safe to call from any thread.
 /// </para>
+/// <para>The writes and removals that one thread starts for one key take effect in the order of the calls, awaited or not.</para>
 /// </remarks>
 /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
 [SuppressMessage("Naming", "CA1710", Justification = "A map, in the language of the field.")]
@@ -34,17 +34,17 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
 {
     private readonly MapExchange _maps;
     private readonly MapReplica _replica;
+    private readonly MapCalls _calls;
     private readonly IMessageSerializer _serializer;
     private readonly MapDiagnostics _diagnostics;
-    private readonly TimeProvider _time;
 
-    internal ReplicatedMap(MapExchange maps, MapReplica replica, IMessageSerializer serializer, MapDiagnostics diagnostics, TimeProvider time)
+    internal ReplicatedMap(MapExchange maps, MapReplica replica, MapCalls calls, IMessageSerializer serializer, MapDiagnostics diagnostics)
     {
         _maps = maps;
         _replica = replica;
+        _calls = calls;
         _serializer = serializer;
         _diagnostics = diagnostics;
-        _time = time;
     }
 
     /// <summary>The name of the map.</summary>
@@ -97,7 +97,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <exception cref="ObjectDisposedException">The messenger has been disposed before that.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task WaitUntilLoadedAsync(CancellationToken cancellationToken = default) =>
-        IsLoaded ? Task.CompletedTask : _maps.WaitUntilLoadedAsync(_replica, cancellationToken);
+        IsLoaded ? Task.CompletedTask : _maps.Boundary.CallAsync(() => _maps.WaitUntilLoadedAsync(_replica, cancellationToken));
 
     /// <summary>Returns whether there is an entry with this key.</summary>
     /// <param name="key">The key.</param>
@@ -153,7 +153,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         long age = _replica.Clock.Age;
         if (!_replica.IsUsableAt(age))
         {
-            ThrowUnless(_replica.CaughtUp.Until(IsDoneWaiting, _replica.Options.CatchUpTimeout, _time));
+            _calls.CatchUp();
             age = _replica.Clock.Age;
         }
 
@@ -266,9 +266,8 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     {
         cancellationToken.ThrowIfCancellationRequested();
         CheckKey(key);
-        return _replica.Options.ConfirmWrites ? RemoveConfirmedAsync(key, cancellationToken)
-            : IsLoaded ? new(_replica.Remove(key, out _))
-            : RemoveWhileLoadingAsync(key, _replica.Remove(key, out _), cancellationToken);
+        return _maps.Boundary.CallAsync(
+            static call => call.Map.Remove(call.Key, call.Token), (Map: this, Key: key, Token: cancellationToken));
     }
 
     /// <summary>Sends this copy's shared entry or removal of a key to the other members, whichever member wrote it. It changes no stamp and no expiry.</summary>
@@ -280,7 +279,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     public ValueTask ConfirmAsync(string key, CancellationToken cancellationToken = default)
     {
         CheckKey(key);
-        return WaitFor(_replica.Confirm(key), cancellationToken);
+        return _calls.WaitForConfirmationAsync(_replica.Confirm(key), cancellationToken);
     }
 
     /// <inheritdoc cref="MapReplica.RequireAgain"/>
@@ -297,7 +296,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// A value that cannot be deserialized comes as a removal.
     /// </remarks>
     public IAsyncEnumerable<MapChange<T>> WatchAsync(CancellationToken cancellationToken = default) =>
-        ReadChangesAsync(cancellationToken).ForCaller(_maps.Scheduler);
+        _maps.Boundary.Stream(ReadChangesAsync(cancellationToken));
 
     private async IAsyncEnumerable<MapChange<T>> ReadChangesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -348,19 +347,21 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         }
     }
 
+    private ValueTask<bool> Remove(string key, CancellationToken cancellationToken)
+    {
+        if (_replica.Options.ConfirmWrites)
+        {
+            return _calls.RemoveAsync(key, cancellationToken);
+        }
+
+        return IsLoaded ? new(_replica.Remove(key, out _)) : RemoveWhileLoadingAsync(key, _replica.Remove(key, out _), cancellationToken);
+    }
+
     /// <summary>What this member writes meanwhile comes after the removal, and stays.</summary>
     private async ValueTask<bool> RemoveWhileLoadingAsync(string key, bool wasHere, CancellationToken cancellationToken)
     {
         await WaitUntilLoadedAsync(cancellationToken);
         return _replica.Remove(key, out _, onlyOfOthers: true) || wasHere;
-    }
-
-    private async ValueTask<bool> RemoveConfirmedAsync(string key, CancellationToken cancellationToken)
-    {
-        await (IsBehind ? CatchUpAsync(cancellationToken) : default);
-        bool wasHere = _replica.Remove(key, out TaskCompletionSource? confirmed);
-        await WaitFor(confirmed, cancellationToken);
-        return wasHere;
     }
 
     private ValueTask Set(string key, T value, bool isOwned, Lifetime? life, CancellationToken cancellationToken, bool isMarked = false)
@@ -373,10 +374,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
             throw new ArgumentException($"A value of a map has at most {MapEntry.MaximumValueLength:N0} bytes; this one has {bytes.Length:N0}.", nameof(value));
         }
 
-        // A copy that is behind would not know which version it replaces.
-        return IsBehind
-            ? SetLaterAsync(key, bytes.ToArray(), isOwned, life, isMarked, cancellationToken)
-            : WaitFor(_replica.Set(key, bytes.ToArray(), isOwned, life, isMarked), cancellationToken);
+        return _calls.SetAsync(key, bytes.ToArray(), isOwned, life, isMarked, cancellationToken);
     }
 
     private ReadOnlySpan<byte> Serialize(T value)
@@ -391,41 +389,15 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         return output.WrittenSpan;
     }
 
-    private async ValueTask SetLaterAsync(string key, byte[] value, bool isOwned, Lifetime? life, bool isMarked, CancellationToken cancellationToken)
+    private ValueTask<MapRead<T>> ReadLaterAsync(string key, CancellationToken token) => new(_maps.Boundary.CallAsync(async () =>
     {
-        long start = _replica.Clock.Age;
-        await CatchUpAsync(cancellationToken);
-        await WaitFor(_replica.Set(key, value, isOwned, life?.LeftAt(_replica.Clock.Age - start), isMarked), cancellationToken);
-    }
-
-    private static ValueTask WaitFor(TaskCompletionSource? confirmed, CancellationToken cancellationToken) =>
-        confirmed is null ? default : new(cancellationToken.CanBeCanceled ? confirmed.AwaitAsync(cancellationToken) : confirmed.Task);
-
-    private async ValueTask<MapRead<T>> ReadLaterAsync(string key, CancellationToken cancellationToken)
-    {
-        await CatchUpAsync(cancellationToken);
+        await _calls.CatchUpAsync(token);
         return Use(key, _replica.Clock.Age);
-    }
+    }));
 
     private MapRead<T> Use(string key, long age) => _replica.Use(key, age, isRead: true) is { } entry && TryRead(entry, out T? value)
         ? new(IsFound: true, value) { IsMarked = entry is ExpiringEntry { IsMarked: true } }
         : default;
-
-    private async ValueTask CatchUpAsync(CancellationToken cancellationToken) =>
-        ThrowUnless(await _replica.CaughtUp.UntilAsync(IsDoneWaiting, _replica.Options.CatchUpTimeout, _time, cancellationToken));
-
-    private bool IsDoneWaiting() => !IsBehind || _replica.HasEnded;
-
-    private void ThrowUnless(bool isDone)
-    {
-        ObjectDisposedException.ThrowIf(_replica.HasEnded, typeof(Messenger));
-        if (!isDone)
-        {
-            throw new MapBehindException(
-                $"This copy of the map '{Name}' may lack writes of other members, and has not caught up within {_replica.Options.CatchUpTimeout.TotalSeconds} s "
-                + $"({nameof(ReplicatedMapOptions.CatchUpTimeout)}). {_replica.BehindReason}");
-        }
-    }
 
     /// <summary>Deserializes a value when it is first read. The serializer is application code, so this happens on the reader's thread.</summary>
     private bool TryRead(MapEntry entry, [MaybeNullWhen(false)] out T value)

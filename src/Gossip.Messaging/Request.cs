@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Gossip.Diagnostics;
 using Gossip.Messaging.Requests;
-using Gossip.Scheduling;
 
 namespace Gossip.Messaging;
 
@@ -35,7 +34,10 @@ public sealed class Request<TRequest, TAnswer>
     }
 
     /// <inheritdoc cref="Messenger.AskAsync{TRequest, TAnswer}"/>
-    public async Task<TAnswer> AskAsync(Member member, TRequest request, CancellationToken cancellationToken = default)
+    public Task<TAnswer> AskAsync(Member member, TRequest request, CancellationToken cancellationToken = default) =>
+        _parts.Context.Boundary.CallAsync(() => AskWhenLinkedAsync(member, request, cancellationToken));
+
+    private async Task<TAnswer> AskWhenLinkedAsync(Member member, TRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(member);
         Memory<byte> bytes = _parts.Codec.Write(request, RequestExchange.RequestHeaderLength);
@@ -45,7 +47,7 @@ public sealed class Request<TRequest, TAnswer>
 
     /// <inheritdoc cref="Messenger.AskAllAsync{TRequest, TAnswer}"/>
     public IAsyncEnumerable<Answer<TAnswer>> AskAllAsync(TRequest request, CancellationToken cancellationToken = default) =>
-        ReadAnswersAsync(request, cancellationToken).ForCaller(_parts.Context.Scheduler);
+        _parts.Context.Boundary.Stream(ReadAnswersAsync(request, cancellationToken));
 
     private async IAsyncEnumerable<Answer<TAnswer>> ReadAnswersAsync(
         TRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Threading.Channels;
+using Gossip.Scheduling;
 
 namespace Gossip.Messaging;
 
@@ -16,11 +17,16 @@ public sealed class StreamAcceptor : IDisposable
 
     internal StreamAcceptor(Action<StreamAcceptor> remove) => _remove = remove;
 
+    internal CallerBoundary Boundary { get; init; }
+
     /// <summary>Waits for the next stream. The caller must dispose it.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The stream; <see langword="null"/> once this or the messenger is disposed.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async ValueTask<Stream?> AcceptAsync(CancellationToken cancellationToken = default)
+    public ValueTask<Stream?> AcceptAsync(CancellationToken cancellationToken = default) =>
+        Boundary.CallAsync(TakeNextAsync, cancellationToken);
+
+    private async ValueTask<Stream?> TakeNextAsync(CancellationToken cancellationToken)
     {
         while (await _waiting.Reader.WaitToReadAsync(cancellationToken))
         {

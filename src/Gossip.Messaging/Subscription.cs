@@ -3,7 +3,10 @@ using Gossip.Messaging.Topics;
 
 namespace Gossip.Messaging;
 
-/// <summary>Follows any number of topics. The messages of one publisher come in the order in which it sent them, whatever their topic.</summary>
+/// <summary>
+/// Follows any number of topics. The messages of one publisher on one topic come in the order of its calls. Across topics, they do so if it
+/// awaits each call.
+/// </summary>
 /// <typeparam name="T">The type of the messages.</typeparam>
 public sealed class Subscription<T> : IAsyncDisposable
 {
@@ -45,7 +48,7 @@ public sealed class Subscription<T> : IAsyncDisposable
             }
         }
 
-        return _messenger.ConfirmAsync(topic, cancellationToken);
+        return _messenger.Boundary.CallAsync(token => _messenger.ConfirmAsync(topic, token), cancellationToken);
     }
 
     /// <summary>Stops following a topic. Messages that have already arrived can still be read.</summary>

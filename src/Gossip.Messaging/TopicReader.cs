@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Gossip.Diagnostics;
 using Gossip.Messaging.Topics;
-using Gossip.Scheduling;
 
 namespace Gossip.Messaging;
 
@@ -12,7 +11,7 @@ namespace Gossip.Messaging;
 internal sealed class TopicReader<T>(IAsyncEnumerable<QueuedMessage> queued, Messenger messenger) : IAsyncEnumerable<Received<T>>
 {
     public IAsyncEnumerator<Received<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-        new Enumerator(queued.ForCaller(messenger.Scheduler).GetAsyncEnumerator(cancellationToken), messenger);
+        new Enumerator(messenger.Boundary.Stream(queued).GetAsyncEnumerator(cancellationToken), messenger);
 
     private sealed class Enumerator(IAsyncEnumerator<QueuedMessage> queued, Messenger messenger) : IAsyncEnumerator<Received<T>>
     {

@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Scheduling;
 using Gossip.SignalR.Clients;
 using Gossip.SignalR.Presence;
 using Gossip.SignalR.Servers;
@@ -237,7 +238,9 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     }
 
     /// <inheritdoc />
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CallerBoundary.Default.CallAsync(ShutDownAsync));
+
+    private async Task ShutDownAsync()
     {
         await _receiver.DisposeAsync();
         await _requests.DisposeAsync();

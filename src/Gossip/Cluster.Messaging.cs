@@ -87,7 +87,9 @@ public sealed partial class Cluster
     {
         ThrowIfShutDown();
         TaskCompletionSource<BroadcastOutcome> ended = Broadcasts.EnqueueOwn(message, key);
-        return cancellationToken.CanBeCanceled ? _host.RunAsync(() => ended.AwaitAsync(cancellationToken)) : ended.Task;
+        return cancellationToken.CanBeCanceled
+            ? _host.Boundary.CallAsync(() => _host.RunAsync(() => ended.AwaitAsync(cancellationToken)))
+            : ended.Task;
     }
 
     /// <summary>
@@ -98,7 +100,7 @@ public sealed partial class Cluster
     /// <param name="cancellationToken">Ends reading with an <see cref="OperationCanceledException"/>. Unread messages stay.</param>
     /// <returns>The messages, until the node shuts down.</returns>
     public IAsyncEnumerable<UserMessage> ReceiveAsync(CancellationToken cancellationToken = default) =>
-        ReadMessagesAsync(cancellationToken).ForCaller(Context.Options.Scheduler);
+        _host.Boundary.Stream(ReadMessagesAsync(cancellationToken));
 
     /// <summary>Pings a node over the packet channel.</summary>
     /// <param name="address">

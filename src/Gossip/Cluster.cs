@@ -16,6 +16,7 @@ namespace Gossip;
 /// <remarks>
 /// All members may be called at any time, from any thread and any synchronization context, also inside a loop over
 /// <see cref="WatchAsync"/>. After the node has shut down, operations throw an <see cref="ObjectDisposedException"/> that says why.
+/// Tasks and streams need no context of the caller to complete, and the caller's code never continues inside the node.
 /// </remarks>
 public sealed partial class Cluster : IAsyncDisposable
 {
@@ -134,15 +135,13 @@ public sealed partial class Cluster : IAsyncDisposable
         GossipOptionsValidation.Validate(copy);
         copy.Tags = copy.Tags.ToDictionary();
         copy.Limits = copy.Limits with { };
-        // The node outlives the request or activity in which it is started, so it does not keep its context.
-        using (ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow())
-        {
-            return Task.Factory.StartNew(
-                () => StartOnSchedulerAsync(copy, cancellationToken),
-                CancellationToken.None,
-                TaskCreationOptions.DenyChildAttach,
-                copy.Scheduler).Unwrap();
-        }
+        return new CallerBoundary(copy.Scheduler).CallAsync(() => CallerContext.Detach(Start));
+
+        Task<Cluster> Start() => Task.Factory.StartNew(
+            () => StartOnSchedulerAsync(copy, cancellationToken),
+            CancellationToken.None,
+            TaskCreationOptions.DenyChildAttach,
+            copy.Scheduler).Unwrap();
     }
 
     /// <summary>
@@ -205,7 +204,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// are members. The reader may miss intermediate states, but never the last one.
     /// </remarks>
     public IAsyncEnumerable<NodeEvent> WatchAsync(CancellationToken cancellationToken = default) =>
-        ReadEventsAsync(wantsSuspicions: false, marksEnd: false, cancellationToken).ForCaller(Context.Options.Scheduler);
+        _host.Boundary.Stream(ReadEventsAsync(wantsSuspicions: false, marksEnd: false, cancellationToken));
 
     /// <summary>
     /// Watches the membership like <see cref="WatchAsync"/>, with <see cref="MemberSuspected"/> and <see cref="MemberRefuted"/>
@@ -214,7 +213,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The events, until the node shuts down.</returns>
     public IAsyncEnumerable<NodeEvent> WatchWithSuspicionsAsync(CancellationToken cancellationToken = default) =>
-        ReadEventsAsync(wantsSuspicions: true, marksEnd: false, cancellationToken).ForCaller(Context.Options.Scheduler);
+        _host.Boundary.Stream(ReadEventsAsync(wantsSuspicions: true, marksEnd: false, cancellationToken));
 
     /// <summary>
     /// Watches the membership like <see cref="WatchAsync"/>, with one <see cref="MembersListed"/> after the current members and before the
@@ -224,7 +223,7 @@ public sealed partial class Cluster : IAsyncDisposable
     /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>The events, until the node shuts down.</returns>
     public IAsyncEnumerable<NodeEvent> WatchWithMarkerAsync(bool withSuspicions = false, CancellationToken cancellationToken = default) =>
-        ReadEventsAsync(withSuspicions, marksEnd: true, cancellationToken).ForCaller(Context.Options.Scheduler);
+        _host.Boundary.Stream(ReadEventsAsync(withSuspicions, marksEnd: true, cancellationToken));
 
     /// <summary>
     /// Leaves the cluster, so that the other members see this node as left and not as failed. The node keeps running until it is shut down.
@@ -243,7 +242,7 @@ public sealed partial class Cluster : IAsyncDisposable
             ThrowIfShutDown();
         }
 
-        return _leaving.Value.WaitAsync(cancellationToken);
+        return _host.Boundary.CallAsync(() => _leaving.Value).WaitAsync(cancellationToken);
     }
 
     /// <summary>
@@ -255,7 +254,7 @@ public sealed partial class Cluster : IAsyncDisposable
     public Task ShutdownAsync()
     {
         RequestShutdown();
-        return _lifetime;
+        return WaitForEndAsync();
     }
 
     /// <summary>Releases what the process holds for this node. For simulations, which end while nodes run.</summary>
@@ -274,8 +273,10 @@ public sealed partial class Cluster : IAsyncDisposable
         }
 
         _endRequested.TrySetResult();
-        return new ValueTask(_lifetime);
+        return new ValueTask(WaitForEndAsync());
     }
+
+    private Task WaitForEndAsync() => _host.Boundary.CallAsync(() => _lifetime);
 
     private static async Task<Cluster> StartOnSchedulerAsync(GossipOptions options, CancellationToken cancellationToken)
     {
@@ -437,7 +438,9 @@ public sealed partial class Cluster : IAsyncDisposable
     private Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> operation, CancellationToken cancellationToken)
     {
         ThrowIfShutDown();
-        return _host.RunAsync(async () =>
+        return _host.Boundary.CallAsync(() => _host.RunAsync(RunOnStrandAsync));
+
+        async Task<T> RunOnStrandAsync()
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _host.Stopping);
             try
@@ -450,7 +453,7 @@ public sealed partial class Cluster : IAsyncDisposable
                 ThrowIfShutDown();
                 throw;
             }
-        });
+        }
     }
 
     private async IAsyncEnumerable<NodeEvent> ReadEventsAsync(

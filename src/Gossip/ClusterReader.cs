@@ -61,7 +61,10 @@ public sealed class ClusterReader
     /// The node does not exist, does not answer, or has another key or label. The message gives the address and the reason.
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<IReadOnlyList<Member>> ReadAsync(string address, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<Member>> ReadAsync(string address, CancellationToken cancellationToken = default) =>
+        CallerBoundary.Default.CallAsync(() => ReadMembersAsync(address, cancellationToken));
+
+    private async Task<IReadOnlyList<Member>> ReadMembersAsync(string address, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(address);
         ResolvedSeed seed = await _resolver.ResolveAsync(SeedAddress.Parse(address, GossipOptions.DefaultPort), cancellationToken);
@@ -92,7 +95,10 @@ public sealed class ClusterReader
     /// </remarks>
     /// <exception cref="NoAnswerException">No answer came within <see cref="ClusterReaderOptions.Timeout"/>, or the packet could not be sent.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<TimeSpan> PingAsync(NodeAddress member, CancellationToken cancellationToken = default)
+    public Task<TimeSpan> PingAsync(NodeAddress member, CancellationToken cancellationToken = default) =>
+        CallerBoundary.Default.CallAsync(() => MeasureAsync(member, cancellationToken));
+
+    private async Task<TimeSpan> MeasureAsync(NodeAddress member, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(member.EndPoint);
         IPEndPoint endPoint = NetworkAddresses.Canonical(member.EndPoint);

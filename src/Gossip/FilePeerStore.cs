@@ -1,4 +1,5 @@
 using Gossip.Joining;
+using Gossip.Scheduling;
 
 namespace Gossip;
 
@@ -29,7 +30,10 @@ public sealed class FilePeerStore(string path) : IPeerStore
     /// </exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The file may not be read.</exception>
-    public async ValueTask<IReadOnlyList<RememberedPeer>> LoadAsync(CancellationToken cancellationToken)
+    public ValueTask<IReadOnlyList<RememberedPeer>> LoadAsync(CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(ReadFileAsync, cancellationToken);
+
+    private async ValueTask<IReadOnlyList<RememberedPeer>> ReadFileAsync(CancellationToken cancellationToken)
     {
         if (!File.Exists(_path))
         {
@@ -56,7 +60,10 @@ public sealed class FilePeerStore(string path) : IPeerStore
     /// <inheritdoc />
     /// <exception cref="IOException">The file cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">The file may not be written.</exception>
-    public async ValueTask SaveAsync(IReadOnlyList<RememberedPeer> peers, CancellationToken cancellationToken)
+    public ValueTask SaveAsync(IReadOnlyList<RememberedPeer> peers, CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(token => WriteFileAsync(peers, token), cancellationToken);
+
+    private async ValueTask WriteFileAsync(IReadOnlyList<RememberedPeer> peers, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(peers);
         string written = _path + ".new";

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Unicode;
+using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -54,8 +55,12 @@ public static class LabelHeader
     /// header. Disposing it closes the connection.
     /// </returns>
     /// <exception cref="InvalidDataException">The header is incomplete, or its label is empty or not UTF-8.</exception>
-    public static async ValueTask<(string Label, Stream Stream)> RemoveFromStreamAsync(
-        Stream stream, CancellationToken cancellationToken = default)
+    public static ValueTask<(string Label, Stream Stream)> RemoveFromStreamAsync(
+        Stream stream, CancellationToken cancellationToken = default) =>
+        CallerBoundary.Default.CallAsync(token => ReadLabelAsync(stream, token), cancellationToken);
+
+    private static async ValueTask<(string Label, Stream Stream)> ReadLabelAsync(
+        Stream stream, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(stream);
         byte[] header = new byte[LabelLayer.HeaderLength + byte.MaxValue];

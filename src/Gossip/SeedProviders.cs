@@ -1,4 +1,5 @@
 using System.Text;
+using Gossip.Scheduling;
 
 namespace Gossip;
 
@@ -68,7 +69,10 @@ public sealed class FileSeedProvider(string path) : ISeedProvider
     /// <inheritdoc />
     /// <exception cref="IOException">The file is missing, cannot be read, or is larger than 1 MiB.</exception>
     /// <exception cref="UnauthorizedAccessException">The file may not be read.</exception>
-    public async ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)
+    public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(ReadSeedsAsync, cancellationToken);
+
+    private async ValueTask<IReadOnlyList<string>> ReadSeedsAsync(CancellationToken cancellationToken)
     {
         await using var file = new FileStream(_path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 4096, FileOptions.Asynchronous);
         if (file.Length > MaximumBytes)
@@ -97,7 +101,10 @@ public sealed class CombinedSeedProvider(params IEnumerable<ISeedProvider> provi
 
     /// <inheritdoc />
     /// <exception cref="AggregateException">Providers failed, and the others had no seeds.</exception>
-    public async ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken)
+    public ValueTask<IReadOnlyList<string>> GetSeedsAsync(CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(ReadSeedsAsync, cancellationToken);
+
+    private async ValueTask<IReadOnlyList<string>> ReadSeedsAsync(CancellationToken cancellationToken)
     {
         var seeds = new List<string>();
         var failures = new List<Exception>();

@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 #pragma warning disable RS0030 // this is the guard
 
 namespace Gossip;
@@ -11,7 +13,9 @@ internal static class TimerGuard
     /// </summary>
     public static ITimer CreateGuardedTimer(
         this TimeProvider time, TimerCallback callback, object? state, TimeSpan due, TimeSpan period, Action<Exception>? failed = null) =>
-        time.CreateTimer(static call => ((Call)call!).Run(), new Call(callback, state, failed), due, period);
+        CallerContext.Detach(
+            static timer => timer.Time.CreateTimer(static call => ((Call)call!).Run(), timer.Call, timer.Due, timer.Period),
+            (Time: time, Call: new Call(callback, state, failed), Due: due, Period: period));
 
     /// <summary>
     /// Creates a source that is cancelled after a time. Drivers and transports register callbacks on its token. If one of them throws,

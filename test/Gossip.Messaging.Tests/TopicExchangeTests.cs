@@ -44,7 +44,7 @@ public sealed class TopicExchangeTests
     }
 
     [Test]
-    public async Task A_publisher_leaves_a_burst_to_the_links_although_its_own_writes_are_slow()
+    public void A_publisher_leaves_a_burst_to_the_links_although_its_own_writes_are_slow()
     {
         var time = new FakeTimeProvider();
         var topics = Create(time);
@@ -56,7 +56,8 @@ public sealed class TopicExchangeTests
 
         for (int i = 0; i < 100; i++)
         {
-            await topics.PublishAsync(new Publication("topic 1", subscriber.Member, new byte[TopicMessage.HeaderLength]), default);
+            var publication = new Publication("topic 1", new byte[TopicMessage.HeaderLength]);
+            Assert.That(topics.PublishOrWait(publication, subscriber.Member, hasWaited: false, default), Is.Null);
         }
 
         Assert.That(time.GetUtcNow() - start, Is.EqualTo(TimeSpan.FromMilliseconds(16)));

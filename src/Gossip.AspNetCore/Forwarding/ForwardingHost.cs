@@ -1,4 +1,5 @@
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -51,7 +52,9 @@ internal sealed class ForwardingHost(ForwardingSetup setup, IServiceProvider ser
     }
 
     /// <summary>The container calls this once for each role.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CallerBoundary.Default.CallAsync(ShutDownAsync));
+
+    private async Task ShutDownAsync()
     {
         if (Interlocked.Exchange(ref _router, null) is { } router)
         {

@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Dashboard.Data;
 
 /// <summary>One feed for all open pages. It runs while there is one: the first starts it, and the last waits until it has ended.</summary>
@@ -24,12 +26,7 @@ internal sealed class SharedFeed(INode node, TimeProvider time, DashboardLog log
     private Run Start()
     {
         var run = new Run(new Feed(node, time, log));
-        // The feed outlives the request that starts it, so it does not keep its context.
-        using (ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow())
-        {
-            run.Running = run.Feed.RunAsync(run.Stop.Token);
-        }
-
+        run.Running = CallerContext.Detach(() => run.Feed.RunAsync(run.Stop.Token));
         return run;
     }
 

@@ -89,7 +89,10 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     /// <summary>Cancels the part's loops, and waits for them.</summary>
     /// <param name="cancellationToken">Stops waiting, without an exception.</param>
     /// <returns>A task that does not fail.</returns>
-    public async Task StopLoopsAsync(CancellationToken cancellationToken)
+    public Task StopLoopsAsync(CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(() => EndLoopsAsync(cancellationToken));
+
+    private async Task EndLoopsAsync(CancellationToken cancellationToken)
     {
         CancelLoops();
         await _loops.WhenAllAsync().WaitAsync(cancellationToken)
@@ -99,7 +102,7 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken)
     {
         _hasBegun = true;
-        return WithoutContext.Run(() => _interruption.GuardAsync(RunAsync([HostCall.Starting], cancellationToken)));
+        return CallerBoundary.Default.CallAsync(() => _interruption.GuardAsync(RunAsync([HostCall.Starting], cancellationToken)));
     }
 
     Task IHostedService.StartAsync(CancellationToken cancellationToken)
@@ -147,11 +150,15 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
 
     internal void CancelLoops() => _stopping.Cancel();
 
-    private Task RunAsync(HostCall[] calls, CancellationToken cancellationToken) => WithoutContext.Run(async () =>
+    /// <summary>What a step starts outlives the call of the host.</summary>
+    private Task RunAsync(HostCall[] calls, CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(() => CallerContext.Detach(() => RunStepsAsync(calls, cancellationToken)));
+
+    private async Task RunStepsAsync(HostCall[] calls, CancellationToken cancellationToken)
     {
         foreach (HostCall call in calls)
         {
             await _order.RunAsync(this, call, cancellationToken);
         }
-    });
+    }
 }

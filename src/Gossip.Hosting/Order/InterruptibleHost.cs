@@ -30,7 +30,7 @@ internal sealed class InterruptibleHost(IHost host, HostOrder order, StartInterr
     {
         Task interrupted = interruption.WatchAsync();
         Task starting = host.StartAsync(cancellationToken);
-        return WithoutContext.Run(async () =>
+        return CallerBoundary.Default.CallAsync(async () =>
         {
             if (await Task.WhenAny(starting, interrupted) == starting)
             {

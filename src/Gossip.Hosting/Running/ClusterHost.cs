@@ -65,7 +65,7 @@ internal sealed class ClusterHost : IAsyncDisposable
             ClusterHost host = services.GetRequiredClusterService<ClusterHost>(name);
             lock (host._gate)
             {
-                host._standingIn ??= WithoutContext.Run(() => host.StartClusterAsync(CancellationToken.None));
+                host._standingIn ??= CallerContext.Detach(() => host.StartClusterAsync(CancellationToken.None));
             }
         }
     }
@@ -194,7 +194,7 @@ internal sealed class ClusterHost : IAsyncDisposable
     /// If the host was not stopped before, for example because it failed to start, the node leaves first. Otherwise a service that cannot start
     /// would look like a failed machine. Called several times, because the container knows this object under two services.
     /// </summary>
-    public ValueTask DisposeAsync() => new(WithoutContext.Run(DisposeOnceAsync));
+    public ValueTask DisposeAsync() => new(CallerBoundary.Default.CallAsync(DisposeOnceAsync));
 
     private async Task DisposeOnceAsync()
     {

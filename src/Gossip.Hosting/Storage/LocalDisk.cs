@@ -1,4 +1,5 @@
 using Gossip.Hosting.Registry;
+using Gossip.Scheduling;
 
 namespace Gossip.Hosting.Storage;
 
@@ -9,9 +10,9 @@ internal sealed class LocalDisk : Disk
 
     public FileMover Files { get; init; } = FileMover.OfThisSystem;
 
-    public override async Task<T> RunAsync<T>(Func<T> work, bool isLong = false) => isLong
+    public override Task<T> RunAsync<T>(Func<T> work, bool isLong = false) => CallerBoundary.Default.CallAsync(async () => isLong
         ? await Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Current)
-        : work();
+        : work());
 
     public override void CreateFolder(string folder, bool isPrivate = false)
     {

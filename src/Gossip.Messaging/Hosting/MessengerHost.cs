@@ -3,6 +3,7 @@ using Gossip.Hosting.Configuration;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Storage;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -88,7 +89,9 @@ internal sealed class MessengerHost : IMessengerAccessor, IConditionSource, IAsy
     }
 
     /// <inheritdoc />
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CallerBoundary.Default.CallAsync(ShutDownAsync));
+
+    private async Task ShutDownAsync()
     {
         _started.TrySetCanceled();
         await (_opening ?? Task.CompletedTask);
@@ -144,7 +147,7 @@ internal sealed class MessengerHost : IMessengerAccessor, IConditionSource, IAsy
     {
         lock (_gate)
         {
-            _opening ??= OpenLaterAsync();
+            _opening ??= CallerContext.Detach(OpenLaterAsync);
         }
 
         async Task OpenLaterAsync()

@@ -38,8 +38,8 @@ internal sealed class MapExchange(
     private Connection[] _connections = [];
     private volatile bool _isClosed;
 
-    /// <summary>The scheduler of the node, on which a simulation keeps the application's loops.</summary>
-    public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+    /// <inheritdoc cref="ActorHost.Boundary"/>
+    public CallerBoundary Boundary { get; init; }
 
     /// <summary>Announces each message that has arrived, and the end of each load.</summary>
     public Changes Changes { get; init; } = new();
@@ -134,6 +134,9 @@ internal sealed class MapExchange(
         MessengerGuard.ThrowIfStopped(!replica.IsLoaded);
     }
 
+    /// <inheritdoc cref="MapCalls.ApplyDueWrites"/>
+    public void ApplyDueWrites() => Array.ForEach(Volatile.Read(ref _maps), entry => entry.Calls.ApplyDueWrites());
+
     /// <summary>Waits until the maps are served that have had too little memory for what the others have.</summary>
     public async Task WaitForRoomAsync(CancellationToken cancellationToken)
     {
@@ -225,7 +228,8 @@ internal sealed class MapExchange(
         MapFile? file = !replica.IsSavedTogether && options.File is { } path
             ? Load(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring))
             : null;
-        var entry = new Entry(new ReplicatedMap<T>(this, replica, serializer, diagnostics, timeProvider), replica, file);
+        var calls = new MapCalls(replica, timeProvider, Boundary);
+        var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file);
         replica.Open();
         _mapsByName[name] = entry;
         Connection[] connections;
@@ -314,6 +318,7 @@ internal sealed class MapExchange(
 
     /// <param name="Map">The map as the application sees it.</param>
     /// <param name="Replica">Its content.</param>
+    /// <param name="Calls">The calls that wait on it.</param>
     /// <param name="File">Its file, if it has one for itself.</param>
-    private sealed record Entry(object Map, MapReplica Replica, MapFile? File);
+    private sealed record Entry(object Map, MapReplica Replica, MapCalls Calls, MapFile? File);
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
+using Gossip.Scheduling;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -32,8 +33,8 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
     /// <summary>What each linked member has said about its groups, including those that this node has not opened.</summary>
     private readonly Dictionary<Connection, Dictionary<string, ShardMember>> _connections = [];
 
-    /// <summary>The scheduler of the node, on which a simulation keeps the application's loops.</summary>
-    public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+    /// <inheritdoc cref="ActorHost.Boundary"/>
+    public CallerBoundary Boundary { get; init; }
 
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
@@ -86,7 +87,7 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
             CheckCount(member, group);
         }
 
-        return new Shards(group, _gate, self, time, WaitUntilLinkedAsync, stopping) { Scheduler = Scheduler };
+        return new Shards(group, _gate, self, time, WaitUntilLinkedAsync, stopping) { Boundary = Boundary };
     }
 
     /// <inheritdoc />

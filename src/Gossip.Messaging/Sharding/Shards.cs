@@ -36,7 +36,8 @@ public sealed class Shards
         _stopping = stopping;
     }
 
-    internal TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+    /// <inheritdoc cref="ActorHost.Boundary"/>
+    internal CallerBoundary Boundary { get; init; }
 
     /// <summary>The name of the group.</summary>
     public string Name => _group.Name;
@@ -100,7 +101,7 @@ public sealed class Shards
     /// </returns>
     /// <exception cref="InvalidOperationException">The group is already being watched on this node.</exception>
     public IAsyncEnumerable<ShardChange> WatchAsync(CancellationToken cancellationToken = default) =>
-        ReadChangesAsync(cancellationToken).ForCaller(Scheduler);
+        Boundary.Stream(ReadChangesAsync(cancellationToken));
 
     private async IAsyncEnumerable<ShardChange> ReadChangesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {

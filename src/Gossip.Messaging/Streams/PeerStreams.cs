@@ -32,7 +32,10 @@ internal sealed class PeerStreams(MessengerContext context, Peers peers)
 
     public StreamAcceptor Listen(string name)
     {
-        var acceptor = new StreamAcceptor(disposed => _acceptors.TryRemove(KeyValuePair.Create(name, disposed)));
+        var acceptor = new StreamAcceptor(disposed => _acceptors.TryRemove(KeyValuePair.Create(name, disposed)))
+        {
+            Boundary = context.Boundary,
+        };
         return _acceptors.TryAdd(name, acceptor) ? acceptor : throw new InvalidOperationException($"The streams '{name}' have a listener already. Dispose it first.");
     }
 

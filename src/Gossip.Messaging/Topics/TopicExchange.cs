@@ -5,7 +5,7 @@ namespace Gossip.Messaging.Topics;
 
 /// <summary>
 /// Connects the application and the links with the rules of topics, which are in <see cref="TopicSender"/> and <see cref="TopicReceiver"/>. Holds their
-/// lock, and does all waiting.
+/// lock.
 /// </summary>
 internal sealed class TopicExchange : IExchange
 {
@@ -53,9 +53,49 @@ internal sealed class TopicExchange : IExchange
         }
     }
 
-    /// <summary>Publishes a message. The token cancels that while it waits for room.</summary>
-    public ValueTask PublishAsync(in Publication publication, CancellationToken cancellationToken) =>
-        PublishOrWait(publication, hasWaited: false, cancellationToken) is { } waits ? PublishLaterAsync(publication, waits, cancellationToken) : default;
+    /// <summary>Publishes a message of this node, if its subscribers have room. The token cancels the wait for room.</summary>
+    /// <returns>What to wait for before the message can be published; <see langword="null"/> if it is published.</returns>
+    public List<Task>? PublishOrWait(in Publication publication, Member publisher, bool hasWaited, CancellationToken cancellationToken)
+    {
+        (string name, Memory<byte> message, RentedBytes? rented, byte[]? trace) = publication;
+        Subscriber[] subscribers;
+        bool writesItself;
+        lock (_gate)
+        {
+            MessengerGuard.ThrowIfStopped(_isClosed);
+            LocalTopic topic = _topics.GetOrAdd(name);
+            if (TopicSender.Waits(topic, hasWaited, cancellationToken) is { } waits)
+            {
+                return waits;
+            }
+
+            _published++;
+            long now = _time.GetTimestamp();
+            _sender.Publish(topic, message, rented, trace, now);
+            if (topic.Queues.Count > 0)
+            {
+                // Subscribers in this process may keep the bytes.
+                Memory<byte> payload = message[TopicMessage.HeaderLength..];
+                topic.Deliver(0, new QueuedMessage(name, publisher, rented is null ? payload : payload.ToArray(), Missed: 0) { Trace = trace });
+            }
+
+            subscribers = topic.Subscribers;
+            writesItself = MayWriteItself(subscribers.Length, now);
+        }
+
+        foreach (Subscriber subscriber in subscribers)
+        {
+            subscriber.Connection.Flush(writesItself);
+        }
+
+        if (writesItself)
+        {
+            // The time of these writes is no pause.
+            Volatile.Write(ref _lastPublished, _time.GetTimestamp());
+        }
+
+        return null;
+    }
 
     /// <summary>Subscribes to a topic. <see cref="ConfirmAsync"/> must follow.</summary>
     public void Subscribe(string name, TopicQueue queue)
@@ -206,61 +246,6 @@ internal sealed class TopicExchange : IExchange
         }
     }
 
-    /// <returns>What to wait for before the message can be published; <see langword="null"/> if it is published.</returns>
-    private List<Task>? PublishOrWait(in Publication publication, bool hasWaited, CancellationToken cancellationToken)
-    {
-        (string name, Member publisher, Memory<byte> message, RentedBytes? rented, byte[]? trace) = publication;
-        Subscriber[] subscribers;
-        bool writesItself;
-        lock (_gate)
-        {
-            MessengerGuard.ThrowIfStopped(_isClosed);
-            LocalTopic topic = _topics.GetOrAdd(name);
-            if (TopicSender.Waits(topic, hasWaited, cancellationToken) is { } waits)
-            {
-                return waits;
-            }
-
-            _published++;
-            long now = _time.GetTimestamp();
-            _sender.Publish(topic, message, rented, trace, now);
-            if (topic.Queues.Count > 0)
-            {
-                // Subscribers in this process may keep the bytes.
-                Memory<byte> payload = message[TopicMessage.HeaderLength..];
-                topic.Deliver(0, new QueuedMessage(name, publisher, rented is null ? payload : payload.ToArray(), Missed: 0) { Trace = trace });
-            }
-
-            subscribers = topic.Subscribers;
-            writesItself = MayWriteItself(subscribers.Length, now);
-        }
-
-        foreach (Subscriber subscriber in subscribers)
-        {
-            subscriber.Connection.Flush(writesItself);
-        }
-
-        if (writesItself)
-        {
-            // The time of these writes is no pause.
-            Volatile.Write(ref _lastPublished, _time.GetTimestamp());
-        }
-
-        return null;
-    }
-
-    private async ValueTask PublishLaterAsync(Publication publication, List<Task>? waits, CancellationToken cancellationToken)
-    {
-        for (; waits is not null; waits = PublishOrWait(publication, hasWaited: true, cancellationToken))
-        {
-            // All members that do not keep up are waited for together.
-            foreach (Task wait in waits)
-            {
-                await wait;
-            }
-        }
-    }
-
     /// <summary>
     /// A publisher writes its first messages after a pause itself, which saves waking a thread for each link. Further ones are left to the links,
     /// which write many at a time.
@@ -286,8 +271,7 @@ internal sealed class TopicExchange : IExchange
 
 /// <summary>A message that is to be published.</summary>
 /// <param name="Topic">The name of the topic.</param>
-/// <param name="Publisher">This node.</param>
 /// <param name="Message">The message, after <see cref="TopicMessage.HeaderLength"/> bytes that are filled in.</param>
 /// <param name="Rented">The buffer of the message, if it is rented. Only messages that the log copies may be.</param>
 /// <param name="Trace">Its trace context, if it has one.</param>
-internal readonly record struct Publication(string Topic, Member Publisher, Memory<byte> Message, RentedBytes? Rented = null, byte[]? Trace = null);
+internal readonly record struct Publication(string Topic, Memory<byte> Message, RentedBytes? Rented = null, byte[]? Trace = null);

@@ -68,7 +68,9 @@ internal sealed class Participant : IAsyncDisposable
     /// <summary>Hands the counts over, and leaves the list. This instance still gets decisions afterwards.</summary>
     public Task RetireAsync() => _retiring.Value;
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(Scheduling.CallerBoundary.Default.CallAsync(ShutDownAsync));
+
+    private async Task ShutDownAsync()
     {
         _ending.Cancel();
         Decider.Dispose();

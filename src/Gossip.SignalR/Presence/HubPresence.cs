@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Gossip.SignalR.Clients;
 using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
@@ -151,7 +152,9 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
     }
 
     /// <summary>The container calls this for each type under which it knows the object.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CallerBoundary.Default.CallAsync(ShutDownAsync));
+
+    private async Task ShutDownAsync()
     {
         await _stopping.CancelAsync();
         await (_following ?? Task.CompletedTask);

@@ -9,7 +9,7 @@ namespace Gossip.Links;
 /// The bytes of one connection between two members, in the frames of a link. Nothing is queued, so a write waits while the other side does not
 /// read. Allows one read and one write at a time, both asynchronous.
 /// </summary>
-internal sealed class MemberStream(FrameStream frames) : Stream
+internal sealed class MemberStream(FrameStream frames, CallerBoundary boundary) : Stream
 {
     /// <summary>In bytes. The receiver's buffer grows to the longest frame, and a node may have thousands of streams.</summary>
     private const int LongestPiece = 16_000;
@@ -55,46 +55,19 @@ internal sealed class MemberStream(FrameStream frames) : Stream
     }
 
     /// <summary>An empty buffer waits for data, as with a socket.</summary>
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            while (_unread.IsEmpty && await frames.ReadAsync(cancellationToken) is { } frame)
-            {
-                _unread = frame.Kind == FrameKind.Data ? frame.Payload : default;
-            }
-        }
-        catch (Exception exception) when (exception is WireException or ObjectDisposedException)
-        {
-            throw Broken(exception);
-        }
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        boundary.CallAsync(
+            static call => call.Stream.ReadFramesAsync(call.Buffer, call.Token), (Stream: this, Buffer: buffer, Token: cancellationToken));
 
-        int count = Math.Min(buffer.Length, _unread.Length);
-        _unread[..count].CopyTo(buffer);
-        _unread = _unread[count..];
-        return count;
-    }
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        boundary.CallAsync(
+            static call => call.Stream.WriteFramesAsync(call.Buffer, call.Token), (Stream: this, Buffer: buffer, Token: cancellationToken));
 
-    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            for (int start = 0; start < buffer.Length; start += LongestPiece)
-            {
-                await frames.WriteAsync(new Frame(FrameKind.Data, buffer.Slice(start, Math.Min(LongestPiece, buffer.Length - start))), cancellationToken);
-            }
-        }
-        catch (ObjectDisposedException exception)
-        {
-            throw Broken(exception);
-        }
-    }
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        boundary.CallAsync(async () => await ReadFramesAsync(buffer.AsMemory(offset, count), cancellationToken));
 
-    public override async Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        await ReadAsync(buffer.AsMemory(offset, count), cancellationToken);
-
-    public override async Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        await WriteAsync(buffer.AsMemory(offset, count), cancellationToken);
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        boundary.CallAsync(async () => await WriteFramesAsync(buffer.AsMemory(offset, count), cancellationToken));
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -119,6 +92,41 @@ internal sealed class MemberStream(FrameStream frames) : Stream
         }
 
         base.Dispose(disposing);
+    }
+
+    private async ValueTask<int> ReadFramesAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (_unread.IsEmpty && await frames.ReadAsync(cancellationToken) is { } frame)
+            {
+                _unread = frame.Kind == FrameKind.Data ? frame.Payload : default;
+            }
+        }
+        catch (Exception exception) when (exception is WireException or ObjectDisposedException)
+        {
+            throw Broken(exception);
+        }
+
+        int count = Math.Min(buffer.Length, _unread.Length);
+        _unread[..count].CopyTo(buffer);
+        _unread = _unread[count..];
+        return count;
+    }
+
+    private async ValueTask WriteFramesAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            for (int start = 0; start < buffer.Length; start += LongestPiece)
+            {
+                await frames.WriteAsync(new Frame(FrameKind.Data, buffer.Slice(start, Math.Min(LongestPiece, buffer.Length - start))), cancellationToken);
+            }
+        }
+        catch (ObjectDisposedException exception)
+        {
+            throw Broken(exception);
+        }
     }
 
     private static IOException Broken(Exception cause) => new($"The stream has broken: {cause.Message}", cause);

@@ -69,7 +69,7 @@ internal sealed class MemberStreams(NodeContext node, LinkHandshake handshake, E
 
     private MemberStream Guarded(FrameStream frames, CancellationToken unwanted)
     {
-        var stream = new MemberStream(frames);
+        var stream = new MemberStream(frames, new CallerBoundary(node.Options.Scheduler));
         errands.Start("guarding a stream", stopping => stream.GuardAsync(unwanted, stopping));
         return stream;
     }

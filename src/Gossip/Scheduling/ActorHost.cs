@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Gossip.Scheduling;
@@ -32,6 +31,9 @@ internal sealed class ActorHost
         Stopping = _stopping.Token;
     }
 
+    /// <summary>Lies between these loops and the application.</summary>
+    public CallerBoundary Boundary => new(_aside);
+
     /// <summary>Cancelled when the node shuts down.</summary>
     public CancellationToken Stopping { get; }
 
@@ -43,13 +45,13 @@ internal sealed class ActorHost
     /// <param name="run">The loop.</param>
     /// <param name="isVital">Whether the node cannot run without it.</param>
     public void Start(string name, Func<CancellationToken, Task> run, bool isVital = false) =>
-        _actors.Add((name, Task.Factory.StartNew(
-            () => GuardAsync(name, run, isVital), CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap()));
+        _actors.Add((name, CallerContext.Detach(() => RunAsync(() => GuardAsync(name, run, isVital)))));
 
     /// <summary>Starts a loop that calls application code, which may block. It runs beside the other loops.</summary>
     /// <param name="name">The name of the loop, for reports.</param>
     /// <param name="run">The loop.</param>
-    public void StartAside(string name, Func<CancellationToken, Task> run) => _actors.Add((name, RunAsideAsync(() => GuardAsync(name, run, isVital: false))));
+    public void StartAside(string name, Func<CancellationToken, Task> run) =>
+        _actors.Add((name, CallerContext.Detach(() => RunAsideAsync(() => GuardAsync(name, run, isVital: false)))));
 
     /// <summary>Runs work where the loops run, whatever the caller's context is.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> work) =>
@@ -115,9 +117,6 @@ internal sealed class ActorHost
 
     private async Task GuardAsync(string name, Func<CancellationToken, Task> run, bool isVital)
     {
-        // The loop outlives the activity in which the node was started. Other schedulers than the thread pool's may run it there.
-        Activity.Current = null;
-
         // It runs even if the stop has come first: a loop may have last work to do, such as saving a file.
         do
         {

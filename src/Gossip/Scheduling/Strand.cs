@@ -37,6 +37,9 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     public Strand(Action<IThreadPoolWorkItem>? queueToPool = null) =>
         _queueToPool = queueToPool ?? (static item => ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false));
 
+    /// <summary>Whether the calling thread is running the tasks of a strand.</summary>
+    public static bool RunsOnThisThread => t_current is not null;
+
     /// <inheritdoc />
     public override int MaximumConcurrencyLevel => 1;
 

@@ -60,11 +60,11 @@ internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFacto
 
     /// <summary>Runs a loop that is told whether it has been restarted, so that it can follow its rule for gaps.</summary>
     public Task RunAsync(string work, Func<bool, CancellationToken, Task> run, CancellationToken stopping) =>
-        WithoutContext.Run(() => SuperviseAsync(new SupervisedLoop(work, isRestarted: true, time), run, stopping));
+        CallerContext.Detach(() => SuperviseAsync(new SupervisedLoop(work, isRestarted: true, time), run, stopping));
 
     /// <summary>Runs a loop whose state cannot be trusted after a failure. docs/design/architecture.md must list it.</summary>
     public Task RunWithoutRestartAsync(string work, Func<CancellationToken, Task> run, CancellationToken stopping) =>
-        WithoutContext.Run(() => SuperviseAsync(new SupervisedLoop(work, isRestarted: false, time), (_, token) => run(token), stopping));
+        CallerContext.Detach(() => SuperviseAsync(new SupervisedLoop(work, isRestarted: false, time), (_, token) => run(token), stopping));
 
     /// <summary>Reports what the <see cref="TimerGuard"/> has caught.</summary>
     public void TimerFailed(Exception exception)

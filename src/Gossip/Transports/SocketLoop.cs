@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Gossip.Scheduling;
 
 #pragma warning disable RS0030 // takes the place of the thread pool, and gives work back to it while it does not run
 
@@ -160,6 +161,7 @@ internal sealed class SocketLoop(TimeProvider time)
         List<object> due = [];
         List<Socket> reads = [], writes = [], errors = [];
         Action fire = _timers.Fire;
+        CallerBoundary.EnterSocketThread();
         _timers.Enter();
         for (bool isLast = false; !isLast; due.Clear())
         {

@@ -73,6 +73,7 @@ internal sealed class SocketReceiver(
     {
         Action receive = ReceiveNext, fire = timeProvider.Fire, work = () => _hasMoreWork = Strand.Continue();
         timeProvider.Enter();
+        CallerBoundary.EnterSocketThread();
         Strand.EnterReceivingThread();
         while (!stopping.IsCancellationRequested && !_hasFailed)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Gossip.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Transports;
@@ -130,7 +131,10 @@ public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
     }
 
     /// <inheritdoc />
-    public async ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken)
+    public ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(token => OpenAsync(destination, token), cancellationToken);
+
+    private async ValueTask<Stream> OpenAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(destination.EndPoint);
         cancellationToken.ThrowIfCancellationRequested();
@@ -165,7 +169,9 @@ public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
     /// open.
     /// </summary>
     /// <returns>A task that completes when the transport has stopped completely.</returns>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(CallerBoundary.Default.CallAsync(CloseAsync));
+
+    private async Task CloseAsync()
     {
         if (BeginDisposal())
         {
@@ -202,12 +208,11 @@ public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
 
     private Task StartReceiving(BoundPort port) => new SocketReceiver(port.Datagrams!, _queues, _counters, ReceiverTime, _stopped).Start();
 
-    // Started as a separate task, so that the loop does not use the caller's synchronization context.
     private Task StartAccepting(BoundPort port)
     {
         var acceptor = new ConnectionAcceptor(port.Listener, Take, _queues, _counters, _options.TimeProvider, _logger) { Loop = Loop };
-        return Task.Factory.StartNew(
-            () => acceptor.RunAsync(_stopped), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap();
+        return CallerContext.Detach(() => Task.Factory.StartNew(
+            () => acceptor.RunAsync(_stopped), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap());
     }
 
     private void Take(Socket socket, IPEndPoint source)

@@ -1,0 +1,72 @@
+using Gossip.Messaging.Topics;
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging;
+
+/// <summary>
+/// Publishes the application's messages, those of each topic in the order of the calls. A message waits until the messenger is linked, and
+/// its subscribers have room. Only the first of each topic waits for room, so a long queue on one topic does not keep the others out.
+/// </summary>
+internal sealed class Publications(MessengerContext context, LifeCycle life, TopicExchange topics)
+{
+    private readonly CallOrder _order = new();
+
+    /// <summary>Publishes a message. The token cancels that while it waits.</summary>
+    public ValueTask PublishAsync(in Publication publication, CancellationToken cancellationToken)
+    {
+        if (!life.IsLinked || _order.HasWaiting(publication.Topic))
+        {
+            return PublishLaterAsync(publication, room: null, cancellationToken);
+        }
+
+        List<Task>? room = PublishOrWait(publication, hasWaited: false, cancellationToken);
+        return room is null ? default : PublishLaterAsync(publication, room, cancellationToken);
+    }
+
+    /// <inheritdoc cref="CallOrder.DrainAsync"/>
+    public ValueTask<bool> DrainAsync(CancellationToken cancellationToken) => _order.DrainAsync(cancellationToken);
+
+    private ValueTask PublishLaterAsync(Publication publication, List<Task>? room, CancellationToken cancellationToken)
+    {
+        bool hasWaited = false;
+        return _order.RunAsync(publication.Topic, TryPublish, WaitAsync, cancellationToken);
+
+        bool TryPublish()
+        {
+            if (!life.IsLinked || Volatile.Read(ref room) is not null)
+            {
+                return false;
+            }
+
+            List<Task>? waits = PublishOrWait(publication, hasWaited, cancellationToken);
+            Volatile.Write(ref room, waits);
+            return waits is null;
+        }
+
+        async ValueTask WaitAsync(TaskCompletionSource turn)
+        {
+            await life.WaitUntilLinkedAsync(cancellationToken);
+            await turn.AwaitAsync(cancellationToken);
+            if (Volatile.Read(ref room) is not { } waits)
+            {
+                return;
+            }
+
+            // All members that do not keep up are waited for together.
+            foreach (Task wait in waits)
+            {
+                await wait;
+            }
+
+            hasWaited = true;
+            Volatile.Write(ref room, null);
+        }
+    }
+
+    private List<Task>? PublishOrWait(in Publication publication, bool hasWaited, CancellationToken cancellationToken)
+    {
+        // A messenger that has stopped before its node started counts as linked too.
+        MessengerGuard.ThrowIfStopped(!context.HasNode);
+        return topics.PublishOrWait(publication, context.Cluster.LocalMember, hasWaited, cancellationToken);
+    }
+}
