@@ -80,7 +80,7 @@ def introduction:
   "Sessions and cache hits use `builder.AddGossip()` from the packages. They have \($run.turns) turns, which begin when the compiler takes under 2 % of the time.",
   "± is half of the turns' interquartile range.", "",
   "A ratio says how many times better Gossip is: **below 1×, the peer is better**. Processor time includes that of a peer's server. A dash means \"not measured\".",
-  "Clusters that are compared with memberlist run in one process, with real sockets and the defaults for a LAN, and .NET's thread pool does not spin.";
+  "Clusters that are compared with memberlist run in one process, unless a section says otherwise. They have real sockets and the defaults for a LAN, and .NET's thread pool does not spin.";
 
 def topics: ["redis", "valkey", "garnet", "nats", "sockets"] as $peers |
   "## Messages", "",
@@ -109,14 +109,16 @@ def signalr: ["forwarded", "redis"] as $peers |
 
 def sessions: ["redis", "valkey", "garnet", "sockets"] as $peers |
   "## Sessions", "",
-  "Each instance is a process, without dynamic PGO. Values and sessions have 1 KB and a sliding expiry. Single calls come from one instance; for pages, 32 visitors go to the instances in turn.",
+  "Each instance is a process, with dynamic PGO, which is .NET's default. Values and sessions have 1 KB and a sliding expiry. Single calls come from one instance; for pages, 32 visitors go to the instances in turn.",
+  "Every page reads its session, and one in ten of the mixed pages writes it too. A single page is timed with one visitor, and includes HTTP.",
   "Gossip has a registry in a folder. It encrypts, and a write waits for every other instance. The servers, behind Microsoft's `RedisCache`, do not encrypt.",
   "With bare sockets, the same application sends each write to all others and awaits their acknowledgements, without encryption, expiry or failover.",
   table($peers),
   (each(.instances) as $n
     | spread_row($peers; "**\($n) instances:** a read, µs"; .instances == $n and .call == "get"; .median_us; "less"),
       spread_row($peers; "a write, µs"; .instances == $n and .call == "set"; .median_us; "less"),
-      (("reading", "writing") as $page
+      spread_row($peers; "a single page that reads and writes, µs"; .instances == $n and .call == "page"; .median_us; "less"),
+      (("reading", "mixed", "writing") as $page
         | spread_row($peers; "\($page) pages a second"; .instances == $n and .page == $page; .pages_per_second; "more"),
           spread_row($peers; "processor time for each, µs"; .instances == $n and .page == $page; .processor_us; "less"))),
   source("Redis \($run.redis)", "Valkey \($run.valkey)", "Garnet \($run.garnet)");
@@ -125,7 +127,7 @@ def stores:
   "## Sessions with a backing store", "",
   "The pages of the sessions above, on three instances, with Microsoft's caches. Redis keeps nothing on disk. PostgreSQL writes its log, and waits for the disk.",
   heading(["", "Gossip in front", "the store alone"]),
-  ((["redis", "Redis"], ["postgres", "PostgreSQL"]) as [$store, $name] | ("reading", "writing") as $page
+  ((["redis", "Redis"], ["postgres", "PostgreSQL"]) as [$store, $name] | ("reading", "mixed", "writing") as $page
     | figure(.page == $page; "gossip+\($store)"; .pages_per_second) as $ours
     | ["\($name): \($page) pages a second", spread_cell(.page == $page; "gossip+\($store)"; .pages_per_second; null; null),
       spread_cell(.page == $page; $store; .pages_per_second; $ours; "more")] | line),
@@ -177,11 +179,12 @@ def start:
       ["the health check is ready", "ready_ms"], ["a page with a session is served", "first_session_ms"], ["processor time", "processor_ms"]
     | .[1] as $figure | [.[0], ($result | .development, .production | .[$figure] | .without, .added | short)] | line),
   (first($results[] | select(.who == "idle"))
-    | "", "The mean of three such instances from the packages, which share a registry and get no requests. Turns of \(.turn_s) s begin after \(.settle_s) s,",
-      "and the compiler's thread is not counted. Meanwhile, the dashboard, rest and single membership updates are measured.",
+    | "", "The mean of such instances from the packages, which share a registry and get no requests. Turns of \(.turn_s) s begin after \(.settle_s) s,",
+      "and the compiler's thread is not counted. Beside the three instances, the dashboard, rest and single membership updates are measured.",
       heading(["at rest", "without", "added"]),
-      ((["processor time, ms a second", "millicores"], ["resident memory, MB", "megabytes"]) as [$title, $used]
-        | [$title, (figure(true; "idle"; .without[$used]), figure(true; "idle"; .with[$used] - .without[$used]) | short)] | line)),
+      (each(.instances) as $n
+        | (["**\($n) instances:** processor time, ms a second", "millicores"], ["resident memory, MB", "megabytes"]) as [$title, $used]
+        | [$title, (figure(.instances == $n; "idle"; .without[$used]), figure(.instances == $n; "idle"; .with[$used] - .without[$used]) | short)] | line)),
   source(empty);
 
 def waves: [$results[] | select(.who == "waves")] as $runs |
@@ -220,6 +223,16 @@ def pause: $results[0] as {$n, $seconds} |
     ["datagrams of a node", columns(.datagrams / $n)],
     ["new connections of a node", columns(.connections / $n)],
     ["processor time of a node, ms", columns(.cpu_ms / $n)] | line),
+  source(cluster_versions);
+
+def machines: ["native", "memberlist"] as $peers |
+  "## Silent machines, and the memory of a node", "",
+  "Each of \($results[0].n) nodes has its own process and network namespace. Memory is read after \($run.settle) s, and includes the runtime; .NET runs without ICU.",
+  "Then, \($run.turns) times, all packets of the oldest machine are dropped, as after a power failure, and a new one replaces it. The clusters run side by side.",
+  table($peers),
+  spread_row($peers; "all know of a silent machine after, s"; true; .detect_all_s; "less"),
+  (["longest, s", (("gossip", $peers[]) as $who | [$results[] | select(.who == $who) | .detect_all_s] | max | short)] | line),
+  row($peers; "resident memory of one node's process, MB"; true; .rss_mb; "less"),
   source(cluster_versions);
 
 def broadcasts:
@@ -322,6 +335,7 @@ elif $part == "hits" then hits
 elif $part == "start" then start
 elif $part == "news" then news
 elif $part == "pause" then pause
+elif $part == "machines" then machines
 elif $part == "broadcasts" then broadcasts
 elif $part == "reliable" then reliable
 elif $part == "joins" then joins

@@ -54,17 +54,34 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
         return new { instances = _instances.Count, call, median_us = times[0], p99_us = times[1] };
     }
 
+    /// <summary>The median time of a page that reads and writes its session, for a lone visitor, in microseconds.</summary>
+    public async Task<object> TimePageAsync(double seconds)
+    {
+        List<double> times = [];
+        long began = Stopwatch.GetTimestamp();
+        do
+        {
+            long before = Stopwatch.GetTimestamp();
+            await _visitors[0].RequestAsync(writes: true);
+            times.Add(Stopwatch.GetElapsedTime(before).TotalMicroseconds);
+        }
+        while (Stopwatch.GetElapsedTime(began).TotalSeconds < seconds);
+
+        times.Sort();
+        return new { instances = _instances.Count, call = "page", median_us = times[times.Count / 2] };
+    }
+
     /// <summary>Lets each visitor send one request after another.</summary>
     /// <returns>The requests a second of all instances, and the processor time that they and the server take for one, in microseconds.</returns>
-    public async Task<object> LoadAsync(bool writes, double seconds)
+    public async Task<object> LoadAsync(PageMix mix, double seconds)
     {
         double before = ProcessorTime();
         long began = Stopwatch.GetTimestamp();
-        int pages = await RequestPagesAsync(writes, seconds);
+        int pages = await RequestPagesAsync(mix, seconds);
         return new
         {
             instances = _instances.Count,
-            page = writes ? "writing" : "reading",
+            page = mix.Name,
             pages_per_second = pages / Stopwatch.GetElapsedTime(began).TotalSeconds,
             processor_us = (ProcessorTime() - before) / pages,
         };
@@ -74,8 +91,8 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
     public Task<object> CountWritesAsync(double seconds) => CountAsync("single write", async () => (await CallAsync("set", seconds))[2]);
 
     /// <summary>What all instances together do for one page.</summary>
-    public Task<object> CountPagesAsync(bool writes, double seconds) =>
-        CountAsync(writes ? "writing page" : "reading page", async () => await RequestPagesAsync(writes, seconds));
+    public Task<object> CountPagesAsync(PageMix mix, double seconds) =>
+        CountAsync($"{mix.Name} page", async () => await RequestPagesAsync(mix, seconds));
 
     /// <summary>How long the instances have compiled. Another build may be too old to tell, and counts as zero.</summary>
     public async Task<TimeSpan> CompilerTimeAsync()
@@ -106,7 +123,7 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
         (await _client.GetFromJsonAsync<double[]>($"http://{_instances[0]}/{call}s?seconds={seconds}"))!;
 
     /// <returns>The number of pages.</returns>
-    private async Task<int> RequestPagesAsync(bool writes, double seconds)
+    private async Task<int> RequestPagesAsync(PageMix mix, double seconds)
     {
         long began = Stopwatch.GetTimestamp();
         int[] counts = await Task.WhenAll(_visitors.Select(async visitor =>
@@ -114,7 +131,7 @@ internal sealed class Farm(string store, string? program = null) : IAsyncDisposa
             int count = 0;
             for (; Stopwatch.GetElapsedTime(began).TotalSeconds < seconds; count++)
             {
-                await visitor.RequestAsync(writes);
+                await visitor.RequestAsync(mix.NextWrites());
             }
 
             return count;

@@ -41,8 +41,8 @@ root.SetAction(async parsed =>
         await turns.TakeAsync(
             $"{parsed.GetValue(instances)} instances",
             farm => farm.CountWritesAsync(seconds),
-            farm => farm.CountPagesAsync(writes: false, seconds),
-            farm => farm.CountPagesAsync(writes: true, seconds));
+            farm => farm.CountPagesAsync(PageMix.Reading, seconds),
+            farm => farm.CountPagesAsync(PageMix.Writing, seconds));
         return turns.ExitCode;
     }
 
@@ -51,8 +51,10 @@ root.SetAction(async parsed =>
         $"{parsed.GetValue(instances)} instances",
         farm => farm.TimeAsync("get", seconds / 4),
         farm => farm.TimeAsync("set", seconds / 4),
-        farm => farm.LoadAsync(writes: false, seconds),
-        farm => farm.LoadAsync(writes: true, seconds));
+        farm => farm.TimePageAsync(seconds / 4),
+        farm => farm.LoadAsync(PageMix.Reading, seconds),
+        farm => farm.LoadAsync(PageMix.Mixed, seconds),
+        farm => farm.LoadAsync(PageMix.Writing, seconds));
     return turns.ExitCode;
 });
 return await root.Parse(args).InvokeAsync();

@@ -11,35 +11,36 @@ namespace Gossip.StartBench;
 /// <param name="Megabytes">Its resident memory.</param>
 internal sealed record Rest(double Millicores, double Megabytes)
 {
-    private const int Instances = 3;
-
     public static Command CreateCommand()
     {
         Option<int> settle = Turns.Count("--settle", "The seconds until instances count as at rest. .NET compiles for four minutes.", 240);
+        Option<int> count = Turns.Count("--instances", "The number of instances.", 3);
         var command = new Command("rest", "Measures instances that get no requests. Needs Linux.")
         {
-            settle, Turns.Rounds, Turns.Milliseconds,
+            count, settle, Turns.Rounds, Turns.Milliseconds,
         };
         command.SetAction(async parsed =>
         {
             var settling = TimeSpan.FromSeconds(parsed.GetValue(settle));
             var turn = TimeSpan.FromSeconds(Turns.Seconds(parsed));
             int rounds = parsed.GetValue(Turns.Rounds);
+            int instances = parsed.GetValue(count);
 
             // Both kinds run at the same time, because they leave the machine nearly idle.
             List<Rest>[] both = await Task.WhenAll(
-                MeasureAsync(hasLine: false, settling, rounds, turn), MeasureAsync(hasLine: true, settling, rounds, turn));
+                MeasureAsync(hasLine: false, instances, settling, rounds, turn),
+                MeasureAsync(hasLine: true, instances, settling, rounds, turn));
             foreach ((Rest without, Rest with) in both[0].Zip(both[1]))
             {
-                var figures = new { settle_s = settling.TotalSeconds, turn_s = turn.TotalSeconds, without, with };
+                var figures = new { instances, settle_s = settling.TotalSeconds, turn_s = turn.TotalSeconds, without, with };
                 Console.WriteLine(JsonSerializer.Serialize(figures, JsonSerializerOptions.Web));
             }
         });
         return command;
     }
 
-    /// <summary>Measures three instances that share a registry, and returns their mean for each turn.</summary>
-    private static async Task<List<Rest>> MeasureAsync(bool hasLine, TimeSpan settling, int rounds, TimeSpan turn)
+    /// <summary>Measures instances that share a registry, and returns their mean for each turn.</summary>
+    private static async Task<List<Rest>> MeasureAsync(bool hasLine, int instances, TimeSpan settling, int rounds, TimeSpan turn)
     {
         DirectoryInfo home = Directory.CreateTempSubdirectory("gossip-rest-");
         ProcessStartInfo command = Start.Command(Environments.Production, hasLine, home.FullName);
@@ -47,7 +48,7 @@ internal sealed record Rest(double Millicores, double Megabytes)
 
         // Keeps the compiler's thread alive, so that its time can be subtracted.
         command.Environment["DOTNET_TC_BackgroundWorkerTimeoutMs"] = "0x7FFFFFFF";
-        Process[] processes = [.. Enumerable.Range(0, Instances).Select(_ => Process.Start(command)!)];
+        Process[] processes = [.. Enumerable.Range(0, instances).Select(_ => Process.Start(command)!)];
         try
         {
             await Task.Delay(settling);

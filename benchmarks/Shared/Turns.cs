@@ -14,7 +14,7 @@ internal sealed class Turns<T>(int warmUp, int rounds) : IAsyncDisposable
 {
     /// <summary>Below this share of a round, the compiler has finished. Rare code is still optimized after minutes.</summary>
     private const double CompilerShare = 0.02;
-    private const int MostRoundsForCompiler = 60;
+    private const int MostRoundsForCompiler = 120;
 
     private readonly List<(string Name, T System)> _systems = [];
 

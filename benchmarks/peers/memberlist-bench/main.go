@@ -23,6 +23,10 @@ func main() {
 		host(os.Args[2:])
 		return
 	}
+	if len(os.Args) == 4 && os.Args[1] == "member" {
+		member(os.Args[2], os.Args[3])
+		return
+	}
 	if len(os.Args) > 1 && os.Args[1] == "news" {
 		news(os.Args[2:])
 		return
