@@ -1,4 +1,4 @@
-# The README's test command and the medium tests on three systems, and the packages. The long tests need root and Debian's packages: .ci/run has them.
+# The README's test command and the medium tests on three systems, each part of .ci/run, and the packages.
 name: Test
 
 on:
@@ -46,6 +46,31 @@ jobs:
         with:
           name: test-results-${{ matrix.system }}-${{ matrix.sdk }}
           path: artifacts/test-results
+
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [repository, packages, versions, core, messaging, integrations, chaos]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: buildpack-deps:bookworm # .ci/run needs root and Debian's packages
+      options: --privileged --init --shm-size 1g # for network namespaces, orphaned processes and Chromium
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # for the compatibility tests, and the check of formatting
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE" # the clone belongs to the runner's user
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/run ${{ matrix.part }}
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: test-results-${{ matrix.part }}
+          path: artifacts/test-results/*.trx
 
   pack:
     runs-on: ubuntu-latest
