@@ -108,6 +108,9 @@ public sealed partial class Cluster : IAsyncDisposable
     /// </summary>
     public bool IsRefused => _node.Joining.Status.IsRefused;
 
+    /// <inheritdoc cref="Joining.JoinStatus.HasTried"/>
+    internal bool HasTriedToJoin => _node.Joining.Status.HasTried;
+
     /// <summary>
     /// Completes when the node has shut down, for any reason. Faults if the node could not continue: its transport failed, or its list of
     /// members was no longer consistent. Any other failure loses only the work in progress.

@@ -10,6 +10,7 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
     public const int ReadsPerLookUp = 12;
 
     private readonly SqlDialect _sql = SqlDialect.Of(source);
+    private readonly DatabaseConnector _connector = new(source, SqlDialect.Of(source));
     private volatile TableLocation? _location;
     private long _reads;
 
@@ -28,6 +29,9 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
     /// <inheritdoc />
     public IDocumentStore Documents => new DatabaseDocuments(source, _sql);
 
+    /// <inheritdoc />
+    public Exception Explain(Exception failure) => _connector.Explain(failure);
+
     /// <summary>Writes first, so that an account that may not create tables works with one that was created for it.</summary>
     public async Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken)
     {
@@ -36,15 +40,15 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
             ("@id", id), ("@cluster", cluster), ("@format", RegistryEntry.Format), ("@name", entry.Name), ("@address", entry.EndPoint.ToString()),
             ("@machine", entry.Machine), ("@admitted", entry.IsAdmitted ? 1 : 0),
         ];
-        await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
+        await using DbConnection connection = await _connector.OpenAsync(cancellationToken);
         var table = new TableNeeds(_sql.Create, "Writing", "SELECT, INSERT, UPDATE and DELETE");
-        await connection.RunOrCreateAsync(_sql, _sql.Write, values, table, cancellationToken);
+        await connection.RunOrCreateAsync(_sql, () => connection.ExecuteAsync(_sql.Write, values, cancellationToken), table, cancellationToken);
     }
 
     /// <inheritdoc />
     public async Task<IReadOnlyList<RegistryRow>> ReadAsync(CancellationToken cancellationToken)
     {
-        await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
+        await using DbConnection connection = await _connector.OpenAsync(cancellationToken);
         await using DbCommand command = connection.Command(_sql.Read, [("@cluster", cluster)]);
         await using DbDataReader reader = await command.ExecuteReaderAsync(cancellationToken);
         var rows = new List<RegistryRow>();
@@ -73,7 +77,7 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
     /// <inheritdoc />
     public async Task RemoveAsync(string id, CancellationToken cancellationToken)
     {
-        await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
+        await using DbConnection connection = await _connector.OpenAsync(cancellationToken);
         await connection.WriteAsync(_sql, SqlDialect.Remove, [("@id", id)], cancellationToken);
     }
 }

@@ -23,6 +23,9 @@ internal interface IRegistryStore
     /// <summary>The documents in the same place.</summary>
     IDocumentStore Documents { get; }
 
+    /// <summary>Adds what the store knows about the failure of its latest call, which may still be under way.</summary>
+    Exception Explain(Exception failure) => failure;
+
     /// <summary>Adds or renews an entry. Creates the folder or table if it is missing.</summary>
     Task WriteAsync(string id, RegistryEntry entry, CancellationToken cancellationToken);
 

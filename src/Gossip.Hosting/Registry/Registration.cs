@@ -63,12 +63,12 @@ internal sealed class Registration(
     {
         (bool wasCutOff, long began) = (IsCutOff(cluster), _uptime.GetTimestamp());
         RegistryEntry own = EntryOf(cluster) with { IsAdmitted = view.IsAdmitted(cluster), Abstains = view.Abstains };
-        Exception? notWritten = await _calls.TryAsync(token => store.WriteAsync(_id, own, token), stopping);
+        Exception? notWritten = await TryAsync(token => store.WriteAsync(_id, own, token), stopping);
         _written = new LatestWrite(notWritten is null ? time.GetTimestamp() : _written?.Renewed, notWritten);
 
         // A registry that is full or read-only still tells where the others are.
         IReadOnlyList<RegistryRow> rows = [];
-        Exception? notRead = notWritten as TimeoutException ?? await _calls.TryAsync(async token => rows = await store.ReadAsync(token), stopping);
+        Exception? notRead = notWritten as TimeoutException ?? await TryAsync(async token => rows = await store.ReadAsync(token), stopping);
         if (notRead is null)
         {
             await _leftOvers.LookAsync(rows, own, stopping);
@@ -84,7 +84,7 @@ internal sealed class Registration(
         Sighting[] alive = [.. others.Where(other => other.IsAlive)];
         view.Publish(
             alive,
-            [.. others.Where(other => other is { IsNew: true, IsAlive: false, IsLeftOver: false, Row.Entry: not null })],
+            [.. others.Where(other => other.IsUntried)],
             sightings.IsComplete ? null : $"This instance cannot use the registry, {store.Description}, to find the others. {failure?.Message}");
         if (failure is null)
         {
@@ -98,18 +98,39 @@ internal sealed class Registration(
             report.Reach(wasCutOff && IsCutOff(cluster) && HasTried(cluster), view.Unreached(cluster), () => view.Explain(cluster));
         }
 
-        report.Ended(failure ?? await RemoveExpiredAsync(sightings, stopping), isNeeded: !sightings.IsComplete);
+        report.Ended(failure ?? await RemoveExpiredAsync(FindRemovable(cluster, sightings), stopping), isNeeded: !sightings.IsComplete);
+    }
+
+    private async Task<Exception?> TryAsync(Func<CancellationToken, Task> call, CancellationToken cancellationToken) =>
+        await _calls.TryAsync(call, cancellationToken) is { } failure ? store.Explain(failure) : null;
+
+    /// <summary>
+    /// An instance that is locked out of the registry cannot write its entry again, and newcomers find it only through the old one. So an
+    /// expired entry stays until the node has tried its address, and the newest of each live member stays while that runs.
+    /// </summary>
+    private Sighting[] FindRemovable(Cluster cluster, Sightings sightings)
+    {
+        if (!cluster.HasTriedToJoin || !sightings.All.Any(other => other.IsExpired))
+        {
+            return [];
+        }
+
+        HashSet<string> live = [.. cluster.Members.Select(member => member.Name), .. view.FindLinked?.Invoke() ?? []];
+        live.Remove(cluster.LocalMember.Name);
+        IEnumerable<Sighting> kept = sightings.All.Where(other => other.Row.Entry is { } entry && live.Contains(entry.Name))
+            .OrderByDescending(other => other.Row.Renewed)
+            .DistinctBy(other => other.Row.Entry!.Name);
+        return [.. sightings.All.Where(other => other is { IsExpired: true, IsUntried: false }).Except(kept)];
     }
 
     /// <summary>An entry that cannot be removed is tried again, and does not keep others from their turn.</summary>
     /// <returns>The first failure.</returns>
-    private async Task<Exception?> RemoveExpiredAsync(Sightings sightings, CancellationToken stopping)
+    private async Task<Exception?> RemoveExpiredAsync(Sighting[] expired, CancellationToken stopping)
     {
         (Exception? first, long began) = (null, time.GetTimestamp());
-        Sighting[] expired = [.. sightings.All.Where(other => other.IsExpired)];
         foreach (Sighting other in expired.Concat(expired).Skip(_failedRemovals % Math.Max(expired.Length, 1)).Take(Math.Min(expired.Length, MostDeletionsPerRound)))
         {
-            if (await _calls.TryAsync(token => store.RemoveAsync(other.Row.Id, token), stopping) is { } failure)
+            if (await TryAsync(token => store.RemoveAsync(other.Row.Id, token), stopping) is { } failure)
             {
                 (first, _failedRemovals) = (first ?? failure, (_failedRemovals + 1) % expired.Length);
                 if (time.GetElapsedTime(began) >= Sightings.Interval)
@@ -142,7 +163,7 @@ internal sealed class Registration(
         using CancellationTokenSource deadline = time.CreateTimeout(RemovalLimit);
         try
         {
-            if (await _calls.TryAsync(token => store.RemoveAsync(_id, token), deadline.Token) is { } failure)
+            if (await TryAsync(token => store.RemoveAsync(_id, token), deadline.Token) is { } failure)
             {
                 report.NotRemoved(failure.Message);
             }

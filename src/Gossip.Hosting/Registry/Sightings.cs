@@ -76,5 +76,8 @@ internal sealed record Sighting(RegistryRow Row, TimeSpan Age, bool IsElder)
     /// <summary>Whether the row cannot be read. A new file may only be empty because its instance is creating it.</summary>
     public bool IsSkipped => Row.Entry is null && !IsNew;
 
+    /// <summary>Whether the entry is old, perhaps only because the registry was away. It is a seed until the next read.</summary>
+    public bool IsUntried => this is { IsNew: true, IsAlive: false, IsLeftOver: false, Row.Entry: not null };
+
     public bool IsExpired => Age >= Sightings.Expiry;
 }

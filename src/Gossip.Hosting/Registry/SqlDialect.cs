@@ -39,6 +39,7 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
             "SELECT 1 WHERE current_setting('transaction_read_only') = 'on'",
             "With several hosts, pass BuildMultiHost().WithTargetSession(TargetSessionAttributes.Primary) to UseRegistry, or set "
             + "Target Session Attributes=primary."),
+        FailoverAdvice = "If the connection string has several hosts, set Timeout=3 in it, so that the next host is tried in time.",
     };
 
     public static SqlDialect Sqlite { get; } = WithOnConflict("SQLite", "CAST((julianday('now') - 2440587.5) * 86400000 AS integer)", LocateInSqlite);
@@ -49,6 +50,9 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
 
     /// <summary>How a read-only replica is recognised; <see langword="null"/> if the database has none.</summary>
     public ReplicaCheck? Replica { get; private init; }
+
+    /// <summary>How to make the driver give up a silent host in time; <see langword="null"/> if that is unknown.</summary>
+    public string? FailoverAdvice { get; private init; }
 
     /// <summary>Recognises the database by the type of its connections, without opening one.</summary>
     /// <exception cref="NotSupportedException">The type is not known.</exception>

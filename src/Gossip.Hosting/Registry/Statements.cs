@@ -13,7 +13,7 @@ internal static class Statements
     public static async Task WriteAsync(
         this DbConnection connection, SqlDialect sql, string text, (string, object)[] values, CancellationToken cancellationToken)
     {
-        if (await TryAsync(connection, text, values, cancellationToken) is { } refused)
+        if (await TryAsync(connection, () => connection.ExecuteAsync(text, values, cancellationToken)) is { } refused)
         {
             await ThrowIfReadOnlyAsync(connection, sql, refused, cancellationToken);
             ExceptionDispatchInfo.Throw(refused);
@@ -25,21 +25,16 @@ internal static class Statements
     /// It was refused again. The message names the rights, or says that the server is read-only.
     /// </exception>
     public static async Task RunOrCreateAsync(
-        this DbConnection connection,
-        SqlDialect sql,
-        string text,
-        (string, object)[] values,
-        TableNeeds table,
-        CancellationToken cancellationToken)
+        this DbConnection connection, SqlDialect sql, Func<Task> statement, TableNeeds table, CancellationToken cancellationToken)
     {
-        if (await TryAsync(connection, text, values, cancellationToken) is null)
+        if (await TryAsync(connection, statement) is null)
         {
             return;
         }
 
         // Creating can fail because another instance does the same. So only the second try tells whether something is wrong.
-        DbException? notCreated = await TryAsync(connection, table.Create, [], cancellationToken);
-        if (await TryAsync(connection, text, values, cancellationToken) is { } refused)
+        DbException? notCreated = await TryAsync(connection, () => connection.ExecuteAsync(table.Create, [], cancellationToken));
+        if (await TryAsync(connection, statement) is { } refused)
         {
             await ThrowIfReadOnlyAsync(connection, sql, refused, cancellationToken);
             throw new InvalidOperationException(
@@ -49,6 +44,14 @@ internal static class Statements
                     : $" Creating the table failed too: {notCreated.Message.TrimEnd('.')}. If it is missing, run: {table.Create}"),
                 refused);
         }
+    }
+
+    /// <summary>Runs a statement that returns no rows.</summary>
+    public static async Task ExecuteAsync(
+        this DbConnection connection, string text, (string, object)[] values, CancellationToken cancellationToken)
+    {
+        await using DbCommand command = connection.Command(text, values);
+        await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
     [SuppressMessage("Security", "CA2100", Justification = "The text is a statement of SqlDialect, which contains no value.")]
@@ -93,12 +96,11 @@ internal static class Statements
     }
 
     /// <returns>Why the database refused the statement, or <see langword="null"/> if it ran. A broken connection throws.</returns>
-    private static async Task<DbException?> TryAsync(DbConnection connection, string text, (string, object)[] values, CancellationToken cancellationToken)
+    private static async Task<DbException?> TryAsync(DbConnection connection, Func<Task> statement)
     {
-        await using DbCommand command = connection.Command(text, values);
         try
         {
-            await command.ExecuteNonQueryAsync(cancellationToken);
+            await statement();
             return null;
         }
         catch (DbException exception) when (connection.State == ConnectionState.Open)

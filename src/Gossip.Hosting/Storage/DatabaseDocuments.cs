@@ -15,7 +15,15 @@ internal sealed class DatabaseDocuments(DbDataSource source, SqlDialect sql) : I
     {
         await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
         var table = new TableNeeds(sql.CreateDocuments, "Reading", "SELECT, INSERT and DELETE");
-        await connection.RunOrCreateAsync(sql, SqlDialect.ReadDocuments, [("@scope", scope)], table, cancellationToken);
+        List<(string, byte[])> documents = [];
+        await connection.RunOrCreateAsync(
+            sql, async () => documents = await SelectAsync(connection, scope, cancellationToken), table, cancellationToken);
+        return documents;
+    }
+
+    private static async Task<List<(string, byte[])>> SelectAsync(
+        DbConnection connection, string scope, CancellationToken cancellationToken)
+    {
         await using DbCommand command = connection.Command(SqlDialect.ReadDocuments, [("@scope", scope)]);
         await using DbDataReader reader = await command.ExecuteReaderAsync(cancellationToken);
         List<(string, byte[])> documents = [];

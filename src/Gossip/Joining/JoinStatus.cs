@@ -25,6 +25,7 @@ internal sealed class JoinStatus
     private volatile JoinState _state;
     private IReadOnlyList<JoinFailure> _failures = [];
     private volatile bool _hasJoined;
+    private volatile bool _hasEndedAttempt;
 
     /// <summary>Whether this node has looked for others and there were none. Those that refuse it later are newer, and the mistake is theirs.</summary>
     private volatile bool _isFirst;
@@ -61,6 +62,11 @@ internal sealed class JoinStatus
     public bool IsFirstSearchUnderWay =>
         _isSearchWanted && !_searched.IsCancellationRequested && _node.Time.GetElapsedTime(_started) < _node.Options.StreamTimeout;
 
+    /// <summary>
+    /// Whether the first attempt to join in the background has ended for all its addresses, if it had any. Always true without a search.
+    /// </summary>
+    public bool HasTried => !_isSearchWanted || _hasEndedAttempt;
+
     public IReadOnlyList<JoinFailure> Failures => Volatile.Read(ref _failures);
 
     /// <summary>
@@ -76,6 +82,7 @@ internal sealed class JoinStatus
     /// </summary>
     public void ReachedNone(IReadOnlyList<JoinFailure> failures, bool hasTried)
     {
+        _hasEndedAttempt = true;
         JoinState state = failures.Count == 0 ? JoinState.Alone : JoinState.Joining;
         if (_state == JoinState.Joined)
         {

@@ -42,6 +42,9 @@ internal sealed class ApiServer : IAsyncDisposable
     /// <summary>Runs between each request and its answer.</summary>
     public Action? BeforeAnswer { get; set; }
 
+    /// <summary>Answers the requests for which nothing is prepared.</summary>
+    public Func<string, (int Status, string Body)> Respond { get; init; } = _ => (500, "");
+
     public void Answer(int status, string body = "{}", string header = "Server: test") => _answers.Enqueue((status, body, header));
 
     public void WriteFile(string name, string text) => File.WriteAllText(Path.Combine(Account.Folder, name), text);
@@ -83,8 +86,9 @@ internal sealed class ApiServer : IAsyncDisposable
                 await using var stream = new SslStream(client.GetStream());
                 var options = new SslServerAuthenticationOptions { ServerCertificateContext = _certificate };
                 await stream.AuthenticateAsServerAsync(options, _stopping.Token);
-                Requests.Enqueue(await ReadAsync(stream));
-                (int status, string body, string header) = _answers.TryDequeue(out var answer) ? answer : (500, "", "Server: test");
+                string request = await ReadAsync(stream);
+                Requests.Enqueue(request);
+                (int status, string body, string header) = AnswerTo(request);
                 BeforeAnswer?.Invoke();
                 if (status == Silence)
                 {
@@ -100,6 +104,17 @@ internal sealed class ApiServer : IAsyncDisposable
                 continue; // the client has refused the certificate, or the test is over
             }
         }
+    }
+
+    private (int Status, string Body, string Header) AnswerTo(string request)
+    {
+        if (_answers.TryDequeue(out var prepared))
+        {
+            return prepared;
+        }
+
+        (int status, string body) = Respond(request);
+        return (status, body, "Server: test");
     }
 
     private async Task<string> ReadAsync(Stream stream)

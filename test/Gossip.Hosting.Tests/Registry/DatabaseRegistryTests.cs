@@ -117,6 +117,7 @@ public abstract class DatabaseRegistryTests
         await RunAsync(Database, "UPDATE gossip_instances SET address = 'nowhere' WHERE id = 'damaged'");
         await RunAsync(Database, "UPDATE gossip_instances SET entry_format = 2 WHERE id = 'later'");
         Instance instance = await Build("a", Database).StartAsync();
+        await instance.TriedToJoinAsync();
         await instance.StepAsync();
 
         await instance.HealthyAsync();
@@ -179,7 +180,9 @@ public abstract class DatabaseRegistryTests
 
         await a.DegradedForItsEntryAsync();
         Assert.That(a.Cluster.Members, Has.Count.EqualTo(2));
-        Assert.That(a.Logged(121).Single().Text, Does.Contain("did not answer"));
+
+        // The clock can also jump while a connection opens. That is another kind of failure, and each kind is logged once.
+        Assert.That(a.Logged(121).Select(line => line.Text), Is.Not.Empty.And.Unique.And.All.Contains("did not answer"));
         await a.Host.StopAsync().WaitAsync(Patience.Limit);
 
         // The other instance finds out only when it stops, and gives up when its clock says so.

@@ -126,6 +126,7 @@ public sealed class FolderRegistryTests
     [Test]
     public async Task A_newcomer_logs_no_error_while_its_first_attempt_is_under_way()
     {
+        _hosts.Network.ConnectTimeout = 2 * Patience.Limit;
         Instance first = await StartAsync("a");
         Instance newcomer = await StartAsync("b", options =>
         {
@@ -305,6 +306,7 @@ public sealed class FolderRegistryTests
         Instance instance = await StartAsync("a");
 
         Assert.That(await instance.SeedsAsync(), Is.Not.Empty.And.All.EqualTo("b/10.0.0.99:7946"));
+        await instance.TriedToJoinAsync();
         await instance.StepAsync();
         Assert.That(await instance.SeedsAsync(), Is.Empty);
         await instance.HealthyAsync();

@@ -40,6 +40,9 @@ internal sealed class Instance
         return this;
     }
 
+    /// <summary>Waits for the end of the first attempt to join, before which no entry is deleted.</summary>
+    public Task TriedToJoinAsync() => Eventually.Async(() => Cluster.HasTriedToJoin);
+
     public async Task StepAsync(int rounds = 1)
     {
         for (int round = 0; round < rounds; round++)

@@ -7,7 +7,21 @@ internal sealed class PostgresServer(ChildProcess process, DirectoryInfo folder,
 {
     public string ConnectionString { get; } = $"Host=127.0.0.1;Port={port};Username=test;Database=postgres;Timeout={Patience.Limit.TotalSeconds}";
 
-    public static async Task<PostgresServer> StartAsync()
+    public int Port => port;
+
+    /// <summary>The process that accepts connections. Each connection has another.</summary>
+    public int ProcessId => process.Id;
+
+    public static Task<PostgresServer> StartAsync() =>
+        StartAsync("initdb", ["--auth=trust", "--username=test", "--no-sync", "--no-locale"], "ready to accept connections");
+
+    /// <summary>Starts a server that follows this one until it is promoted.</summary>
+    public Task<PostgresServer> StartStandbyAsync() => StartAsync(
+        "pg_basebackup",
+        ["--host=127.0.0.1", $"--port={port}", "--username=test", "--write-recovery-conf", "--no-sync", "--checkpoint=fast", "--pgdata"],
+        "ready to accept read");
+
+    private static async Task<PostgresServer> StartAsync(string creator, string[] arguments, string ready)
     {
         string programs = Directory.GetDirectories("/usr/lib/postgresql").Select(version => $"{version}/bin").First(path => File.Exists($"{path}/initdb"));
         DirectoryInfo folder = Directory.CreateTempSubdirectory("gossip-postgres-");
@@ -19,10 +33,10 @@ internal sealed class PostgresServer(ChildProcess process, DirectoryInfo folder,
             await RunAsync(["chown", "postgres", folder.FullName]);
         }
 
-        await RunAsync([.. user, $"{programs}/initdb", "--auth=trust", "--username=test", "--no-sync", "--no-locale", folder.FullName]);
+        await RunAsync([.. user, $"{programs}/{creator}", .. arguments, folder.FullName]);
         int port = FreePort.Next().Port;
         var process = ChildProcess.Start(Command([.. user, $"{programs}/postgres", "-D", folder.FullName, "-h", "127.0.0.1", "-p", $"{port}", "-k", "", "-F"]));
-        await process.Errors.WaitForAsync(line => line.Contains("ready to accept connections", StringComparison.Ordinal), Patience.Limit, "PostgreSQL starts");
+        await process.Errors.WaitForAsync(line => line.Contains(ready, StringComparison.Ordinal), Patience.Limit, "PostgreSQL starts");
         return new PostgresServer(process, folder, port);
 
         ProcessStartInfo Command(string[] words) => new(words[0], words[1..]) { WorkingDirectory = folder.FullName };
