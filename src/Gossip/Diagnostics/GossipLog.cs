@@ -170,6 +170,13 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(42, LogLevel.Warning, "The seed provider failed: {Reason}{LeftOut}")]
     public partial void SeedsNotTold(string reason, LeftOut leftOut);
 
+    [LoggerMessage(
+        47, LogLevel.Information, "A seed does not resolve. Members stay connected, but new nodes cannot join through it. {Reason}")]
+    public partial void LookupFailed(string reason);
+
+    [LoggerMessage(48, LogLevel.Warning, "Looking up the seed '{Name}' has taken over {Seconds} s so far. Check the name servers")]
+    public partial void LookupHangs(string name, double seconds);
+
     [LoggerMessage(43, LogLevel.Warning, "Saved peers could not be loaded: {Reason}")]
     public partial void PeersNotLoaded(string reason);
 

@@ -10,7 +10,7 @@ namespace Gossip.Joining;
 /// next stage begins when all addresses of the earlier ones have failed, or when none has answered for a while. Once a few have answered, the
 /// rest are not needed. Seeds do not wait for each other.
 /// </summary>
-internal sealed class Join(NodeContext node, PushPullExchange exchange, Random random)
+internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLookups names, Random random)
 {
     /// <summary>This many answers are enough for one seed: the rest of the cluster becomes known through them.</summary>
     private const int EnoughAnswersOfOneSeed = 3;
@@ -38,7 +38,7 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, Random r
                 throw new FormatException($"'{text}' has no node name, which {nameof(node.Options.RequireNodeNames)} requires: name/host:port.");
             }
 
-            ResolvedSeed resolved = await node.Options.ResolveSeed(seed, cancellationToken);
+            ResolvedSeed resolved = await names.ResolveAsync(seed, cancellationToken);
             Failures.AddRange(resolved.Failures.Select(failure => new JoinFailure(text, failure)));
             var progress = new Progress(text, IsOneAddress: resolved.Targets.Count == 1 && !seed.IsService);
             await TryStagesAsync(progress, resolved.Targets.Where(target => isWanted(target.Address)), cancellationToken);

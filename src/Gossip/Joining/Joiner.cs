@@ -11,6 +11,7 @@ namespace Gossip.Joining;
 internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownSeeds known, OwnAddresses own, Pinger pinger)
 {
     private readonly Random _random = node.NewRandom();
+    private readonly NameLookups _names = new(node);
     private bool _hasLoggedSelfJoin;
 
     /// <exception cref="JoinFailedException">No address answered.</exception>
@@ -29,7 +30,7 @@ internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownS
     {
         long started = node.Time.GetTimestamp();
         using GuardedActivity activity = node.Diagnostics.Activities.StartJoin(seeds.Count);
-        var join = new Join(node, exchange, _random);
+        var join = new Join(node, exchange, _names, _random);
         string[] distinct = [.. seeds.Distinct(StringComparer.Ordinal)];
         _random.Shuffle(distinct);
         await Task.WhenAll(distinct.Select(seed => join.TryAsync(seed, known.DefaultPort, isWanted, cancellationToken)));
@@ -84,7 +85,7 @@ internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownS
     }
 
     public async Task<IEnumerable<NodeAddress>> ResolveAsync(string seed, CancellationToken cancellationToken) =>
-        (await node.Options.ResolveSeed(SeedAddress.Parse(seed, known.DefaultPort), cancellationToken)).Targets.Select(target => target.Address);
+        (await _names.ResolveAsync(SeedAddress.Parse(seed, known.DefaultPort), cancellationToken)).Targets.Select(target => target.Address);
 }
 
 /// <summary>
