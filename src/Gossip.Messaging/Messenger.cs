@@ -54,7 +54,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
 
     /// <inheritdoc cref="IConditionSource.Conditions"/>
     internal IEnumerable<Condition> Conditions =>
-        Condition.NotReady(ConditionKind.Messenger, NotReadyReason).Concat(_parts.Snapshots.Conditions);
+        Condition.NotReady(ConditionKind.Messenger, NotReadyReason).Concat(_parts.Snapshots.Conditions).Concat(_parts.Maps.Conditions);
 
     internal CallerBoundary Boundary => _parts.Context.Boundary;
 

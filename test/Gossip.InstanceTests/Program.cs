@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Gossip.InstanceTests.Checks;
+using Gossip.InstanceTests.Dependencies;
 using Gossip.InstanceTests.Scripts;
 using Gossip.InstanceTests.World;
 
@@ -19,6 +20,7 @@ internal static class Program
         digest FIRST COUNT             prints a hash of each seed's trace and its result, to show that a change has altered no behaviour
         broken-log FIRST COUNT         runs each seed also with an added logger that always throws, and compares the verdicts
         shrink SEED | SCRIPT           prints the few steps that break the same rule
+        drill DEPENDENCY FAULT         prints all that happens while one dependency has one fault, such as: MapFile Hangs
         serve                          answers each script of the standard input with one line; after "trace", with its trace
         """;
 
@@ -48,6 +50,9 @@ internal static class Program
             case ["shrink", _, ..]:
                 Script script = ScriptOf(arguments[1..]);
                 Console.WriteLine(Run.Of(script).Violation is { } violation ? Describe(Run.Shrink(script, violation.Rule)) : "passed");
+                return 0;
+            case ["drill", var dependency, var fault]:
+                Console.WriteLine(Drill.Run(dependency, fault));
                 return 0;
             case ["serve"]:
                 Serve();
@@ -129,6 +134,12 @@ internal static class Program
     {
         while (Console.ReadLine() is { } line)
         {
+            if (line.Split(' ') is ["drill", var dependency, var fault])
+            {
+                Console.WriteLine($"0 {Drill.Run(dependency, fault)}".ReplaceLineEndings("\t"));
+                continue;
+            }
+
             using StringWriter? trace = line.StartsWith("trace ", StringComparison.Ordinal) ? new() : null;
             var run = Run.Of(ScriptOf([trace is null ? line : line["trace ".Length..]]), trace);
             Console.WriteLine($"{run.Events} {trace}{run}".ReplaceLineEndings("\t"));

@@ -24,6 +24,8 @@ internal sealed class MapDiagnostics(ILogger logger, GuardedMeter meter, TimePro
 
     public ILogger Logger { get; } = logger;
 
+    public FileWatch Files { get; } = new(new MapLog(logger));
+
     /// <summary>An entry from another member was dropped.</summary>
     public void EntryRefused(string map, string member, MapRefusal reason)
     {
@@ -132,6 +134,12 @@ internal sealed partial class MapLog(ILogger logger)
 
     [LoggerMessage(206, LogLevel.Error, "Map '{Map}': a value was not stored. {Reason}{LeftOut}")]
     public partial void WriteRefused(string map, string reason, LeftOut leftOut);
+
+    [LoggerMessage(
+        207,
+        LogLevel.Warning,
+        "Map '{Map}' has waited for {Path} for over {Seconds} s, and cannot be saved meanwhile. Check the disk or the network share")]
+    public partial void DiskHangs(string map, string path, double seconds);
 
     [LoggerMessage(
         270,

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
@@ -28,7 +27,10 @@ internal sealed class MapExchange(
     private readonly MapClock _clock = new(timeProvider, host.UptimeOf(timeProvider));
     private readonly Signal _needsTicks = new();
 
-    /// <summary>Held while a map is created, which may read a file.</summary>
+    /// <summary>Held while a map is opened, which may read a file. Neither an open map nor the stop needs it.</summary>
+    private readonly Lock _opening = new();
+
+    /// <summary>Held while a map is added, so that it is either refused or closed with the others.</summary>
     private readonly Lock _creation = new();
     private readonly ConcurrentDictionary<string, Entry> _mapsByName = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
@@ -58,6 +60,9 @@ internal sealed class MapExchange(
 
     public IEnumerable<MapReplica> Replicas => Volatile.Read(ref _maps).Select(entry => entry.Replica);
 
+    /// <inheritdoc cref="FileWatch.Conditions"/>
+    public IEnumerable<Condition> Conditions => diagnostics.Files.Conditions;
+
     /// <summary>Returns the map of this name. The first call creates it, reads its file and asks the linked members for their copies.</summary>
     /// <exception cref="ArgumentException">The name is empty or too long, or a setting is out of range.</exception>
     /// <exception cref="InvalidOperationException">The map exists with values of another type.</exception>
@@ -66,13 +71,8 @@ internal sealed class MapExchange(
         MessengerGuard.CheckName(name);
         options ??= new ReplicatedMapOptions();
         options.Validate();
-        lock (_creation)
-        {
-            MessengerGuard.ThrowIfStopped(_isClosed);
-            Entry entry = _mapsByName.TryGetValue(name, out Entry? existing) ? existing : Create<T>(name, options);
-            return entry.Map as ReplicatedMap<T>
-                ?? throw new InvalidOperationException($"The map '{name}' exists, but its values are not of the type {typeof(T)}.");
-        }
+        return (FindOpen(name) ?? Open<T>(name, options)).Map as ReplicatedMap<T>
+            ?? throw new InvalidOperationException($"The map '{name}' exists, but its values are not of the type {typeof(T)}.");
     }
 
     /// <inheritdoc />
@@ -153,6 +153,7 @@ internal sealed class MapExchange(
         {
             await timers().DelayAsync(CompareInterval, cancellationToken);
             Maintain();
+            diagnostics.Files.Advance(CompareInterval);
         }
     }
 
@@ -191,14 +192,14 @@ internal sealed class MapExchange(
     public async Task SaveAsync(Supervisor supervisor, CancellationToken cancellationToken)
     {
         await supervisor.RunAsync("writes the files of maps", SaveRepeatedlyAsync, cancellationToken);
-        Save(isLast: true);
+        await SaveOnDiskAsync(isLast: true);
     }
 
     private async Task SaveRepeatedlyAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            Save();
+            await SaveOnDiskAsync(isLast: false);
             await timeProvider.DelayAsync(SaveInterval, cancellationToken);
         }
     }
@@ -219,19 +220,47 @@ internal sealed class MapExchange(
         Changes.Announce();
     }
 
+    private Entry? FindOpen(string name)
+    {
+        MessengerGuard.ThrowIfStopped(_isClosed);
+        return _mapsByName.GetValueOrDefault(name) is { IsOpen: true } entry ? entry : null;
+    }
+
+    private Entry Open<T>(string name, ReplicatedMapOptions options)
+    {
+        lock (_opening)
+        {
+            MessengerGuard.ThrowIfStopped(_isClosed);
+            return _mapsByName.GetValueOrDefault(name) ?? Create<T>(name, options);
+        }
+    }
+
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
         options = options.Copy();
         options.File = UsesFiles ? options.File : null;
         var state = new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set };
         var replica = new MapReplica(state, options.ConfirmWrites ? Confirm : static (_, parts) => new MapConsistency(parts));
-        MapFile? file = !replica.IsSavedTogether && options.File is { } path
-            ? Load(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring))
+        MapSaver? file = !replica.IsSavedTogether && options.File is { } path
+            ? new MapSaver(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring), diagnostics)
             : null;
         var calls = new MapCalls(replica, timeProvider, Boundary);
         var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file);
+        file?.Open(timeProvider);
+        lock (_creation)
+        {
+            MessengerGuard.ThrowIfStopped(_isClosed);
+            Add(entry);
+        }
+
+        return entry;
+    }
+
+    private void Add(Entry entry)
+    {
+        MapReplica replica = entry.Replica;
         replica.Open();
-        _mapsByName[name] = entry;
+        _mapsByName[replica.Name] = entry;
         Connection[] connections;
         lock (_gate)
         {
@@ -246,73 +275,26 @@ internal sealed class MapExchange(
         }
 
         Opened(replica);
-        return entry;
+        entry.IsOpen = true;
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a file, the map starts.")]
-    private MapFile Load(MapReplica replica, MapFile file)
+    private async Task SaveOnDiskAsync(bool isLast)
     {
-        try
+        if (Array.Exists(Volatile.Read(ref _maps), entry => entry.File is not null))
         {
-            if (file.Read() is { } image)
+            await host.Disk.RunAsync(() =>
             {
-                replica.Load(image);
-            }
-
-            file.IsUnread = false;
+                Save(isLast);
+                return true;
+            });
         }
-        catch (InvalidDataException exception)
-        {
-            file.IsUnread = false;
-            diagnostics.FileNotRead(replica.Name, exception.Message);
-        }
-        catch (Exception exception) when (!file.IsUnread)
-        {
-            file.IsUnread = true;
-            diagnostics.FileNotRead(replica.Name, $"{exception.Message} The map is not saved until the file has been read, which is tried again.");
-        }
-
-        return file;
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "One file that cannot be written costs only itself.")]
     internal void Save(bool isLast = false)
     {
         foreach (Entry entry in Volatile.Read(ref _maps))
         {
-            try
-            {
-                if (entry.File is { IsUnread: true } unread)
-                {
-                    Load(entry.Replica, unread);
-                }
-
-                if (entry.Replica.Options.SaveOnlyAtStop)
-                {
-                    TakeOver(entry);
-                }
-
-                if (!entry.Replica.Options.SaveOnlyAtStop || isLast)
-                {
-                    entry.File?.Write(entry.Replica);
-                }
-            }
-            catch (Exception exception)
-            {
-                diagnostics.FileNotWritten(entry.Replica.Name, exception.Message);
-            }
-        }
-    }
-
-    private void TakeOver(Entry entry)
-    {
-        try
-        {
-            entry.File?.TakeOver(entry.Replica, isClosed: _isClosed);
-        }
-        catch (InvalidDataException exception)
-        {
-            diagnostics.FileNotRead(entry.Replica.Name, exception.Message);
+            entry.File?.Save(isLast, _isClosed);
         }
     }
 
@@ -320,5 +302,11 @@ internal sealed class MapExchange(
     /// <param name="Replica">Its content.</param>
     /// <param name="Calls">The calls that wait on it.</param>
     /// <param name="File">Its file, if it has one for itself.</param>
-    private sealed record Entry(object Map, MapReplica Replica, MapCalls Calls, MapFile? File);
+    private sealed record Entry(object Map, MapReplica Replica, MapCalls Calls, MapSaver? File)
+    {
+        private volatile bool _isOpen;
+
+        /// <summary>Whether the application may have it. Messages find it a moment earlier.</summary>
+        public bool IsOpen { get => _isOpen; set => _isOpen = value; }
+    }
 }

@@ -30,8 +30,7 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
     /// <summary>Whether the file of a stop is still expected. Another instance can write it while this one starts.</summary>
     private bool _isExpected = true;
 
-    /// <summary>Whether the file could not be read. It may be good, so it must not be overwritten.</summary>
-    public bool IsUnread { get; set; }
+    public string FullName => _path;
 
     private MapFormat Format => new(disk, map, clock, keys, Path.GetFileName(_path));
 
@@ -95,8 +94,7 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
     /// <summary>Writes the content, unless the file has the same entries.</summary>
     public void Write(MapReplica replica)
     {
-        // Another instance may have deleted the file of a stop since it was read.
-        if (replica.Hash == _saved && (_saved == 0 || !replica.Options.SaveOnlyAtStop))
+        if (replica.Hash == _saved && (_saved == 0 || IsStillThere(replica)))
         {
             return;
         }
@@ -112,6 +110,9 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
         });
         _saved = image.Hash;
     }
+
+    /// <summary>A volume can come back empty. Another instance can delete the file of a stop at any moment.</summary>
+    private bool IsStillThere(MapReplica replica) => !replica.Options.SaveOnlyAtStop && disk.Exists(_path);
 
     private FileFault FaultOf(string damage)
     {

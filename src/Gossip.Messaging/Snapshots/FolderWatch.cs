@@ -4,7 +4,8 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Snapshots;
 
 /// <summary>Reports, while the application runs, a folder that is too small, too slow or not shared.</summary>
-internal sealed class FolderWatch(MapReplica replica, SnapshotState state, SnapshotFolder folder, TimeProvider time, SnapshotLog log)
+internal sealed class FolderWatch(
+    MapReplica replica, SnapshotState state, SnapshotFolder folder, FileWork checks, TimeProvider time, SnapshotLog log)
 {
     private readonly FolderCheck _check = new(replica, folder);
     private readonly FolderSharing? _sharing = state.HasRegistry ? null : new(replica.Self, folder);
@@ -26,7 +27,8 @@ internal sealed class FolderWatch(MapReplica replica, SnapshotState state, Snaps
 
     private string? Check()
     {
-        _unfit = LogIfNew(_check.Run(), _unfit);
+        checks.Run(_check.Run);
+        _unfit = LogIfNew(checks.Failure, _unfit);
         _separate = LogIfNew(_sharing?.Warning, _separate);
         return _unfit ?? _separate;
     }

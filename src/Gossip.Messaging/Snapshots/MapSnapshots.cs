@@ -28,7 +28,7 @@ internal sealed class MapSnapshots(MessengerContext context)
         var state = new SnapshotState(map, usesEpochs) { HasRegistry = registry is not null };
         map.Keeper = state;
 
-        var loop = new SnapshotLoop(replica, state, folder, log, context.Time);
+        var loop = new SnapshotLoop(replica, state, folder, log, WatchFolder(), context.Time);
         if (!replica.Options.IsCache)
         {
             loop.Preview();
@@ -42,11 +42,13 @@ internal sealed class MapSnapshots(MessengerContext context)
         StartAside(stopping => context.Supervisor.RunWithoutRestartAsync($"keeps the snapshot of {name}", loop.RunAsync, stopping));
 
         // These two must not wait for the loop, nor it for them: a trial of the folder takes long, and the folder or the registry can hang.
-        var watch = new FolderWatch(replica, state, folder, context.Time, log);
+        var watch = new FolderWatch(replica, state, folder, WatchFolder(), context.Time, log);
         StartAside(stopping => context.Supervisor.RunAsync($"checks the folder of {name}", watch.RunAsync, stopping));
         StartAside(stopping => recorder is null
             ? Task.CompletedTask
             : context.Supervisor.RunAsync($"records the epoch of {name}", recorder.RunAsync, stopping));
+
+        FileWork WatchFolder() => map.State.Diagnostics.Files.Add(ConditionKind.Snapshots, replica.Name, folder.Directory);
     }
 
     /// <summary>This instance has begun to stop. If all have, the maps are saved.</summary>

@@ -15,6 +15,7 @@ internal sealed class SnapshotLoop
     private readonly SnapshotState _state;
     private readonly SnapshotFolder _folder;
     private readonly SnapshotLog _log;
+    private readonly FileWork _looks;
     private readonly TimeProvider _time;
     private readonly FolderWorker _worker;
     private readonly PartnerPlan _partners;
@@ -26,12 +27,13 @@ internal sealed class SnapshotLoop
     private volatile bool _hasEnded;
     private volatile bool _isSearching;
 
-    public SnapshotLoop(MapReplica replica, SnapshotState state, SnapshotFolder folder, SnapshotLog log, TimeProvider time)
+    public SnapshotLoop(MapReplica replica, SnapshotState state, SnapshotFolder folder, SnapshotLog log, FileWork looks, TimeProvider time)
     {
         _replica = replica;
         _state = state;
         _folder = folder;
         _log = log;
+        _looks = looks;
         _time = time;
         var reader = new SnapshotReader(replica, folder, state.Epochs.AreUsed, state.NotePulse);
         _worker = new FolderWorker(replica, folder, reader, log, state.Due);
@@ -61,6 +63,8 @@ internal sealed class SnapshotLoop
 
     public bool HasFoundSnapshot => _replica.Read(() => _loading.HasFoundSnapshot);
 
+    private bool IsQuiet => _replica.Read(() => _state is { Stage: SnapshotStage.Running, MustLook: false });
+
     /// <summary>Blocks while the disk is busy, so it runs beside other loops.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -70,8 +74,7 @@ internal sealed class SnapshotLoop
             while (!await _folder.Disk.RunAsync(DoRound))
             {
                 Changes.Announce();
-                bool isQuiet = _replica.Read(() => _state is { Stage: SnapshotStage.Running, MustLook: false });
-                timer.Change(isQuiet ? LookInterval : MapExchange.TickInterval, Timeout.InfiniteTimeSpan);
+                timer.Change(IsQuiet ? LookInterval : MapExchange.TickInterval, Timeout.InfiniteTimeSpan);
                 await _state.Due.WaitAsync(cancellationToken);
             }
 
@@ -117,30 +120,47 @@ internal sealed class SnapshotLoop
             return true;
         }
 
-        Do(Search()
+        IEnumerable<FolderWork> plan = Search()
             .Concat(_partners.CompareFolders())
             .Concat(_takeover.Look())
             .Concat(_partners.FindJournals())
-            .Concat(_writing.Round(isEnding)));
+            .Concat(_writing.Round(isEnding));
+        if (IsQuiet)
+        {
+            _looks.Run(() => Do(plan));
+        }
+        else
+        {
+            // A load and a stop may take long, and report their own waits.
+            Do(plan);
+        }
+
         return _replica.Read(() => _writing.HasEnded);
     }
 
     /// <summary>A plan that throws, for lack of memory, ends only its round.</summary>
-    private void Do(IEnumerable<FolderWork> plan)
+    /// <returns>The first failure in the folder, if any.</returns>
+    private string? Do(IEnumerable<FolderWork> plan)
     {
-        _log.Try(() => Follow(plan));
+        string? failure = null;
+        _log.Try(() => failure = Follow(plan));
         _log.Flush();
+        return failure;
     }
 
-    private void Follow(IEnumerable<FolderWork> plan)
+    private string? Follow(IEnumerable<FolderWork> plan)
     {
+        string? failure = null;
         using var agenda = new SnapshotAgenda(_replica, plan);
         while (agenda.Ready is { } work)
         {
             _log.Flush();
             _worker.Do(work);
+            failure ??= work.Failure;
             agenda.Advance();
         }
+
+        return failure;
     }
 
     private IEnumerable<FolderWork> Search()

@@ -27,6 +27,9 @@ internal sealed class Mount(Volume volume, VirtualClock clock)
 
     public Periods Hangs { get; } = new(clock);
 
+    /// <summary>When a call was first denied, or began to hang.</summary>
+    public double? FirstFailedUse { get; private set; }
+
     /// <summary>The files that a listing shows.</summary>
     public IEnumerable<KeyValuePair<string, StoredFile>> Listed =>
         Files.Concat(_listing.Where(file => !Files.ContainsKey(file.Key))).ToList().Where(file => Shows(file.Key));
@@ -37,6 +40,8 @@ internal sealed class Mount(Volume volume, VirtualClock clock)
         Failures.Set(fault != MountFault.None);
         Hangs.Set(fault == MountFault.Hanging);
     }
+
+    public void NoteFailedUse() => FirstFailedUse ??= clock.Now;
 
     public bool Shows(string name)
     {
@@ -74,4 +79,7 @@ internal enum MountFault
 
     /// <summary>It takes every write, and reports only at the flush that it is full, as NFS can.</summary>
     FullAtFlush,
+
+    /// <summary>It refuses every change.</summary>
+    ReadOnly,
 }

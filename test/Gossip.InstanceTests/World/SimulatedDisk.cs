@@ -73,7 +73,7 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
 
     public override Stream Open(string path, FileUse use)
     {
-        Mount mount = Reach(path);
+        Mount mount = use is FileUse.Read or FileUse.ReadUnlocked ? Reach(path) : ReachToWrite(path);
         string name = Path.GetFileName(path);
         if (use is FileUse.Read or FileUse.ReadUnlocked or FileUse.Change)
         {
@@ -103,14 +103,14 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
 
     public override void Move(string path, string newPath)
     {
-        Mount mount = Reach(path);
+        Mount mount = ReachToWrite(path);
         mount.Add(Path.GetFileName(newPath), mount.Remove(Path.GetFileName(path)) ?? throw new FileNotFoundException(null, path));
         Tell("places", Path.GetFileName(newPath));
     }
 
     public override void Delete(string path)
     {
-        Mount mount = Reach(path);
+        Mount mount = ReachToWrite(path);
         if (mount.Shows(Path.GetFileName(path)) && mount.Remove(Path.GetFileName(path)) is not null)
         {
             Tell("deletes", Path.GetFileName(path));
@@ -143,9 +143,26 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
         Fiber.Current?.Wait(clock, time + Latency());
     }
 
+    private Mount ReachToWrite(string path)
+    {
+        Mount mount = Reach(path);
+        if (mount.Fault == MountFault.ReadOnly)
+        {
+            mount.NoteFailedUse();
+            throw new IOException($"Read-only file system : '{path}'");
+        }
+
+        return mount;
+    }
+
     private Mount Reach(string path)
     {
         Mount mount = path.StartsWith(RegistryFolder, StringComparison.Ordinal) ? machine.Registry : machine.Folder;
+        if (mount.Fault is MountFault.Denied or MountFault.Hanging)
+        {
+            mount.NoteFailedUse();
+        }
+
         while (Fiber.Current is { } fiber && mount.Fault == MountFault.Hanging)
         {
             fiber.Wait(clock, HangInterval);
@@ -196,7 +213,7 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
 
         public override void Write(byte[] buffer, int offset, int count)
         {
-            if (disk.Reach(path).Fault == MountFault.Full && Position + count > Length)
+            if (disk.ReachToWrite(path).Fault == MountFault.Full && Position + count > Length)
             {
                 throw new IOException("No space left on device");
             }
