@@ -42,7 +42,8 @@ internal sealed class DatabaseStore(DbDataSource source, string cluster) : IRegi
         ];
         await using DbConnection connection = await _connector.OpenAsync(cancellationToken);
         var table = new TableNeeds(_sql.Create, "Writing", "SELECT, INSERT, UPDATE and DELETE");
-        await connection.RunOrCreateAsync(_sql, () => connection.ExecuteAsync(_sql.Write, values, cancellationToken), table, cancellationToken);
+        await connection.RunOrCreateAsync(
+            _sql, () => connection.ExecuteAsync(_sql.Write, values, cancellationToken), table, cancellationToken);
     }
 
     /// <inheritdoc />
