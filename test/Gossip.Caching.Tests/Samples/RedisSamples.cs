@@ -17,7 +17,7 @@ internal static class RedisSamples
 
         async IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>> ListAsync()
         {
-            await foreach (RedisKey[] keys in redis.GetServers().Where(server => !server.IsReplica).ToAsyncEnumerable()
+            await foreach (RedisKey[] keys in FindPrimaries().ToAsyncEnumerable()
                 .SelectMany(server => server.KeysAsync(pattern: $"{Prefix}*")).Chunk(500))
             {
                 foreach ((RedisKey key, DistributedCacheEntryOptions? expiry) in keys.Zip(await Task.WhenAll(keys.Select(ExpiryAsync))))
@@ -28,6 +28,18 @@ internal static class RedisSamples
                     }
                 }
             }
+        }
+
+        // A replica or a former primary may be down. But without a primary for each key, the list would lack entries.
+        IServer[] FindPrimaries()
+        {
+            IServer[] primaries = [.. redis.GetServers().Where(server => server.IsConnected && !server.IsReplica)];
+            int slots = primaries.SelectMany(server => server.ClusterConfiguration?.Nodes ?? [])
+                .Where(node => primaries.Any(server => server.EndPoint.Equals(node.EndPoint)))
+                .SelectMany(node => node.Slots).SelectMany(range => Enumerable.Range(range.From, range.To - range.From + 1))
+                .Distinct().Count();
+            bool lacksShard = primaries.Any(server => server.ServerType == ServerType.Cluster) && slots < 16384;
+            return primaries.Length == 0 || lacksShard ? throw new IOException("A primary of Redis is not connected.") : primaries;
         }
 
         async Task<DistributedCacheEntryOptions?> ExpiryAsync(RedisKey key)
