@@ -47,13 +47,8 @@ internal sealed class CacheWithoutStore(GossipDistributedCache memory, StoreCont
     {
         ArgumentNullException.ThrowIfNull(key);
         long tagTime = TagRecord.TimeOf(key, value);
-        if (!IsSurelyLone)
-        {
-            return new ValueTask(NoteAfterAsync(memory.SetAsync(key, value, options, token).AsTask(), key, tagTime));
-        }
-
-        loneWrites.Add(key, tagTime);
-        return memory.SetAsync(key, value, options, token);
+        bool isSurelyLone = IsSurelyLone;
+        return NoteAsync(memory.SetAsync(key, value, options, token), key, tagTime, isSurelyLone);
     }
 
     public void Remove(string key) => Blocking.Run(() => RemoveAsync(key));
@@ -61,13 +56,24 @@ internal sealed class CacheWithoutStore(GossipDistributedCache memory, StoreCont
     public Task RemoveAsync(string key, CancellationToken token = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        if (!IsSurelyLone)
+        bool isSurelyLone = IsSurelyLone;
+        return NoteAsync(new ValueTask(memory.RemoveAsync(key, token)), key, tagTime: 0, isSurelyLone).AsTask();
+    }
+
+    /// <summary>Memory rejects an invalid write before it waits. That one has changed nothing, so the store's entry stays valid.</summary>
+    private ValueTask NoteAsync(ValueTask write, string key, long tagTime, bool isSurelyLone)
+    {
+        if (!isSurelyLone)
         {
-            return NoteAfterAsync(memory.RemoveAsync(key, token), key, tagTime: 0);
+            return new ValueTask(NoteAfterAsync(write.AsTask(), key, tagTime));
         }
 
-        loneWrites.Add(key, tagTime: 0);
-        return memory.RemoveAsync(key, token);
+        if (!write.IsFaulted && !write.IsCanceled)
+        {
+            loneWrites.Add(key, tagTime);
+        }
+
+        return write;
     }
 
     private async Task NoteAfterAsync(Task write, string key, long tagTime)

@@ -16,21 +16,35 @@ internal sealed class LoneWriteCollector(
 
     private readonly Request<byte[], byte[]> _request = LoneWriteQuestion.RequestOf(context.Messenger);
 
-    /// <summary>The last batch that was logged. One that fails is fetched again.</summary>
-    private Guid _logged;
+    /// <summary>The batches that memory has dropped. While the store fails, they are fetched again, and later writes must stay.</summary>
+    private readonly HashSet<(Guid Batch, bool UsesStore)> _dropped = [];
 
     /// <param name="usesStore">Whether the entries are in the store. The instances then stop serving until they are in memory.</param>
     /// <param name="cancellationToken">Ends the step.</param>
     public async Task CollectAsync(bool usesStore, CancellationToken cancellationToken)
     {
-        // A silent instance keeps its writes until it answers again.
+        // Memory comes first for all instances, because it answers the reads, and the store may fail or hang.
+        List<(Member Member, LoneWriteBatch Batch)> open = [];
         foreach (Instance other in roster.Others)
         {
-            if (other.Kind == InstanceKind.MemoryOnly && !context.Messenger.IsSilent(other.Member.Name))
+            // A silent instance keeps its writes until it answers again.
+            if (other.Kind != InstanceKind.MemoryOnly || context.Messenger.IsSilent(other.Member.Name))
             {
-                await CollectAsync(other.Member, usesStore, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            if (await DropAllFromMemoryAsync(other.Member, usesStore, cancellationToken).ConfigureAwait(false) is { } batch)
+            {
+                open.Add((other.Member, batch));
             }
         }
+
+        foreach ((Member member, LoneWriteBatch batch) in open)
+        {
+            await DropAllFromStoreAsync(member, batch, usesStore, cancellationToken).ConfigureAwait(false);
+        }
+
+        _dropped.Clear();
     }
 
     private static Task DropAsync(IDistributedCache cache, LoneWrite write, CancellationToken token) =>
@@ -42,13 +56,31 @@ internal sealed class LoneWriteCollector(
         return Parallel.ForEachAsync(writes, limits, (write, either) => new ValueTask(call(write, either)));
     }
 
-    private async Task CollectAsync(Member member, bool usesStore, CancellationToken cancellationToken)
+    /// <summary>Confirms no batch, so the instance keeps them all, and begins again with the first after the last.</summary>
+    /// <returns>That first batch; <see langword="null"/> if it has none, or does not answer.</returns>
+    private async Task<LoneWriteBatch?> DropAllFromMemoryAsync(Member member, bool usesStore, CancellationToken token)
     {
         var question = new LoneWriteQuestion(usesStore, Guid.Empty);
-        while (await TryAskAsync(member, question, cancellationToken).ConfigureAwait(false) is { IsEmpty: false } batch)
+        HashSet<Guid> seen = [];
+        LoneWriteBatch? first = null;
+        while (await TryAskAsync(member, question, token).ConfigureAwait(false) is { IsEmpty: false } batch && seen.Add(batch.Id))
         {
-            await HandleAsync(batch, member, usesStore, cancellationToken).ConfigureAwait(false);
-            question = question with { Handled = batch.Id };
+            first ??= batch;
+            await DropFromMemoryAsync(batch, member, usesStore, token).ConfigureAwait(false);
+        }
+
+        return first;
+    }
+
+    /// <summary>Also if the entries are in memory: the store may never have been cleared, and must not bring these keys back.</summary>
+    private async Task DropAllFromStoreAsync(Member member, LoneWriteBatch first, bool usesStore, CancellationToken token)
+    {
+        LoneWriteBatch? batch = first;
+        while (batch is { IsEmpty: false })
+        {
+            await DropFromMemoryAsync(batch, member, usesStore, token).ConfigureAwait(false); // the instance may have made a new batch
+            await ForEachAsync(batch.Writes, (write, either) => DropAsync(store, write, either), token).ConfigureAwait(false);
+            batch = await TryAskAsync(member, new LoneWriteQuestion(usesStore, batch.Id), token).ConfigureAwait(false);
         }
     }
 
@@ -65,32 +97,29 @@ internal sealed class LoneWriteCollector(
         }
     }
 
-    private async Task HandleAsync(LoneWriteBatch batch, Member member, bool usesStore, CancellationToken token)
+    private async Task DropFromMemoryAsync(LoneWriteBatch batch, Member member, bool usesStore, CancellationToken token)
     {
+        if (_dropped.Contains((batch.Id, usesStore)))
+        {
+            return;
+        }
+
         // A write since the entries have left the store is later than their copies, so it stays in memory.
         TimeSpan sinceStore = history.SinceStore ?? TimeSpan.MaxValue;
         LoneWrite[] rivals = [.. batch.Writes.Where(write => usesStore || write.Age >= sinceStore)];
         bool lacksRivals = batch.Forgotten is { } age && (usesStore || age >= sinceStore);
-        Report(batch, member, lost: rivals.Count(write => write.TagTime == 0), lacksRivals);
+        Report(member, lost: rivals.Count(write => write.TagTime == 0), lacksRivals);
 
         // While the store is in use, memory keeps nothing, not even the record of a tag.
         await ForEachAsync(
             rivals,
             (write, either) => usesStore ? memory.RemoveAsync(write.Key, either) : DropAsync(memory, write, either),
             token).ConfigureAwait(false);
-
-        // Also if the entries are in memory: the store may never have been cleared, and must not bring these keys back after a return.
-        await ForEachAsync(batch.Writes, (write, either) => DropAsync(store, write, either), token).ConfigureAwait(false);
+        _dropped.Add((batch.Id, usesStore));
     }
 
-    private void Report(LoneWriteBatch batch, Member member, int lost, bool lacksRivals)
+    private void Report(Member member, int lost, bool lacksRivals)
     {
-        if (batch.Id == _logged)
-        {
-            return;
-        }
-
-        _logged = batch.Id;
         if (lost > 0)
         {
             context.Log.LoneWritesLost(lost, member.Name);

@@ -19,11 +19,13 @@ internal sealed class LoneWriteLog(long cacheMemory, TimeProvider time)
     private readonly long _capacity = Math.Min(MostMemory, cacheMemory / 16);
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Change> _open = new(StringComparer.Ordinal);
+
+    /// <summary>The batches that wait to be handled. Later writes stay open until all of these are.</summary>
+    private readonly List<Offer> _offered = [];
     private long _bytes;
 
     /// <summary>The timestamp of the first write for which there was no room.</summary>
     private long? _forgotten;
-    private Offer? _offered;
 
     /// <summary>Whether a migrator has handled all keys.</summary>
     public bool IsEmpty
@@ -32,7 +34,7 @@ internal sealed class LoneWriteLog(long cacheMemory, TimeProvider time)
         {
             lock (_gate)
             {
-                return _open.Count == 0 && _offered is null or { Changes: [] };
+                return _open.Count == 0 && _offered.TrueForAll(offer => offer.Changes is []);
             }
         }
     }
@@ -60,36 +62,54 @@ internal sealed class LoneWriteLog(long cacheMemory, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the batch that waits to be handled, which is the next one if it is named.</summary>
+    /// <summary>
+    /// Forgets the named batch, and returns one that waits to be handled. They take turns, so a migrator whose store fails still gets all.
+    /// </summary>
     public LoneWriteBatch Take(Guid handled)
     {
         lock (_gate)
         {
-            if (_offered is null or { Changes: [], Forgotten: null } || _offered.Id == handled)
+            if (_offered.Find(offer => offer.Id == handled) is { } done)
             {
-                _offered = TakeNext();
+                _offered.Remove(done);
+                _bytes -= done.Changes.Sum(change => SizeOf(change.Key));
             }
 
+            if (_offered.Count == 0)
+            {
+                OfferOpenWrites();
+            }
+
+            if (_offered is not [var next, ..])
+            {
+                return new LoneWriteBatch(Guid.NewGuid(), [], Forgotten: null);
+            }
+
+            _offered.RemoveAt(0);
+            _offered.Add(next);
             return new LoneWriteBatch(
-                _offered.Id,
-                Array.ConvertAll(_offered.Changes, one => new LoneWrite(one.Key, time.GetElapsedTime(one.Value.At), one.Value.TagTime)),
-                _offered.Forgotten is { } forgotten ? time.GetElapsedTime(forgotten) : null);
+                next.Id,
+                Array.ConvertAll(next.Changes, one => new LoneWrite(one.Key, time.GetElapsedTime(one.Value.At), one.Value.TagTime)),
+                next.Forgotten is { } forgotten ? time.GetElapsedTime(forgotten) : null);
         }
     }
 
     private static long SizeOf(string key) => Overhead + ((long)sizeof(char) * key.Length);
 
-    private Offer TakeNext()
+    private void OfferOpenWrites()
     {
-        var offer = new Offer(Guid.NewGuid(), [.. _open.Take(BatchLength)], _forgotten);
-        _forgotten = null;
-        foreach ((string key, _) in offer.Changes)
+        if (_open.Count == 0 && _forgotten is null)
         {
-            _open.Remove(key);
-            _bytes -= SizeOf(key);
+            return;
         }
 
-        return offer;
+        foreach (KeyValuePair<string, Change>[] changes in _open.Chunk(BatchLength).DefaultIfEmpty([]))
+        {
+            _offered.Add(new Offer(Guid.NewGuid(), changes, _forgotten));
+            _forgotten = null;
+        }
+
+        _open.Clear();
     }
 
     private readonly record struct Change(long At, long TagTime);

@@ -27,7 +27,7 @@ internal readonly record struct LoneWriteQuestion(bool UsesStore, Guid Handled)
     public byte[] ToBytes() => [UsesStore ? (byte)1 : (byte)0, .. Handled.ToByteArray()];
 }
 
-/// <summary>The answer to a <see cref="LoneWriteQuestion"/>. The instance gives the same batch until that has been handled.</summary>
+/// <summary>The answer to a <see cref="LoneWriteQuestion"/>. The instance offers each batch again until that has been handled.</summary>
 /// <param name="Id">Identifies it.</param>
 /// <param name="Writes">Some of the instance's lone writes.</param>
 /// <param name="Forgotten">The age of the first lone write for which the instance had no room; <see langword="null"/> if none.</param>
