@@ -4,11 +4,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.Caching.Distributed;
 
-/// <summary>The conditions of a cache with a store. Asking for them does not create the cache, which opens with the messenger.</summary>
+/// <summary>The conditions of the cache. Asking for them does not create the cache, which opens with the messenger.</summary>
 internal sealed class CacheConditions(IServiceProvider services, string cluster) : IConditionSource
 {
     /// <inheritdoc />
-    public IEnumerable<Condition> Conditions => OpenCache?.Store?.Conditions ?? [];
+    public IEnumerable<Condition> Conditions => OpenCache?.Conditions ?? [];
 
     private CacheParts? OpenCache => services.GetRequiredClusterService<IMessengerAccessor>(cluster).Current is null
         ? null

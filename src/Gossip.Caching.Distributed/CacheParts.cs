@@ -3,8 +3,10 @@ using System.Text;
 using Gossip.Caching.Distributed.Migration;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
+using Gossip.Hosting.Order;
 using Gossip.Hosting.Storage;
 using Gossip.Messaging;
+using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -104,6 +106,9 @@ internal sealed class CacheParts : IDisposable
 
     public IBufferDistributedCache Cache { get; }
 
+    /// <inheritdoc cref="IConditionSource.Conditions"/>
+    public IEnumerable<Condition> Conditions => Store?.Conditions ?? _wait.Unchecked.Conditions;
+
     /// <summary>Keeps the application's own cache, which is about to be replaced, under a key. It is created only if it becomes the store.</summary>
     public static void KeepStore(IServiceCollection services)
     {
@@ -125,6 +130,18 @@ internal sealed class CacheParts : IDisposable
         _unusedFile?.SetAside(Context.Log);
         Store?.Open();
         _withoutStore?.Open();
+    }
+
+    public void StartLoops(HostedPart part)
+    {
+        if (Store is null)
+        {
+            part.StartLoop("follows the unchecked changes of the cache", _wait.Unchecked.RunAsync);
+        }
+        else
+        {
+            Store.StartLoops(part);
+        }
     }
 
     public void Dispose() => _writes.Dispose();

@@ -63,7 +63,7 @@ public static class GossipDistributedCacheExtensions
         HostedPart.Add(services, cluster, (provider, part) =>
             new PartSweeper(() => PartsOf(provider).Memory.Values, TimeOf(provider)).AddSteps(part));
         HostedPart.Add(services, cluster, (provider, part) =>
-            new StoreService(() => PartsOf(provider).Store, TimeOf(provider)).AddSteps(part));
+            new StoreService(() => PartsOf(provider), TimeOf(provider)).AddSteps(part));
         HostedPart.Add(services, cluster, (provider, part) =>
             new LossReporter(() => PartsOf(provider), parts => parts.MemoryRecord).AddSteps(part));
         HostedPart.Add(services, cluster, (provider, part) =>

@@ -32,7 +32,8 @@ internal sealed class StoreParts
         var mark = new StaleMark(store, context.ApplicationId);
         var backfill = new Backfill(store, memory, mark, settings.ListStore is { } list ? token => list(services, token) : null, context);
         _watch = new MoveWatch(_entries, marker, _epochs);
-        _health = new StoreHealth(_epochs, backfill.TryWritingAsync, time);
+        _health = new StoreHealth(_epochs, backfill.TryWritingAsync, time, log);
+        _epochs.Polled += _health.Observe;
         var front = new FrontCache(store, copies, _epochs, _checker, _health);
         var history = new PlaceHistory(time);
         var migration = new MigrationParts
@@ -62,7 +63,7 @@ internal sealed class StoreParts
 
     /// <inheritdoc cref="IConditionSource.Conditions"/>
     public IEnumerable<Condition> Conditions =>
-        [.. Condition.Degraded(ConditionKind.BackingStore, _health.Report), .. Condition.Degraded(ConditionKind.Move, _migrator.Report)];
+        [.. Condition.Degraded(ConditionKind.BackingStore, _health.Report), .. _migrator.Conditions];
 
     /// <summary>Takes part in the life of the messenger, which has not started yet.</summary>
     public void Open()

@@ -285,6 +285,9 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <inheritdoc cref="MapReplica.RequireAgain"/>
     internal void RequireAgain() => _replica.RequireAgain();
 
+    /// <inheritdoc cref="MapReplica.IsFromSelfOr"/>
+    internal bool IsFromSelfOr(string key, IReadOnlySet<string> members) => _replica.IsFromSelfOr(key, members);
+
     /// <inheritdoc cref="MapReplica.FindRemoved"/>
     internal string[] FindRemoved(TimeSpan within) => _replica.FindRemoved(within);
 

@@ -33,16 +33,21 @@ internal sealed class Backfill(
 
     public bool IsMemoryBehind => memory.Map.IsBehind;
 
+    /// <summary>Returns whether memory has live entries that neither this instance nor one of these linked ones has written.</summary>
+    public bool HasEntriesOfOthersThan(IReadOnlySet<string> members) => memory.Map.Keys.Any(key => !memory.Map.IsFromSelfOr(key, members));
+
     public Task WaitUntilLoadedAsync(CancellationToken cancellationToken) => memory.Map.WaitUntilLoadedAsync(cancellationToken);
 
     public Task<bool> IsStoreStaleAsync(CancellationToken cancellationToken) => mark.IsSetAsync(cancellationToken);
+
+    public Task MarkStoreAsStaleAsync(CancellationToken cancellationToken) => mark.SetAsync(cancellationToken);
 
     /// <exception cref="InvalidOperationException">The store may have keys of others, or cannot be listed.</exception>
     public void ThrowUnlessClearable()
     {
         if (!context.Settings.OwnsStore || list is null)
         {
-            throw new InvalidOperationException(
+            throw new MoveRefusedException(
                 "They stay in memory, because the store still has the entries from when this application left it, and logouts would be undone. Give the application a "
                 + $"fresh prefix or table. Or, if all keys there are its own, set {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.OwnsStore)} to true and "
                 + $"set {Option}, which clears them. If a release without Gossip has been using the store since, stop the instances with Gossip instead, and delete the "
@@ -89,7 +94,7 @@ internal sealed class Backfill(
             check();
             if (memory.Map.Statistics.Evicted != evicted)
             {
-                throw new InvalidOperationException($"They do not fit. Raise {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.MaximumMemory)} on all instances.");
+                throw new MoveRefusedException($"They do not fit. Raise {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.MaximumMemory)} on all instances.");
             }
         }
     }
@@ -174,7 +179,7 @@ internal sealed class Backfill(
     private async Task ForEachListedAsync(Action check, Func<KeyValuePair<string, DistributedCacheEntryOptions>, CancellationToken, Task> action, CancellationToken cancellationToken)
     {
         (bool hasEpoch, int failed, Exception? first) = (false, 0, null);
-        await Parallel.ForEachAsync(list?.Invoke(cancellationToken) ?? throw new InvalidOperationException(Obstacle), Limits(cancellationToken), async (entry, token) =>
+        await Parallel.ForEachAsync(list?.Invoke(cancellationToken) ?? throw new MoveRefusedException(Obstacle), Limits(cancellationToken), async (entry, token) =>
         {
             check();
             try
@@ -203,7 +208,7 @@ internal sealed class Backfill(
         // The epoch is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
         if (!hasEpoch)
         {
-            throw new InvalidOperationException(
+            throw new MoveRefusedException(
                 $"{Option} has not listed the key '{EpochTracker.Key}', which is in the store. "
                 + "List every key, without the store's prefix.");
         }

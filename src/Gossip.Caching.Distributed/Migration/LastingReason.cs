@@ -1,26 +1,26 @@
 namespace Gossip.Caching.Distributed.Migration;
 
-/// <summary>Reports a reason to wait once it has lasted for a while. Short waits are part of every move.</summary>
+/// <summary>Reports the reason of a wait once the wait has lasted for a while. Short waits are part of every move.</summary>
 internal sealed class LastingReason(TimeSpan patience, Action<string> log, TimeProvider time)
 {
-    private string? _present;
-    private long _since;
+    private long? _since;
     private volatile string? _reported;
 
-    /// <summary>The present reason, if it has lasted. Can be read from any thread.</summary>
+    /// <summary>The present reason, if the wait has lasted. Can be read from any thread.</summary>
     public string? Reported => _reported;
 
     /// <summary>Called again and again by one loop, with <see langword="null"/> while nothing waits.</summary>
     public void Note(string? reason)
     {
-        if (reason != _present)
+        if (reason is null)
         {
-            _present = reason;
-            _since = time.GetTimestamp();
+            _since = null;
             _reported = null;
+            return;
         }
 
-        if (reason is not null && _reported is null && time.GetElapsedTime(_since) >= patience)
+        _since ??= time.GetTimestamp();
+        if (reason != _reported && time.GetElapsedTime(_since.Value) >= patience)
         {
             _reported = reason;
             log(reason);

@@ -18,6 +18,8 @@ internal sealed class MigrationWait(Messenger messenger, StoreContact contact, L
     /// <summary>Whether an instance with the store has ever answered.</summary>
     public bool HasMetStore => _hasMetStore;
 
+    public UncheckedWrites Unchecked { get; } = new(messenger, loneWrites, time);
+
     public async Task RunAsync(CancellationToken stopping)
     {
         Request<string, string> request = InstanceStatus.RequestOf(messenger);
@@ -106,6 +108,7 @@ internal sealed class MigrationWait(Messenger messenger, StoreContact contact, L
 
         if (!loneWrites.IsEmpty)
         {
+            Unchecked.Note();
             log.LoneWritesUnchecked();
         }
     }

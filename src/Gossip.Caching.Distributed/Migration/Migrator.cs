@@ -1,5 +1,6 @@
 using Gossip.Caching.Distributed.Store;
 using Gossip.Messaging;
+using Gossip.Supervision;
 
 namespace Gossip.Caching.Distributed.Migration;
 
@@ -24,7 +25,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
     private readonly Roster _roster = parts.Roster;
     private readonly Backfill _backfill = parts.Backfill;
     private readonly MoveSteps _steps = new(parts, log);
-    private readonly LastingReason _doubt = new(TimeSpan.FromSeconds(2), log.PlaceInDoubt, time);
+    private readonly MoveHealth _health = new(parts, time, log);
     private readonly LastingReason _delay = new(TimeSpan.FromSeconds(10), log.ReturnDelayed, time);
     private volatile bool _awaitsStore;
     private volatile bool _hasUsedStore;
@@ -39,9 +40,8 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
     /// <summary>Why the entries stay in the store although an instance has none; empty if nothing is known.</summary>
     public string Obstacle => _backfill.Obstacle ?? _failure ?? "";
 
-    /// <summary>Sentences for the health check; <see langword="null"/> if this instance knows where the entries are.</summary>
-    public string? Report =>
-        _doubt.Reported is { } doubt ? $"This instance cannot tell where the entries of the distributed cache are. {doubt}" : null;
+    /// <inheritdoc cref="IConditionSource.Conditions"/>
+    public IEnumerable<Condition> Conditions => _health.Conditions;
 
     /// <summary>
     /// Holds up the start until it is known where the entries are. An instance that waits for its registry decides later, and is not ready
@@ -62,7 +62,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
             if (_state.Stage != Stage.Undecided || !_state.IsSure || _awaitsStore)
             {
                 _hasUsedStore = _state.Stage == Stage.Undecided;
-                Remember(BeginStep(mark: null));
+                Remember(BeginStep(mark: null), mark: null);
                 return;
             }
 
@@ -75,13 +75,26 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         using var timer = new PeriodicTimer(Interval, time);
         while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
         {
-            bool isDone = await TryAsync(StepAsync, stopping).ConfigureAwait(false);
-            if (!isDone && _state.Stage is Stage.ClearingStore or Stage.Memory)
+            _health.Observe();
+            Task step = StepOrPauseAsync(stopping);
+            while (!step.IsCompleted)
             {
-                await Task.Delay(Pause, time, stopping).ConfigureAwait(false);
+                // The step itself heeds the token.
+                await step.WaitAsync(Interval, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                _health.Observe();
             }
+
+            await step.ConfigureAwait(false);
         }
     }
+
+    /// <summary>Any other failure may be a defect, so the log gets its stack.</summary>
+    private static bool IsExpected(Exception? failure) => failure switch
+    {
+        null => false,
+        MoveRefusedException or FlushFailedException or TimeoutException or IOException => true,
+        _ => IsExpected(failure.InnerException),
+    };
 
     private static string? DescribeDelay(MigrationStep step) => step switch
     {
@@ -89,6 +102,15 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         MigrationStep.WaitForStrangers => "An instance with the store may be running that this one does not reach, or the store fails.",
         _ => null,
     };
+
+    private async Task StepOrPauseAsync(CancellationToken stopping)
+    {
+        bool isDone = await TryAsync(StepAsync, stopping).ConfigureAwait(false);
+        if (!isDone && _state.Stage is Stage.ClearingStore or Stage.Memory)
+        {
+            await Task.Delay(Pause, time, stopping).ConfigureAwait(false);
+        }
+    }
 
     private async Task<bool> TryAsync(Func<CancellationToken, Task> step, CancellationToken stopping)
     {
@@ -104,10 +126,11 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         catch (Exception exception)
         {
             stopping.ThrowIfCancellationRequested();
+            _health.NoteObstacle(exception.Message);
             string? earlier = Interlocked.Exchange(ref _failure, exception.Message);
             if (earlier != exception.Message)
             {
-                log.NotMoved(exception.Message);
+                log.NotMoved(exception.Message, IsExpected(exception) ? null : exception);
             }
 
             return false;
@@ -127,9 +150,13 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
             step = MigrationRule.Decide(facts);
         }
 
-        Remember(facts);
-        _doubt.Note(MoveWatch.Describe(parts.Watch.TryLook()?.Doubt ?? MoveDoubt.None));
+        Remember(facts, mark);
         _delay.Note(DescribeDelay(step));
+        if (_delay.Reported is { } delay)
+        {
+            _health.NoteObstacle(delay);
+        }
+
         await TakeAsync(step, mark ?? MoveMark.None, stopping).ConfigureAwait(false);
     }
 
@@ -184,14 +211,14 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
     }
 
     /// <summary>Keeps what later steps need to know, also on an instance that becomes the migrator only later.</summary>
-    private void Remember(in MigrationFacts facts)
+    private void Remember(in MigrationFacts facts, MoveMark? mark)
     {
         if (facts is { KnowsAllInstances: true, Marker: MarkerFinding.Agrees, Stage: Stage.Store or Stage.LeavingStore })
         {
             parts.History.NoteInStore();
         }
 
-        parts.History.Note(areInMemory: _state.AreInMemory);
+        parts.History.Note(_state.AreInMemory, mark?.Phase);
 
         if (!_state.IsSure)
         {
@@ -210,7 +237,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
 
     private Task TakeAsync(MigrationStep step, MoveMark mark, CancellationToken stopping) => step switch
     {
-        MigrationStep.WaitForStrangers when parts.Epochs.LastCall.Failure is { } failure => throw new InvalidOperationException(failure),
+        MigrationStep.WaitForStrangers when parts.Epochs.LastCall.Failure is { } failure => throw new MoveRefusedException(failure),
         MigrationStep.AskStore => AskStoreAsync(stopping),
         MigrationStep.UseStore => UseStoreAsync(stopping),
         MigrationStep.UseMemory => _steps.SetAsync(Stage.Memory, stopping),
@@ -221,7 +248,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         MigrationStep.BeginToLeaveStore => BeginToLeaveStoreAsync(stopping),
         MigrationStep.CopyToMemory => CopyAgainAsync(stopping),
         MigrationStep.AbandonMove => _steps.AbandonAsync(stopping),
-        MigrationStep.ClearStore => SucceedAsync(_steps.ClearStoreAsync(mark, stopping)),
+        MigrationStep.ClearStore => SucceedAsync(_steps.ClearStoreAsync(stopping)),
         MigrationStep.MarkAsLeft => _steps.MarkAsLeftAsync(mark, stopping),
         MigrationStep.BeginToLeaveMemory => SucceedAsync(_steps.LeaveMemoryAsync(stopping)),
         MigrationStep.CopyToStore => SucceedAsync(_steps.CopyToStoreAsync(stopping)),
@@ -256,7 +283,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         }
         catch (Exception)
         {
-            return null; // the tracker logs why
+            return null; // StoreHealth logs why
         }
 
         async Task<StoreAnswer> AskAsync()
@@ -298,7 +325,7 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
         {
             if (_state.AreInMemory)
             {
-                throw new InvalidOperationException("Another instance has begun to use the saved entries.");
+                throw new MoveRefusedException("Another instance has begun to use the saved entries.");
             }
         }
     }

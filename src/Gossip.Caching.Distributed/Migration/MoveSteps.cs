@@ -40,15 +40,17 @@ internal sealed class MoveSteps(MigrationParts parts, StoreLog log)
         await parts.Epochs.CallAsync(raises: false, stopping).ConfigureAwait(false);
         if (_backfill.Obstacle is { } obstacle)
         {
-            throw new InvalidOperationException(obstacle);
+            throw new MoveRefusedException(obstacle);
         }
 
         if (parts.Epochs.HasStranger || _roster.Has(InstanceKind.StoreOnly))
         {
-            throw new InvalidOperationException("Another instance still uses the store by itself. Stop it, or give it the same settings.");
+            throw new MoveRefusedException("Another instance still uses the store by itself. Stop it, or give it the same settings.");
         }
 
-        if (_backfill.HasLiveEntries)
+        // What an instance with the store has written is a copy from an abandoned move, which has arrived after memory was cleared.
+        HashSet<string> withStore = [.. _roster.Others.Where(other => other.Id != default).Select(other => other.Member.Name)];
+        if (_backfill.HasEntriesOfOthersThan(withStore))
         {
             log.LoneWritesUnknown("Memory has entries of an instance that has ended since, or runs an earlier version.");
         }
@@ -67,7 +69,7 @@ internal sealed class MoveSteps(MigrationParts parts, StoreLog log)
         parts.History.NoteInStore();
         if (await _marker.ReadAsync(stopping).ConfigureAwait(false) != mark)
         {
-            throw new InvalidOperationException("An instance that has no link with this one has gone on using the store.");
+            throw new MoveRefusedException("An instance that has no link with this one has gone on using the store.");
         }
 
         CheckCopying();
@@ -79,7 +81,7 @@ internal sealed class MoveSteps(MigrationParts parts, StoreLog log)
             Check();
             if (parts.Epochs.Gaps != gaps)
             {
-                throw new InvalidOperationException("This instance was paused, or the store has not answered. The move is tried again.");
+                throw new MoveRefusedException("This instance was paused, or the store has not answered. The move is tried again.");
             }
         }
     }
@@ -89,11 +91,20 @@ internal sealed class MoveSteps(MigrationParts parts, StoreLog log)
     {
         await MarkAsync(mark with { Phase = MovePhase.Copied }, stopping).ConfigureAwait(false);
         await SetAsync(Stage.ClearingStore, stopping).ConfigureAwait(false);
+        parts.History.Note(areInMemory: true, MovePhase.Copied);
     }
 
     /// <summary>Returns when the others have seen the marker, so that they recognize the return that follows it.</summary>
     public async Task MarkAsLeftAsync(MoveMark present, CancellationToken stopping)
     {
+        // The marker was there, so the store has gone back to an earlier state, perhaps with the entries of that time.
+        if (parts.History.HasSeenDeparture)
+        {
+            Check();
+            await _backfill.MarkStoreAsStaleAsync(stopping).ConfigureAwait(false);
+            log.MarkerLost();
+        }
+
         await MarkAsync(new MoveMark(MovePhase.Left, present.HasLeft ? present.Id : Guid.NewGuid()), stopping).ConfigureAwait(false);
         await parts.Epochs.OutlastLeasesAsync(stopping).ConfigureAwait(false);
     }
@@ -109,9 +120,12 @@ internal sealed class MoveSteps(MigrationParts parts, StoreLog log)
         }
     }
 
-    public async Task ClearStoreAsync(MoveMark present, CancellationToken stopping)
+    public async Task ClearStoreAsync(CancellationToken stopping)
     {
         await RunAsync(Stage.ClearingStore, _backfill.ClearStoreAsync, stopping).ConfigureAwait(false);
+
+        // A marker that the store has lost meanwhile must stay missing, so that the loss is noticed.
+        MoveMark present = await _marker.ReadAsync(stopping).ConfigureAwait(false);
         if (present.HasLeft)
         {
             await MarkAsync(present with { Phase = MovePhase.Left }, stopping).ConfigureAwait(false);
@@ -198,7 +212,7 @@ internal sealed class MoveSteps(MigrationParts parts, StoreLog log)
     {
         if (!_state.IsSure || (_state.Stage, _state.Migrator) != _expected)
         {
-            throw new InvalidOperationException(
+            throw new MoveRefusedException(
                 "This instance has lost touch with the others, or another one has taken over. The move is tried again.");
         }
     }

@@ -58,7 +58,7 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, EpochT
     }
 
     /// <summary>
-    /// Checks the keys that wait. After a failure of the whole store, which the tracker logs, the rest wait for the next round.
+    /// Checks the keys that wait. After a failure of the whole store, which is logged elsewhere, the rest wait for the next round.
     /// </summary>
     public async Task CheckAllAsync(CancellationToken cancellationToken)
     {

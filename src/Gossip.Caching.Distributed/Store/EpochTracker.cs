@@ -1,3 +1,4 @@
+using Gossip.Diagnostics;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;
@@ -29,6 +30,7 @@ internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, R
 
     private readonly Lock _gate = new();
     private readonly long _created = time.GetTimestamp();
+    private readonly LineThrottle _emptiedLines = new(TimeSpan.FromMinutes(1), time);
     private volatile InvalidationRule _rule = new();
     private Task<Exception?> _call = Task.FromResult<Exception?>(null);
     private bool _wantsRaise;
@@ -45,6 +47,9 @@ internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, R
     private TimeSpan _watchedSince;
     private int _gaps;
     private volatile MoveMark _marker = MoveMark.None;
+
+    /// <summary>Raised after each call to the store, and about three times a second while one hangs.</summary>
+    public event Action? Polled;
 
     public Guid Seen => _rule.Seen.Id;
 
@@ -180,6 +185,11 @@ internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, R
     {
         (InvalidationRule rule, Instance[] witnesses, TimeSpan began) = (_rule, _witnesses, Now);
         bool raises = rule.IsSpoiled && rule.Seen != default && began - rule.Raised >= InvalidationRule.Lease;
+        if (!_call.IsCompleted)
+        {
+            Polled?.Invoke();
+        }
+
         _ = Begin(raises); // RunAsync awaits the last call
         bool isStoreLate = began - rule.Checked > Interval * 1.5;
         bool areAllWitnesses = roster.Others.All(other => Array.Exists(witnesses, witness => witness.Id == other.Id));
@@ -233,17 +243,8 @@ internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, R
             failure = exception;
         }
 
-        bool wasFailing = _lastCall.Failure is not null;
         _lastCall = new StoreCall(failure?.Message);
-        if (failure is not null && !wasFailing)
-        {
-            log.Failed(failure.Message);
-        }
-        else if (failure is null && wasFailing)
-        {
-            log.Recovered();
-        }
-
+        Polled?.Invoke();
         return failure;
     }
 
@@ -251,7 +252,8 @@ internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, R
     private async Task ReadOrRaiseAsync(bool raises)
     {
         TimeSpan began = Now;
-        if (InvalidationEpoch.Read(await store.GetAsync(Key).ConfigureAwait(false)) is { } found)
+        byte[]? stored = await store.GetAsync(Key).ConfigureAwait(false);
+        if (InvalidationEpoch.Read(stored) is { } found)
         {
             // Also before a raise. Otherwise two instances that keep raising could each overwrite the other's epoch unseen.
             LookForStranger(found);
@@ -266,6 +268,11 @@ internal sealed class EpochTracker(IDistributedCache store, MoveMarker marker, R
         var epoch = new InvalidationEpoch(Guid.NewGuid(), roster.Self);
         began = Now;
         await store.SetAsync(Key, epoch.ToBytes(), Lasting).ConfigureAwait(false);
+        if (stored is null && _rule.Seen != default && _emptiedLines.Allows(out _))
+        {
+            log.Emptied(Key);
+        }
+
         await FollowMarkerAsync(epoch).ConfigureAwait(false);
         Change(rule => rule.Wrote(epoch, began, Now));
     }

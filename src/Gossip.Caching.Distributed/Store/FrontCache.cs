@@ -105,7 +105,9 @@ internal sealed class FrontCache(IDistributedCache store, Copies copies, EpochTr
         Guid? epoch = epochs.Seals;
         try
         {
+            health.NoteWrite();
             await writeToStore().ConfigureAwait(false);
+            health.NoteWritten();
         }
         catch
         {

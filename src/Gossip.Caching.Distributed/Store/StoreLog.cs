@@ -27,7 +27,7 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
     public partial void Moved(int count, string place);
 
     [LoggerMessage(6, LogLevel.Error, "The entries of the distributed cache cannot be moved. {Reason}")]
-    public partial void NotMoved(string reason);
+    public partial void NotMoved(string reason, Exception? exception);
 
     [LoggerMessage(7, LogLevel.Error, "{Count} entries of the distributed cache are lost: the store refuses them, or their keys have more than 512 bytes.")]
     public partial void LeftOut(int count);
@@ -131,4 +131,25 @@ internal sealed partial class StoreLog(ILoggerFactory loggers)
         + "have one. They have not checked these changes in time, and it serves again. Until they do, a read can return the store's "
         + "older value, which can undo a logout. Check that the store answers, and that those instances run this version of Gossip.")]
     public partial void LoneWritesUnchecked();
+
+    [LoggerMessage(
+        27,
+        LogLevel.Error,
+        "The backing store of the distributed cache takes no writes, so writes to the cache fail. Check whether it is full or read-only. "
+        + "{Reason}")]
+    public partial void RefusesWrites(string reason);
+
+    [LoggerMessage(
+        28,
+        LogLevel.Warning,
+        "The backing store of the distributed cache no longer had the key '{Key}', so it may have lost its entries, such as sessions. "
+        + "Check that it keeps its data when it restarts, and that it evicts nothing.")]
+    public partial void Emptied(string key);
+
+    [LoggerMessage(
+        29,
+        LogLevel.Warning,
+        "The store has lost the record that the entries of the distributed cache have left it, so it may have old entries again. "
+        + "They are marked as out of date. To return to the store, give the application a fresh prefix or table.")]
+    public partial void MarkerLost();
 }

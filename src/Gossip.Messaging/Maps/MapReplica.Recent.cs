@@ -15,6 +15,17 @@ internal sealed partial class MapReplica
         }
     }
 
+    /// <summary>Returns whether the last change of a key is from this process, or from the linked one of one of these members.</summary>
+    public bool IsFromSelfOr(string key, IReadOnlySet<string> members)
+    {
+        lock (_gate)
+        {
+            ulong? writer = _map.Contents.Shared.Find(key, MapEntry.HashKey(key))?.Stamp.Writer;
+            return writer == Self
+                || Array.Exists(_links.All, link => link.Connection.Instance == writer && members.Contains(link.Connection.Member.Name));
+        }
+    }
+
     /// <summary>Returns the keys that were lately removed by a call, as far as this copy remembers.</summary>
     public string[] FindRemoved(TimeSpan within)
     {

@@ -40,6 +40,7 @@ public sealed class EveryLoopTests
         ["renews the entries in the store"] = use => use.SessionsAsync(),
         ["moves entries between memory and the store"] = use => use.SessionsAsync(),
         ["checks that the store takes writes"] = use => use.SessionsAsync(),
+        ["follows the unchecked changes of the cache"] = use => use.SessionsAsync(),
         ["reads messages for the handlers"] = use => use.HandlersAsync(),
         ["passes messages to a handler"] = use => use.HandlersAsync(),
         ["passes events to a handler"] = use => use.EventsAsync(),

@@ -102,12 +102,12 @@ internal sealed class MoveTests
         await old.Cache().SetStringAsync("cart", "bread", Session);
         Assert.That((old.Cache().GetString("ticket") ?? _hosts.Data.GetString("cart"), _hosts.Data.GetString("blog:cart")), Is.EqualTo(((string?)null, "pens")));
 
-        // An empty store is what a fresh prefix shows.
-        Array.ForEach<string>(isDeclaredLater ? [] : [.. _hosts.Listed.Keys.OrderBy(key => key.StartsWith(StaleMark.Prefix, StringComparison.Ordinal))], old.Store().Remove);
+        await using var freshPrefix = new StoreHosts();
+        _hosts.NextStore = isDeclaredLater ? null : freshPrefix;
         IHost next = await _hosts.StartAsync(configure: options => options.OwnsStore = isDeclaredLater);
         await old.StopAsync();
         await _hosts.LoggedAsync("entries of the distributed cache to the store");
-        Assert.That((next.Cache().GetString("ticket") ?? _hosts.Data.GetString("ticket"), _hosts.Data.GetString("cart")), Is.EqualTo(((string?)null, "bread")));
+        Assert.That((next.Cache().GetString("ticket") ?? next.Store().GetString("ticket"), next.Store().GetString("cart")), Is.EqualTo(((string?)null, "bread")));
     }
 
     [TestCase("no list", "cannot list its entries")]

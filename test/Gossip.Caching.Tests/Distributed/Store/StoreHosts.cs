@@ -6,6 +6,7 @@ using Gossip.TestSupport.Hosting;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -26,6 +27,9 @@ internal sealed class StoreHosts : IAsyncDisposable
 
     /// <summary>The expiry with which each key of the store was written.</summary>
     public ConcurrentDictionary<string, DistributedCacheEntryOptions> Listed { get; } = new();
+
+    /// <summary>If set, new instances use the store of those hosts, as they would with another prefix.</summary>
+    public StoreHosts? NextStore { get; set; }
 
     public bool IsDown { get; set; }
 
@@ -61,14 +65,15 @@ internal sealed class StoreHosts : IAsyncDisposable
 
     private IHost Build(CacheStoreRole? role, string[] seeds, Action<GossipDistributedCacheOptions>? configure)
     {
+        StoreHosts store = NextStore ?? this;
         _hosts.Add(Fixture.Build(services =>
         {
             services.AddGossip(Fixture.Quick($"instance-{_hosts.Count + 1}")).Configure(options => (options.Keyring, options.Seeds) = (new Keyring(_key), seeds)).AddMessaging();
-            services.AddSingleton(new StoreClient(this)).AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<StoreClient>());
+            services.AddSingleton(new StoreClient(store)).AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<StoreClient>());
             Configure?.Invoke(services);
             _ = role is not { } chosen ? services : services.AddGossipDistributedCache(options =>
             {
-                (options.Store, options.CatchUpTimeout, options.ListStore) = (chosen, TimeSpan.FromMinutes(1), (_, _) => Listed.ToAsyncEnumerable());
+                (options.Store, options.CatchUpTimeout, options.ListStore) = (chosen, TimeSpan.FromMinutes(1), (_, _) => store.Listed.ToAsyncEnumerable());
                 options.OwnsStore = true;
                 configure?.Invoke(options);
             });
@@ -172,4 +177,7 @@ internal sealed class StoreClient(StoreHosts hosts) : IDistributedCache
 internal static class StoreHostExtensions
 {
     public static StoreClient Store(this IHost host) => host.Services.GetRequiredService<StoreClient>();
+
+    public static Task<HealthReport> HealthAsync(this IHost host) =>
+        host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 }
