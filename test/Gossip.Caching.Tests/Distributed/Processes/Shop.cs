@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.RegularExpressions;
 using Gossip.Security;
 
 namespace Gossip.Caching.Tests.Distributed.Processes;
@@ -49,13 +50,24 @@ internal sealed class Shop : IAsyncDisposable
         {
             await AddAsync(settings);
             await VisitedAsync();
-            old.IsEnding = true;
-            await old.Process.SignalAsync("TERM");
-            await old.Process.ExitAsync(Patience.Limit);
+            await StopAsync(old);
         }
 
         await VisitedAsync();
     }
+
+    /// <summary>A deployment that is rolled back after its first instance has served.</summary>
+    public async Task TryOutAsync(params string[] settings)
+    {
+        await AddAsync(settings);
+        await VisitedAsync();
+        await StopAsync(_all[^1]);
+    }
+
+    /// <summary>Waits until the status and the text of each instance's health check match.</summary>
+    public Task HasHealthAsync(string pattern) => Task.WhenAll(Serving.Select(instance => Eventually.Async(
+        async () => Regex.IsMatch(await _client.GetStringAsync(new Uri(instance.Address!, "/health")), pattern),
+        $"{instance}: {pattern}")));
 
     /// <summary>The requests that are under way get no answer.</summary>
     public Task KillAllAsync()
@@ -127,6 +139,13 @@ internal sealed class Shop : IAsyncDisposable
         await (_traffic ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _client.Dispose();
         _closing.Dispose();
+    }
+
+    private static async Task StopAsync(CounterProcess instance)
+    {
+        instance.IsEnding = true;
+        await instance.Process.SignalAsync("TERM");
+        await instance.Process.ExitAsync(Patience.Limit);
     }
 
     private async Task AddAsync(string[] settings)

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using StackExchange.Redis;
@@ -26,7 +27,11 @@ internal static class ShopApplication
         if (builder.Configuration["Redis"] is { } address)
         {
             IConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync($"{address},abortConnect=false,syncTimeout={Patience.Limit.TotalMilliseconds}");
-            builder.Services.AddStackExchangeRedisCache(options => options.ConnectionMultiplexerFactory = () => Task.FromResult(redis));
+            builder.Services.AddStackExchangeRedisCache(options =>
+            {
+                options.ConnectionMultiplexerFactory = () => Task.FromResult(redis);
+                options.InstanceName = builder.Configuration["InstanceName"];
+            });
             keys.PersistKeysToStackExchangeRedis(redis);
             RedisSamples.AddList(builder, redis);
         }
@@ -44,6 +49,7 @@ internal static class ShopApplication
         }
 
         builder.Services.AddSession().AddAuthentication().AddCookie();
+        builder.Services.AddHealthChecks();
         SessionSamples.AddTickets(builder);
 
         await using WebApplication app = builder.Build();
@@ -66,6 +72,9 @@ internal static class ShopApplication
                 return "";
             case "/name":
                 return context.User.Identity?.Name ?? "";
+            case "/health":
+                HealthReport report = await context.RequestServices.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+                return $"{report.Status} {report.Entries["gossip"].Description}";
             default:
                 await context.Session.LoadAsync();
                 int count = (context.Session.GetInt32("count") ?? 0) + 1;
