@@ -26,6 +26,9 @@ internal enum Rule
 
     /// <summary>Starts, stops and single kills without a loss log no error, and a normal start logs no warning.</summary>
     NoFalseAlarm,
+
+    /// <summary>An instance that has rejected or held all its writes for 30 s is not healthy.</summary>
+    TroubleIsReported,
 }
 
 /// <summary>The exceptions to the rules. docs/reference/guarantees.md has the same ones, and a test holds the two against each other.</summary>

@@ -14,6 +14,7 @@ internal sealed class Visitors(Site site, Checker checker)
     private static readonly DistributedCacheEntryOptions Lasting = new();
 
     private readonly Logins _logins = new(site, checker.Keys);
+    private readonly HealthWatch _health = new(site, checker);
     private readonly Key[] _rewritten = [.. checker.Keys];
 
     /// <summary>When the last reading of all keys, and the last write, began that succeeded.</summary>
@@ -37,6 +38,8 @@ internal sealed class Visitors(Site site, Checker checker)
         RepeatAsync(instance, ReadAllAsync, _read, first: 0, closing),
         RepeatAsync(instance, WriteOneAsync, _written, first: 0.05, closing),
         RepeatAsync(instance, LogInOrOutAsync, succeeded: [], first: 0.05, closing));
+
+    public void ObserveHealth() => _health.Observe(hasVisitors: !Rest);
 
     /// <summary>Reads each key on all instances.</summary>
     public Task CompareCopiesAsync() => Task.WhenAll(checker.Keys.Select(CompareAsync));
@@ -154,6 +157,7 @@ internal sealed class Visitors(Site site, Checker checker)
     private async Task WriteAsync(Instance instance, Write write)
     {
         Key key = write.Key;
+        _health.NoteWrite(instance);
         if (write.IsRemoval)
         {
             await instance.Cache.RemoveAsync(key.Name);
@@ -166,6 +170,7 @@ internal sealed class Visitors(Site site, Checker checker)
         if (!instance.HasEnded)
         {
             _lackOrder.RemoveWhere(other => other == instance && key == checker.Order);
+            _health.NoteReturn(instance);
             checker.Return(write);
             site.Trace(instance, $"has written {write}");
         }

@@ -117,6 +117,9 @@ internal sealed class Operator(Site site, Checker checker)
             case "windows" or "macos": // otherwise Linux
                 Array.ForEach(machines, machine => machine.Platform = step == "windows" ? OSPlatform.Windows : OSPlatform.OSX);
                 break;
+            case "outage": // of the store, with this StoreFault; otherwise it throws
+                site.Store.Fail(value.Length == 0 ? StoreFault.Throws : Enum.Parse<StoreFault>(value));
+                break;
             case "bug":
                 site.Bug = value;
                 break;
@@ -192,8 +195,11 @@ internal sealed class Operator(Site site, Checker checker)
             case "sync": // the system writes all to the disks, as it does by itself now and then
                 Volume.Sync(site);
                 break;
-            case "outage": // of the store
-                site.Store.Outages.Set(true);
+            case "health": // traces what their health checks say
+                instances.ForEach(instance => site.Trace(instance, HealthProbe.Describe(instance)));
+                break;
+            case "rest": // no requests begin until the next check
+                _visitors.Rest = true;
                 break;
             case "allow": // the folders and the store work again
                 Allow();
@@ -215,6 +221,8 @@ internal sealed class Operator(Site site, Checker checker)
         "ready" => UntilAsync(() => Wanted.All(instance => instance.IsReady || !instance.Clock.IsRunning), LongestWait),
         "gone" => UntilAsync(() => _stopped.All(instance => !instance.Clock.IsRunning), LongestWait),
         "works" => RequireWorkAsync(machines), // while the faults last
+        "keep" => Bystander.WriteAsync(machines[0].Running!),
+        "recall" => Task.WhenAll(machines.Select(machine => Bystander.ReadAsync(machine.Running!, site))),
         "check" => CheckAsync(),
         _ => throw new FormatException($"'{step}' is no step."),
     };
@@ -280,6 +288,7 @@ internal sealed class Operator(Site site, Checker checker)
 
         Allow();
         Resume(site.Instances);
+        _visitors.Rest = false;
         checker.Observe();
         double began = site.Clock.Now;
         if (!await UntilAsync(HasRecovered, TimeToRecover))
@@ -384,6 +393,7 @@ internal sealed class Operator(Site site, Checker checker)
 
             await site.Clock.WaitAsync(interval);
             checker.Observe();
+            _visitors.ObserveHealth();
         }
 
         return true;

@@ -65,6 +65,8 @@ internal sealed class Instance
 
     public bool HasStore { get; }
 
+    public IServiceProvider Services => _host.Services;
+
     public IDistributedCache Cache => _host.Services.GetRequiredService<IDistributedCache>();
 
     public int Links => _messenger?.LinkCount ?? 0;

@@ -5,11 +5,26 @@ using Microsoft.Extensions.Options;
 
 namespace Gossip.InstanceTests.World;
 
+/// <summary>What the store does during an outage.</summary>
+internal enum StoreFault
+{
+    Throws,
+
+    /// <summary>Calls wait for the end of the outage, and ignore their tokens.</summary>
+    Hangs,
+
+    RefusesWrites,
+
+    /// <summary>Only writes hang.</summary>
+    HoldsWrites,
+}
+
 /// <summary>The database behind the cache.</summary>
 internal sealed class SimulatedStore : ISystemClock
 {
     private readonly VirtualClock _clock;
     private readonly MemoryDistributedCache _data;
+    private StoreFault _fault;
 
     public SimulatedStore(VirtualClock clock)
     {
@@ -28,10 +43,21 @@ internal sealed class SimulatedStore : ISystemClock
     public IDistributedCache Connect(ProcessClock process, Random random, Action<string> written) =>
         new Client(this, process, random, written);
 
+    public void Fail(StoreFault fault)
+    {
+        _fault = fault;
+        Outages.Set(true);
+    }
+
+    private bool Has(StoreFault fault) => Outages.IsOn && _fault == fault;
+
     private sealed class Client(SimulatedStore store, ProcessClock process, Random random, Action<string> written) : IDistributedCache
     {
         private MemoryDistributedCache Data =>
-            store.Outages.IsOn || process.HasEnded ? throw new IOException("The store is down.") : store._data;
+            store.Has(StoreFault.Throws) || process.HasEnded ? throw new IOException("The store is down.") : store._data;
+
+        private MemoryDistributedCache WritableData =>
+            store.Has(StoreFault.RefusesWrites) ? throw new IOException("The store is read-only.") : Data;
 
         public byte[]? Get(string key) => Data.Get(key);
 
@@ -39,35 +65,40 @@ internal sealed class SimulatedStore : ISystemClock
 
         public void Set(string key, byte[] value, DistributedCacheEntryOptions options)
         {
-            Data.Set(key, [.. value], options);
+            WritableData.Set(key, [.. value], options);
             store.Keys[key] = options;
             written(key);
         }
 
         public void Remove(string key)
         {
-            Data.Remove(key);
+            WritableData.Remove(key);
             store.Keys.Remove(key);
         }
 
         public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
         {
             byte[]? value = null;
-            await CallAsync(() => value = Get(key), token);
+            await CallAsync(() => value = Get(key), isWrite: false, token);
             return value;
         }
 
-        public Task RefreshAsync(string key, CancellationToken token = default) => CallAsync(() => Refresh(key), token);
+        public Task RefreshAsync(string key, CancellationToken token = default) => CallAsync(() => Refresh(key), isWrite: false, token);
 
         public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-            CallAsync(() => Set(key, value, options), token);
+            CallAsync(() => Set(key, value, options), isWrite: true, token);
 
-        public Task RemoveAsync(string key, CancellationToken token = default) => CallAsync(() => Remove(key), token);
+        public Task RemoveAsync(string key, CancellationToken token = default) => CallAsync(() => Remove(key), isWrite: true, token);
 
         /// <summary>A call can be overtaken on its way there and back, and can fail after it has taken effect.</summary>
-        private async Task CallAsync(Action call, CancellationToken token)
+        private async Task CallAsync(Action call, bool isWrite, CancellationToken token)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1, 5)), process, token);
+            while (store.Has(StoreFault.Hangs) || (isWrite && store.Has(StoreFault.HoldsWrites)))
+            {
+                await process.WaitAsync(0.1);
+            }
+
             call();
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1, 5)), process, token);
             _ = Data;
