@@ -42,7 +42,7 @@ internal sealed class CurrentKeyRing(KeyRepository keys, IKeyManager manager, Fu
                     + $"until then. Or stop all instances, remove '{revocation.Name}.xml' from every key folder, remove the registry's "
                     + "copy of the keys, and start again. That needs a key folder that lasts, so first read \"Data Protection keys\", "
                     + "section \"Undoing a revocation with a future date\", in the manual.")
-                : inner.CreateNewKey(activationDate, expirationDate);
+                : CreateOrPostpone(activationDate, expirationDate);
 
         public IReadOnlyCollection<IKey> GetAllKeys() => inner.GetAllKeys();
 
@@ -52,5 +52,26 @@ internal sealed class CurrentKeyRing(KeyRepository keys, IKeyManager manager, Fu
         public void RevokeAllKeys(DateTimeOffset revocationDate, string? reason = null) => inner.RevokeAllKeys(revocationDate, reason);
 
         public void RevokeKey(Guid keyId, string? reason = null) => inner.RevokeKey(keyId, reason);
+
+        /// <summary>
+        /// The provider creates a successor days before a key expires. If the folder refuses that, which its monitor reports, the present
+        /// key goes on serving. The provider tries again within a day, and when that key expires.
+        /// </summary>
+        private IKey CreateOrPostpone(DateTimeOffset activationDate, DateTimeOffset expirationDate)
+        {
+            try
+            {
+                return inner.CreateNewKey(activationDate, expirationDate);
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                if (inner.GetAllKeys().FirstOrDefault(key => !key.IsRevoked && key.ExpirationDate == activationDate) is { } present)
+                {
+                    return present;
+                }
+
+                throw;
+            }
+        }
     }
 }

@@ -15,6 +15,13 @@ internal sealed record FolderContent(
 
     /// <summary>The elements that are neither keys nor revocations. They belong to this folder alone.</summary>
     public IEnumerable<XElement> Others => Files.Where(file => file.Shared is null).Select(file => file.Xml);
+
+    /// <summary>Counts the keys, revocations and deletions whose files have vanished, although no deletion is recorded for them.</summary>
+    public int CountLostSince(FolderContent earlier)
+    {
+        KeyFile[] undamaged = [.. earlier.Files.ExceptBy(Unreadable.Select(file => file.Path), file => file.Path)];
+        return (earlier with { Files = undamaged }).Keys.Except(Keys).Count;
+    }
 }
 
 /// <summary>A file that could be read.</summary>

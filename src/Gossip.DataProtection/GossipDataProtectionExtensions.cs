@@ -59,8 +59,11 @@ public static class GossipDataProtectionExtensions
             ? throw new InvalidOperationException("PersistKeysToGossip needs a messenger. Add one: services.AddGossip(…).AddMessaging().")
             : new KeyRepository(
                 KeyFolder.Open(folder(provider), LoggersOfFolder(provider)),
+                provider.GetRequiredService<FolderWorker>(),
                 provider.GetRequiredService<KeyFolderMonitor>(),
                 provider.GetRequiredService<KeyLog>()));
+        services.AddSingleton(
+            provider => new FolderWorker(provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider));
         AddFolderMonitor(services);
         services.AddSingleton(provider => new KeyExchange(
             provider.GetRequiredService<KeyRepository>(),
@@ -91,7 +94,8 @@ public static class GossipDataProtectionExtensions
                     return Create(keys);
                 }
 
-                var resolver = new UsableKeyResolver(provider.GetRequiredService<IDefaultKeyResolver>());
+                var resolver = new UsableKeyResolver(
+                    provider.GetRequiredService<IDefaultKeyResolver>(), provider.GetRequiredService<KeyLog>());
                 return new CurrentKeyRing(provider.GetRequiredService<KeyRepository>(), keys, manager => Create(manager, resolver));
 
                 IKeyRingProvider Create(params object[] parts) =>

@@ -121,7 +121,7 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
             TimeSpan wait = interval - time.GetElapsedTime(_compared);
             if (wait <= TimeSpan.Zero)
             {
-                keys.Read(); // checks the key folder too, which has no timer of its own
+                keys.CheckSoon(); // checks the key folder too, which has no timer of its own
                 await CompareAsync(keepsEncryption: false, stopping).ConfigureAwait(false);
                 continue;
             }

@@ -57,10 +57,12 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     /// <inheritdoc />
     public async ValueTask DisposeAsync()
     {
+        keys.Found -= Spread;
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _subscription.DisposeAsync().ConfigureAwait(false);
         await _running.WhenAllAsync().ConfigureAwait(false);
         await TakeMessagesAsync(CancellationToken.None).ConfigureAwait(false);
+        await keys.FlushAsync().ConfigureAwait(false);
     }
 
     private void Doubt() => _doubt.Writer.TryWrite(true);
@@ -69,7 +71,20 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     private void Spread()
     {
         Doubt();
-        CacheExpiration.Trigger(manager, log);
+        _running.Add(Task.Run(ExpireCaches));
+    }
+
+    /// <summary>Runs callbacks of the application. They may use the keys, so they must not run on the thread of the folder.</summary>
+    private void ExpireCaches()
+    {
+        try
+        {
+            CacheExpiration.Trigger(manager, log);
+        }
+        catch (Exception exception)
+        {
+            log.NotExchanged(exception);
+        }
     }
 
     private async Task LoadAsync(Cluster cluster, CancellationToken stopping)
@@ -92,7 +107,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     {
         try
         {
-            await messenger.PublishAsync(Name, TextOf(keys.Read())).ConfigureAwait(false);
+            await messenger.PublishAsync(Name, TextOf(keys.Known)).ConfigureAwait(false);
         }
         catch (ObjectDisposedException)
         {
@@ -126,7 +141,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         {
             try
             {
-                if (received.Missed > 0 || (Take(received.Message, received.Publisher) is { } theirs && keys.Read().Except(theirs).Count > 0))
+                if (received.Missed > 0 || (Take(received.Message, received.Publisher) is { } theirs && HasMoreThan(theirs)))
                 {
                     Doubt();
                 }
@@ -137,6 +152,13 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
                 Doubt();
             }
         }
+    }
+
+    /// <summary>The next message must not wait for the folder. Whatever is found there spreads by itself.</summary>
+    private bool HasMoreThan(KeySet theirs)
+    {
+        keys.CheckSoon();
+        return keys.Known.Except(theirs).Count > 0;
     }
 
     private async Task CompareWhenInDoubtAsync(bool isRestart, CancellationToken stopping)

@@ -95,6 +95,15 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
         }
     }
 
+    /// <summary>Throws unless the folder takes a file of about the size of a key. The file does not stay.</summary>
+    public virtual void WriteTrialFile()
+    {
+        Restore();
+        using FileStream file = File.Create(PathOf($"{Guid.NewGuid():N}.tmp"), bufferSize: 1, FileOptions.DeleteOnClose);
+        file.Write(new byte[1024]);
+        Disk.Local.Flush(file);
+    }
+
     /// <summary>Stores an element that the folder lacks. Instances that have one folder all store it under the same name.</summary>
     /// <param name="element">The element.</param>
     /// <param name="content">What the folder had when it lacked the element. Those files stay as they are.</param>

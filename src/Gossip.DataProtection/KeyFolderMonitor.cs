@@ -20,6 +20,8 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
     private readonly Lock _gate = new();
     private readonly Errors _readErrors = new(time);
     private readonly Errors _writeErrors = new(time);
+    private readonly Errors _hangs = new(time);
+    private readonly LineThrottle _losses = new(LogInterval, time);
     private Watch? _watch;
     private volatile string? _warning;
 
@@ -33,8 +35,8 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
 
     /// <summary>Begins to watch a folder that has just been checked.</summary>
     /// <param name="folder">Its path.</param>
-    /// <param name="check">Reads and repairs it, and calls <see cref="Report"/>.</param>
-    public void Start(string folder, Action check)
+    /// <param name="check">Has the worker read and repair it, and call <see cref="Report"/>. It does not block.</param>
+    public void Start(string folder, Func<Task> check)
     {
         lock (_gate)
         {
@@ -54,7 +56,8 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
             : $"The data protection keys cannot be stored in '{folder}'. {writeFailure.Message}";
         lock (_gate)
         {
-            bool wasLogged = _readErrors.IsLogged || _writeErrors.IsLogged;
+            bool wasLogged = _readErrors.IsLogged || _writeErrors.IsLogged || _hangs.IsLogged;
+            _hangs.Note(null);
             if (_readErrors.Note(notRead))
             {
                 log.NotRead(notRead!);
@@ -75,6 +78,30 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
         }
     }
 
+    /// <summary>Takes the description of a call that hangs. It counts until the next check has ended.</summary>
+    public void ReportHang(string description)
+    {
+        lock (_gate)
+        {
+            if (_hangs.Note(description))
+            {
+                log.FolderHangs(description);
+            }
+
+            _warning = description;
+            _watch?.Timer.Change(TimeToNextCheck, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <summary>Logs that files have vanished. The instance stays healthy if it can write them back.</summary>
+    public void ReportLoss(string folder, int count)
+    {
+        if (_losses.Allows(out _))
+        {
+            log.FilesLost(folder, count);
+        }
+    }
+
     /// <summary>Writes back what the folder lacks, for the last time. A disk that hangs does not hold up the stop.</summary>
     public async Task StopAsync()
     {
@@ -85,7 +112,7 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
 
         try
         {
-            await Task.Run(watch.Check).WaitAsync(TimeToStop, time).ConfigureAwait(false);
+            await watch.Check().WaitAsync(TimeToStop, time).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
@@ -118,7 +145,7 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
         }
     }
 
-    private sealed record Watch(string Folder, Action Check, ITimer Timer);
+    private sealed record Watch(string Folder, Func<Task> Check, ITimer Timer);
 
     /// <summary>One kind of error. A failure that lasts is logged once, and failures that differ at most once in each interval.</summary>
     private sealed class Errors(TimeProvider time)

@@ -22,7 +22,10 @@ internal sealed partial class KeyLog(ILoggerFactory loggers)
     [LoggerMessage(6, LogLevel.Warning, "The data protection keys have changed after the messenger stopped. Other instances get the change when this one starts again with its folder.")]
     public partial void ChangedAfterStop();
 
-    [LoggerMessage(7, LogLevel.Error, "A change of the data protection keys cannot be stored in {Folder}. It is in effect, and is kept in memory.")]
+    [LoggerMessage(
+        7, LogLevel.Error,
+        "A change of the data protection keys cannot be stored in {Folder}. Changes from other instances are in effect, and are kept in "
+        + "memory. Creating or revoking a key on this instance can fail.")]
     public partial void NotStored(string folder, Exception exception);
 
     [LoggerMessage(8, LogLevel.Warning, "With this version of ASP.NET Core, keys that arrive do not cancel IKeyManager.GetCacheExpirationToken. They are in effect.")]
@@ -54,4 +57,22 @@ internal sealed partial class KeyLog(ILoggerFactory loggers)
 
     [LoggerMessage(16, LogLevel.Information, "The copy of the data protection keys in {Archive} has the id {Id}.")]
     public partial void ArchivedAs(string archive, string id);
+
+    [LoggerMessage(
+        17, LogLevel.Error,
+        "{Reason} A running instance uses the data protection keys in its memory, and takes those of the others, but cannot create or "
+        + "revoke a key. A start waits for the folder.")]
+    public partial void FolderHangs(string reason);
+
+    [LoggerMessage(
+        18, LogLevel.Warning,
+        "The key folder {Folder} has lost files of data protection keys: {Count}. This instance writes them back from its memory.")]
+    public partial void FilesLost(string folder, int count);
+
+    [LoggerMessage(
+        19, LogLevel.Error,
+        "This instance cannot decrypt the data protection key {Key}, so it rejects the logins and data that the key protects. If the "
+        + "certificate of ProtectKeysWithCertificate has changed, pass the old and the new one to UnprotectKeysWithAnyCertificate on all "
+        + "instances. {Reason}")]
+    public partial void NotDecrypted(Guid key, string reason);
 }

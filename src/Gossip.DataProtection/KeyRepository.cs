@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 
@@ -9,20 +9,33 @@ namespace Gossip.DataProtection;
 /// the folder. A running instance never forgets a key, a revocation or a deletion. Its folder is only where they outlast it, so each
 /// reading of the folder takes what is new there, and writes back what is missing.
 /// </summary>
-internal sealed class KeyRepository(KeyFolder folder, KeyFolderMonitor monitor, KeyLog log) : IDeletableXmlRepository
+/// <remarks>Only the worker touches the folder. After the start, no caller waits for it without a limit.</remarks>
+internal sealed class KeyRepository(KeyFolder folder, FolderWorker worker, KeyFolderMonitor monitor, KeyLog log) : IDeletableXmlRepository
 {
-    /// <summary>Guards the folder, and each change of the fields.</summary>
+    /// <summary>How long a read waits for the folder before it uses memory.</summary>
+    private static readonly TimeSpan TimeToRead = TimeSpan.FromSeconds(1);
+
+    private readonly FolderWriter _writer = new(folder, log);
+
+    /// <summary>Guards each change of <see cref="_known"/> and <see cref="_lastCheck"/>. It is never held during input or output.</summary>
     private readonly Lock _gate = new();
 
     private volatile Knowledge _known = new(KeySet.Empty, Version: 0);
+    private Task<Exception?>? _lastCheck;
 
-    /// <summary>Until the start, a file that cannot be read throws: it may be a revocation that this instance never had.</summary>
-    private bool _hasStarted;
+    /// <summary>What the folder had at the last reading; <see langword="null"/> if it could not be listed.</summary>
+    private volatile FolderContent? _content;
+
+    /// <summary>What was known during the last check that brought the folder up to date.</summary>
+    private volatile KeySet _saved = KeySet.Empty;
+
+    /// <summary>Until the start, the folder must be read in full: it may have a revocation that this instance never had.</summary>
+    private volatile bool _hasStarted;
 
     /// <summary>Raised after a change that was made on this instance.</summary>
     public event Action? Changed;
 
-    /// <summary>Raised after the folder had something that this instance did not know.</summary>
+    /// <summary>Raised on the worker's thread after the folder had something that this instance did not know.</summary>
     public event Action? Found;
 
     /// <summary>Raised under the lock whenever the <see cref="Version"/> grows, also for changes of other instances.</summary>
@@ -36,29 +49,39 @@ internal sealed class KeyRepository(KeyFolder folder, KeyFolderMonitor monitor, 
 
     private string FolderName => folder.Directory.FullName;
 
+    private string HangDescription => $"The key folder '{FolderName}' has not answered for {FolderWorker.HangsAfter.TotalSeconds} s. "
+        + "Check its disk or its network share.";
+
     /// <inheritdoc />
     public IReadOnlyCollection<XElement> GetAllElements()
     {
-        Outcome outcome = Synchronize(KeySet.Empty);
-        return [.. outcome.Keys.Elements.Select(element => new XElement(element.Xml)), .. outcome.Content?.Others ?? []];
+        IEnumerable<XElement> shared = Read().Elements.Select(element => element.Xml);
+        return [.. shared.Concat(_content?.Others ?? []).Select(xml => new XElement(xml))];
     }
 
-    /// <inheritdoc />
+    /// <summary>
+    /// Throws if the folder does not take the element in time, as the framework's folder does when it is full. The element is then not in
+    /// effect, unless a write that had begun completes later.
+    /// </summary>
     public void StoreElement(XElement element, string friendlyName)
     {
         ArgumentNullException.ThrowIfNull(element);
-        var stored = KeyElement.From(new XElement(element));
-        FolderContent? content = Synchronize(KeySet.Empty).Content;
-        lock (_gate)
+        var copy = new XElement(element);
+        var stored = KeyElement.From(copy);
+        KeySet known = Read();
+        if (stored is not null && stored.Name == stored.Subject && known.Deleted.Contains(stored.Subject))
         {
-            if (stored is null)
-            {
-                folder.StoreElement(element, friendlyName);
-            }
-            else
-            {
-                Store(stored, friendlyName, content);
-            }
+            throw new InvalidOperationException($"{stored.Name} was deleted on all instances, and cannot be stored again. Make a new one.");
+        }
+
+        if (Write(() => _writer.Store(copy, friendlyName, _content)) is { } failure)
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        if (stored is not null)
+        {
+            Learn(new KeySet([stored], []));
         }
 
         Changed?.Invoke();
@@ -81,8 +104,8 @@ internal sealed class KeyRepository(KeyFolder folder, KeyFolderMonitor monitor, 
         string[] subjects = [.. chosen.Select(choice => choice.Shared?.Subject).Except(staying).OfType<string>()];
         bool isAllowed = !chosen.Any(choice => staying.Contains(choice.Shared?.Subject));
         XElement[] others = [.. chosen.Where(choice => choice.Shared is null).Select(choice => choice.Element)];
-        Outcome outcome = Synchronize(new KeySet([], subjects));
-        bool areGone = outcome is { IsSaved: true, Content: { } content } && DeleteOthers(others, content);
+        Learn(new KeySet([], subjects));
+        bool areGone = Write(() => Synchronize() ?? _writer.DeleteOthers(others, _content!)) is null;
 
         Changed?.Invoke();
         return isAllowed && areGone;
@@ -93,12 +116,8 @@ internal sealed class KeyRepository(KeyFolder folder, KeyFolderMonitor monitor, 
     public void Open()
     {
         Read();
-        lock (_gate)
-        {
-            _hasStarted = true;
-        }
-
-        monitor.Start(FolderName, () => Read());
+        _hasStarted = true;
+        monitor.Start(FolderName, QueueCheck);
         log.Opened(FolderName);
     }
 
@@ -123,77 +142,131 @@ internal sealed class KeyRepository(KeyFolder folder, KeyFolderMonitor monitor, 
         }
     }
 
-    /// <summary>Reads and repairs the folder, and returns what is then <see cref="Known"/>.</summary>
-    public KeySet Read() => Synchronize(KeySet.Empty).Keys;
-
-    /// <summary>Takes what is new in the keys of another instance. It is in effect even if the folder cannot take it.</summary>
-    /// <returns>The number of keys, revocations and deletions that were new.</returns>
-    public int Merge(KeySet other) => other.Except(Known).Count == 0 ? 0 : Synchronize(other).Learned;
-
-    /// <summary>Learns some keys and those of the folder, and brings the folder up to date.</summary>
-    private Outcome Synchronize(KeySet given)
+    /// <summary>
+    /// Reads and repairs the folder, and returns what it then has. If the folder fails or is slow, it returns what is <see cref="Known"/>,
+    /// and the reading takes effect later.
+    /// </summary>
+    public KeySet Read()
     {
-        int found = 0;
-        Outcome outcome;
-        lock (_gate)
+        bool needsFolder = !_hasStarted;
+        Task<Exception?> check = QueueCheck();
+        Exception? failure = worker.Wait(_ => check, needsFolder ? Timeout.InfiniteTimeSpan : TimeToRead);
+        if (needsFolder && failure is InvalidOperationException)
         {
-            int learned = Learn(given);
-            bool isSaved = false;
-            FolderContent? content = ReadFolder();
-            if (content is not null)
-            {
-                found = Learn(content.Keys);
-                Exception? failure = WriteBack(content);
-                isSaved = failure is null;
-                monitor.Report(FolderName, [.. content.Unreadable.Select(file => file.Description)], failure);
-            }
-
-            outcome = new Outcome(Known, learned, content, isSaved);
+            ExceptionDispatchInfo.Throw(failure);
         }
 
-        if (found > 0)
-        {
-            Found?.Invoke();
-        }
-
-        return outcome;
+        return failure is null ? _saved : Known;
     }
 
+    /// <summary>Has the folder read and repaired, and does not wait for that.</summary>
+    public void CheckSoon() => QueueCheck();
+
+    /// <summary>Waits a short time for what is still being written.</summary>
+    public Task FlushAsync() => worker.DrainAsync();
+
+    /// <summary>Takes what is new in some keys. It is in effect immediately, and the folder follows.</summary>
     /// <returns>The number of keys, revocations and deletions that were new.</returns>
-    private int Learn(KeySet keys)
+    public int Merge(KeySet other)
     {
-        Debug.Assert(_gate.IsHeldByCurrentThread, "Two changes at a time would lose one.");
-        int count = keys.Except(Known).Count;
+        int count = Learn(other);
         if (count > 0)
         {
-            _known = new Knowledge(Known.Union(keys), Version + 1);
-            Changing?.Invoke();
+            CheckSoon();
         }
 
         return count;
     }
 
-    /// <returns><see langword="null"/> if the folder cannot be listed.</returns>
-    private FolderContent? ReadFolder()
+    /// <returns>The number of keys, revocations and deletions that were new.</returns>
+    private int Learn(KeySet keys)
     {
-        try
+        lock (_gate)
         {
-            FolderContent content = folder.Read();
-            if (content.Unreadable is [var first, ..])
+            int count = keys.Except(Known).Count;
+            if (count > 0)
             {
-                ThrowUnlessStarted(first.Description, first.Cause);
+                _known = new Knowledge(Known.Union(keys), Version + 1);
+                Changing?.Invoke();
             }
 
-            return content;
+            return count;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+    }
+
+    /// <returns>Why the change has failed, or <see langword="null"/>.</returns>
+    private Exception? Write(Func<Exception?> change)
+    {
+        TimeSpan limit = _hasStarted ? FolderWorker.HangsAfter : Timeout.InfiniteTimeSpan;
+        Exception? failure = worker.Wait(abandoned => worker.Queue(change, ReportHang, abandoned), limit);
+        if (failure is not null)
         {
+            CheckSoon(); // reports the fault, and finds a file that was written too late
+        }
+
+        return failure is TimeoutException ? new IOException(HangDescription, failure) : failure;
+    }
+
+    /// <summary>Callers share a check that has not begun, so checks do not pile up behind a call that hangs.</summary>
+    private Task<Exception?> QueueCheck()
+    {
+        lock (_gate)
+        {
+            if (_lastCheck is not { Status: TaskStatus.WaitingForActivation or TaskStatus.WaitingToRun })
+            {
+                _lastCheck = worker.Queue(Synchronize, ReportHang, CancellationToken.None);
+            }
+
+            return _lastCheck;
+        }
+    }
+
+    private void ReportHang() => monitor.ReportHang(HangDescription);
+
+    /// <summary>Learns the keys of the folder, and brings the folder up to date.</summary>
+    /// <returns>Why it is not up to date, or <see langword="null"/>.</returns>
+    private Exception? Synchronize()
+    {
+        FolderContent content;
+        try
+        {
+            content = folder.Read();
+        }
+        catch (Exception exception)
+        {
+            _content = null;
             string reason = $"The folder '{FolderName}' cannot be listed. Check its disk, and that the user '{Environment.UserName}' may "
                 + $"read it. {exception.Message}";
             ThrowUnlessStarted(reason, exception);
             monitor.Report(FolderName, [reason], writeFailure: null);
-            return null;
+            return exception;
         }
+
+        if (content.Unreadable is [var first, ..])
+        {
+            ThrowUnlessStarted(first.Description, first.Cause);
+        }
+
+        if (_content is { } before && content.CountLostSince(before) is > 0 and int lost)
+        {
+            monitor.ReportLoss(FolderName, lost);
+        }
+
+        _content = content;
+        if (Learn(content.Keys) > 0)
+        {
+            Found?.Invoke();
+        }
+
+        KeySet known = Known;
+        Exception? failure = _writer.WriteBack(known, content);
+        if (failure is null)
+        {
+            _saved = known;
+        }
+
+        monitor.Report(FolderName, [.. content.Unreadable.Select(file => file.Description)], failure);
+        return failure;
     }
 
     private void ThrowUnlessStarted(string reason, Exception cause)
@@ -205,95 +278,8 @@ internal sealed class KeyRepository(KeyFolder folder, KeyFolderMonitor monitor, 
         }
     }
 
-    /// <summary>
-    /// Keys wait for all deletions and revocations, so that a crash leaves no such key valid. Otherwise no failure holds up the rest.
-    /// </summary>
-    /// <returns>The first failure; <see langword="null"/> if the folder is up to date.</returns>
-    private Exception? WriteBack(FolderContent content)
-    {
-        Debug.Assert(content.Keys.Except(Known).Count == 0, "What the folder has was learned first.");
-        KeySet missing = Known.Except(content.Keys);
-        Exception? deletionFailure = TryEach(missing.Deleted, folder.StoreDeletion);
-        Exception? revocationFailure = TryEach(missing.Elements.Where(element => !element.IsKey), StoreMissing);
-        Exception? storeFailure = deletionFailure ?? revocationFailure
-            ?? TryEach(missing.Elements.Where(element => element.IsKey), StoreMissing);
-        Exception? removalFailure = deletionFailure ?? Try(() => folder.Delete(content.Files.Where(IsDeleted)));
-        return storeFailure ?? removalFailure ?? Try(() => folder.DeleteNeedlessCopies(content));
-
-        void StoreMissing(KeyElement element) => folder.StoreMissing(element, content);
-    }
-
-    /// <summary>Throws if the folder does not take it, as the framework's folder does. It is then not in effect.</summary>
-    private void Store(KeyElement element, string friendlyName, FolderContent? content)
-    {
-        if (element.Name == element.Subject && Known.Deleted.Contains(element.Subject))
-        {
-            throw new InvalidOperationException(
-                $"{element.Name} was deleted on all instances, and cannot be stored again. Make a new one.");
-        }
-
-        if (content is not null && folder.IsBlocked(element, content))
-        {
-            folder.StoreMissing(element, content);
-        }
-        else
-        {
-            folder.StoreElement(element.Xml, friendlyName);
-        }
-
-        Learn(new KeySet([element], []));
-    }
-
-    /// <summary>Deletes elements that are neither keys nor revocations.</summary>
-    /// <returns>Whether they are gone.</returns>
-    private bool DeleteOthers(XElement[] chosen, FolderContent content)
-    {
-        if (Try(() => folder.Delete(content.Files.Where(file => chosen.Any(xml => XNode.DeepEquals(xml, file.Xml))))) is { } failure)
-        {
-            log.NotStored(FolderName, failure);
-            return false;
-        }
-
-        return true;
-    }
-
-    private bool IsDeleted(KeyFile file) => file.Shared is { } element && Known.Deleted.Contains(element.Subject);
-
-    /// <returns>The first failure, or <see langword="null"/>.</returns>
-    private static Exception? TryEach<T>(IEnumerable<T> items, Action<T> change)
-    {
-        Exception? first = null;
-        foreach (T item in items)
-        {
-            Exception? failure = Try(() => change(item));
-            first ??= failure;
-        }
-
-        return first;
-    }
-
-    private static Exception? Try(Action change)
-    {
-        try
-        {
-            change();
-            return null;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return exception;
-        }
-    }
-
     /// <summary>One object, so that a reader without the lock never sees new keys with an old version.</summary>
     private sealed record Knowledge(KeySet Keys, long Version);
-
-    /// <summary>The result of <see cref="Synchronize"/>.</summary>
-    /// <param name="Keys">What was known at its end.</param>
-    /// <param name="Learned">How many of the given keys, revocations and deletions were new.</param>
-    /// <param name="Content">What the folder had; <see langword="null"/> if it cannot be listed.</param>
-    /// <param name="IsSaved">Whether the folder is up to date now.</param>
-    private sealed record Outcome(KeySet Keys, int Learned, FolderContent? Content, bool IsSaved);
 
     private sealed class Choice(XElement xml) : IDeletableElement
     {

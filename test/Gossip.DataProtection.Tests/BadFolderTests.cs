@@ -158,11 +158,12 @@ internal sealed class BadFolderTests : InstanceTest
     {
         var log = new KeyLog(NullLoggerFactory.Instance);
         using var monitor = new KeyFolderMonitor(_timers, log);
-        var keys = new KeyRepository(KeyFolder.Open(FolderOf("a"), NullLoggerFactory.Instance), monitor, log);
+        var keys = new KeyRepository(KeyFolder.Open(FolderOf("a"), NullLoggerFactory.Instance), new FolderWorker(_timers), monitor, log);
         string deleted = $"key-{Guid.NewGuid()}";
         DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(FolderOf("a"), $"{deleted}.deleted-v1"));
 
         keys.Merge(new KeySet([KeyElement.From(new XElement("key", new XAttribute("id", Guid.NewGuid())))!], [deleted]));
+        keys.Read();
         Assert.That(KeyFilesOf("a"), Is.Empty);
 
         obstacle.Delete();
@@ -177,10 +178,12 @@ internal sealed class BadFolderTests : InstanceTest
         string file = Write("a", "key-copied.xml", "");
         host.Keys();
         _timers.Fire();
+        await host.AfterFolderCallsAsync();
         await AssertDegradedAsync(host, file);
 
         File.Delete(file);
         _timers.Fire();
+        await host.AfterFolderCallsAsync();
 
         Assert.That((await HealthOfAsync(host)).Status, Is.EqualTo(HealthStatus.Healthy));
         Assert.That(Hosts.Log.Lines, Has.One.Contains("works again"));
@@ -196,10 +199,12 @@ internal sealed class BadFolderTests : InstanceTest
         await File.WriteAllTextAsync(FolderOf("a"), "a file in place of the folder");
         Assert.That(host.Keys(), Is.EqualTo([key]));
         _timers.Fire();
+        await host.AfterFolderCallsAsync();
         await AssertDegradedAsync(host, $"'{FolderOf("a")}'");
 
         File.Delete(FolderOf("a"));
         _timers.Fire();
+        await host.AfterFolderCallsAsync();
 
         Assert.That((await HealthOfAsync(host)).Status, Is.EqualTo(HealthStatus.Healthy));
         Assert.That(KeyFilesOf("a"), Is.EqualTo([FileOf("a", key)]));

@@ -59,6 +59,7 @@ internal abstract class InstanceTest : IAsyncDisposable
                 .Configure(options => (options.Keyring, options.Seeds) = (new Keyring(new byte[32]), seeds))
                 .AddMessaging(options => options.StartTimeout = options.FlushTimeout = options.RequestTimeout = Patience.Limit);
             IDataProtectionBuilder protection = services.AddDataProtection().PersistKeysToGossip(FolderOf(name));
+            services.AddSingleton(new FolderWorker(new SlowTime()));
             configure?.Invoke(protection);
         });
     }
@@ -71,6 +72,19 @@ internal static class InstanceExtensions
 
     public static IDeletableXmlRepository Store(this IHost host) =>
         (IDeletableXmlRepository)host.Services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository!;
+
+    /// <summary>Waits for the calls to the key folder so far, and makes a change before the next one.</summary>
+    public static async Task AfterFolderCallsAsync(this IHost host, Action? change = null)
+    {
+        Task<Exception?> call = host.Services.GetRequiredService<FolderWorker>().Queue(Change, hangs: () => { }, CancellationToken.None);
+        Assert.That(await call.WaitAsync(Patience.Limit), Is.Null);
+
+        Exception? Change()
+        {
+            change?.Invoke();
+            return null;
+        }
+    }
 
     public static Guid[] Keys(this IHost host) => [.. host.Manager().GetAllKeys().Select(key => key.KeyId)];
 

@@ -69,7 +69,7 @@ internal sealed class KeyRingTests : InstanceTest
         var failing = new FailingFolder(FolderOf("c"));
         var log = new KeyLog(NullLoggerFactory.Instance);
         using var monitor = new KeyFolderMonitor(TimeProvider.System, log);
-        var keys = new KeyRepository(failing, monitor, log);
+        var keys = new KeyRepository(failing, new FolderWorker(TimeProvider.System), monitor, log);
         first.Manager().RevokeKey(first.Keys().Single());
         KeySet arrived = first.Services.GetRequiredService<KeyRepository>().Read();
 
