@@ -153,6 +153,8 @@ public static class GossipServiceCollectionExtensions
         services.AddKeyedSingleton(name, (provider, _) => new ClusterAccessor(name, () => ClusterHost.StartOnDemand(provider, name)));
         services.AddKeyedSingleton<IConditionSource>(
             name, (provider, _) => new NameReadiness(provider.GetRequiredClusterService<ClusterAccessor>(name)));
+        services.AddKeyedSingleton<IConditionSource>(
+            name, (provider, _) => new TransportConditions(provider.GetRequiredClusterService<ClusterAccessor>(name)));
         services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<ClusterHost>(provider, name));
         services.AddKeyedSingleton(
             name, (provider, _) => new ClusterHost.EarlyDisposal(provider.GetRequiredClusterService<ClusterHost>(name)));

@@ -91,7 +91,9 @@ internal sealed class PacketLanes(
     }
 
     /// <summary>Checks all lanes from time to time, until this transport stops.</summary>
-    public async Task TendAsync(CancellationToken stopping)
+    /// <param name="afterRound">Other periodic work of the transport, which so needs no timer of its own.</param>
+    /// <param name="stopping">Ends the loop.</param>
+    public async Task TendAsync(Action afterRound, CancellationToken stopping)
     {
         using var rounds = new PeriodicTimer(Round, options.TimeProvider);
         while (!stopping.IsCancellationRequested)
@@ -103,6 +105,8 @@ internal sealed class PacketLanes(
                 {
                     Tend(ofPeer);
                 }
+
+                afterRound();
             }
             catch (Exception exception)
             {

@@ -4,8 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Gossip.Transports.Tls;
 
 /// <summary>
-/// Provides a node's own certificate. It is called at each handshake, so a certificate can be replaced without a restart. Existing connections
-/// keep the old certificate, at most for <see cref="TlsTransportOptions.MaximumLinkAge"/>.
+/// Provides a node's own certificate. It is called at each handshake, so a certificate can be replaced without a restart. A link for
+/// packets alone keeps the old certificate for at most <see cref="TlsTransportOptions.MaximumLinkAge"/>. A lasting stream, such as the link
+/// between two members, keeps it until it expires, or until the peer no longer trusts it.
 /// </summary>
 public abstract class TlsCertificateSource
 {
@@ -63,8 +64,9 @@ public abstract class TlsCertificateSource
 
     /// <summary>Creates a source that gets the certificate from the application.</summary>
     /// <param name="certificate">
-    /// Returns the certificate with its private key. Called at each handshake, from any thread. Must not block, and should return the same object
-    /// until the certificate changes. The application owns the certificate, and can dispose it after returning another one.
+    /// Returns the certificate with its private key. Called from any thread, at each handshake, and about once a minute to check when the
+    /// certificate expires. Must not block, and should return the same object until the certificate changes. The application owns the
+    /// certificate, and can dispose it after returning another one.
     /// </param>
     /// <param name="authoritiesBetween">The intermediate authorities between the certificate and a trusted authority, if any.</param>
     /// <returns>The source.</returns>
@@ -74,15 +76,18 @@ public abstract class TlsCertificateSource
         return new CallbackCertificateSource(_ => (certificate(), authoritiesBetween));
     }
 
+    /// <summary>Reads the source's files again, if it has any and they have changed.</summary>
+    internal virtual Task RefreshAsync(TlsTransportOptions options, TlsReports reports, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
     /// <summary>Returns the current certificate in the form that handshakes need. It is cached, because creating it is expensive.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="failed">Called with the error if a changed file cannot be used.</param>
     /// <exception cref="TlsFailureException">There is no usable certificate.</exception>
-    internal SslStreamCertificateContext Get(DateTimeOffset now, Action<string> failed)
+    internal SslStreamCertificateContext Get(DateTimeOffset now)
     {
         try
         {
-            (X509Certificate2 certificate, X509Certificate2Collection? between) = Load(now, failed);
+            (X509Certificate2 certificate, X509Certificate2Collection? between) = Load(now);
             byte[][] certificates = [certificate.RawData, .. (between ?? []).Select(authority => authority.RawData)];
             lock (_gate)
             {
@@ -108,22 +113,25 @@ public abstract class TlsCertificateSource
         certificates.Length == _certificates.Length
         && certificates.Zip(_certificates).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
-    private protected abstract (X509Certificate2 Certificate, X509Certificate2Collection? Between) Load(DateTimeOffset now, Action<string> failed);
+    private protected abstract (X509Certificate2 Certificate, X509Certificate2Collection? Between) Load(DateTimeOffset now);
 
     private sealed class FileCertificateSource(IReadOnlyList<string> paths, Func<TlsCertificates> read) : TlsCertificateSource
     {
         private readonly WatchedFile<TlsCertificates> _file = new(paths, read);
 
-        private protected override (X509Certificate2 Certificate, X509Certificate2Collection? Between) Load(DateTimeOffset now, Action<string> failed)
+        internal override Task RefreshAsync(TlsTransportOptions options, TlsReports reports, CancellationToken cancellationToken) =>
+            _file.RefreshAsync(options, reports, cancellationToken);
+
+        private protected override (X509Certificate2 Certificate, X509Certificate2Collection? Between) Load(DateTimeOffset now)
         {
-            TlsCertificates certificates = _file.Get(failed);
+            TlsCertificates certificates = _file.Content;
             return (certificates.Own, certificates.Between);
         }
     }
 
     private sealed class CallbackCertificateSource(Func<DateTimeOffset, (X509Certificate2, X509Certificate2Collection?)> callback) : TlsCertificateSource
     {
-        private protected override (X509Certificate2 Certificate, X509Certificate2Collection? Between) Load(DateTimeOffset now, Action<string> failed)
+        private protected override (X509Certificate2 Certificate, X509Certificate2Collection? Between) Load(DateTimeOffset now)
         {
             (X509Certificate2 certificate, X509Certificate2Collection? between) = callback(now);
             return certificate is { HasPrivateKey: true }

@@ -126,7 +126,7 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
 
     private async Task<TlsPeerConnection> GreetAsync(Session session, string expectedName, TlsPreamble greeting, CancellationToken cancellationToken)
     {
-        SslStreamCertificateContext own = OwnCertificate();
+        SslStreamCertificateContext own = await PrepareAsync(cancellationToken);
         TlsFailureException? failure = await session.AuthenticateAsync(
             (tls, check) => tls.AuthenticateAsClientAsync(ClientOptions(own, check), cancellationToken), verifier, cancellationToken);
         failure ??= expectedName.Length > 0 ? verifier.CheckName(session.Certificate, expectedName) : null;
@@ -143,7 +143,7 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
 
     private async Task<TlsPeerConnection> AnswerAsync(Session session, CancellationToken cancellationToken)
     {
-        SslStreamCertificateContext own = OwnCertificate();
+        SslStreamCertificateContext own = await PrepareAsync(cancellationToken);
         TlsFailureException? failure = await session.AuthenticateAsync(
             (tls, check) => tls.AuthenticateAsServerAsync(ServerOptions(own, check), cancellationToken), verifier, cancellationToken);
         if (failure is not null)
@@ -190,7 +190,13 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
         }
     }
 
-    private SslStreamCertificateContext OwnCertificate() => options.Certificate.Get(options.TimeProvider.GetUtcNow(), reports.FileUnusable);
+    /// <summary>Reads the files that have changed, and returns this node's certificate. The rest of a handshake reads no file.</summary>
+    private async Task<SslStreamCertificateContext> PrepareAsync(CancellationToken cancellationToken)
+    {
+        await options.Certificate.RefreshAsync(options, reports, cancellationToken);
+        await verifier.RefreshAsync(cancellationToken);
+        return options.Certificate.Get(options.TimeProvider.GetUtcNow());
+    }
 
     private SslClientAuthenticationOptions ClientOptions(SslStreamCertificateContext own, RemoteCertificateValidationCallback check) => new()
     {

@@ -22,4 +22,12 @@ internal static partial class TlsLog
 
     [LoggerMessage(EventId = 525, Level = LogLevel.Error, Message = "Connection failed unexpectedly ({Untold} more since the last line)")]
     public static partial void Unexpected(ILogger logger, Exception exception, long untold);
+
+    [LoggerMessage(
+        EventId = 526, Level = LogLevel.Warning,
+        Message = "This node's TLS certificate is valid only until {End:u}. Renew it: the other nodes refuse an expired certificate")]
+    public static partial void CertificateEnds(ILogger logger, DateTimeOffset end);
+
+    [LoggerMessage(EventId = 527, Level = LogLevel.Debug, Message = "Cannot check when the certificate expires: {Reason}")]
+    public static partial void CertificateNotChecked(ILogger logger, string reason);
 }

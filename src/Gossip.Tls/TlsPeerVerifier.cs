@@ -24,12 +24,29 @@ internal sealed class TlsPeerVerifier
         _online = new OnlineRevocation(options.HandshakeTimeout / 2, options.TimeProvider);
     }
 
+    /// <summary>Why the authorities or the revocation lists may be out of date, or <see langword="null"/>.</summary>
+    public string? Fault => _authorities?.Fault ?? _revocationLists?.Fault;
+
     /// <summary>Reads all files for the first time, so that errors in them are reported at the start.</summary>
     /// <exception cref="TlsFailureException">A file cannot be read.</exception>
     public void Prepare()
     {
         Authorities();
-        _revocationLists?.Get();
+        _ = _revocationLists?.Content;
+    }
+
+    /// <summary>Reads the files that have changed. The authorities come first, because a list needs the signature of one.</summary>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        if (_authorities is not null)
+        {
+            await _authorities.RefreshAsync(_options, _reports, cancellationToken);
+        }
+
+        if (_revocationLists is not null)
+        {
+            await _revocationLists.RefreshAsync(_options, _reports, cancellationToken);
+        }
     }
 
     /// <summary>
@@ -93,6 +110,11 @@ internal sealed class TlsPeerVerifier
             while (certificates[0].NotAfter - _options.TimeProvider.GetUtcNow() is var left && left > TimeSpan.Zero)
             {
                 await _options.TimeProvider.DelayAsync(left < _options.MaximumLinkAge ? left : _options.MaximumLinkAge, cancellationToken);
+                if (left > _options.MaximumLinkAge)
+                {
+                    await RefreshAsync(cancellationToken); // an expired certificate waits for no file
+                }
+
                 using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
                 chain.ChainPolicy.ExtraStore.AddRange(certificates[1..]);
                 SslPolicyErrors errors = chain.Build(certificates[0]) ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
@@ -155,7 +177,7 @@ internal sealed class TlsPeerVerifier
         }
     }
 
-    private X509Certificate2Collection? Authorities() => _authorities?.Get(_reports.FileUnusable) ?? _options.TrustedAuthorities;
+    private X509Certificate2Collection? Authorities() => _authorities?.Content ?? _options.TrustedAuthorities;
 
     private static bool IsSelfIssued(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
@@ -174,7 +196,7 @@ internal sealed class TlsPeerVerifier
 
     private bool IsRevoked(X509Certificate2 certificate, X509Chain chain)
     {
-        RevocationLists? lists = _revocationLists?.Get(_reports.FileUnusable);
+        RevocationLists? lists = _revocationLists?.Content;
         if (lists is not null && lists.RenewalDue < _options.TimeProvider.GetUtcNow())
         {
             _reports.ListOutdated(_options.RevocationListPath!, lists.RenewalDue);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Transports.Tls;
@@ -22,7 +23,7 @@ namespace Gossip.Transports.Tls;
 /// The <see cref="Packet.Source"/> of a packet is the address that its connection came from, with the port on which the sender says it listens.
 /// </para>
 /// </remarks>
-public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICompletingTransport
+public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICompletingTransport, IConditionSource
 {
     private readonly TlsTransportOptions _options;
     private readonly ILogger _logger;
@@ -31,6 +32,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
     private readonly TlsReports _reports;
     private readonly TlsPeerVerifier _verifier;
     private readonly TlsHandshaker _handshaker;
+    private readonly CertificateExpiry _expiry;
     private readonly SourceAdmission _admission;
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationToken _stopped;
@@ -59,6 +61,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
         _reports = new TlsReports(_logger, new TlsMetrics(options.NodeName), options.LogInterval, options.TimeProvider);
         _verifier = new TlsPeerVerifier(options, _reports);
         _handshaker = new TlsHandshaker(options, _verifier, _reports);
+        _expiry = new CertificateExpiry(options.TimeProvider, _logger);
         _admission = new SourceAdmission(options.MaximumHandshakes, options.MaximumHandshakes / 2, _handshaker.HasTrusted);
     }
 
@@ -66,6 +69,11 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
 
     /// <summary>The node's name, if certificates are checked for names. Assumes that the other nodes use the same rule.</summary>
     string? ICertifiedTransport.CertifiedName => _options.PeerIdentity == TlsPeerIdentity.NamesOfCertificate ? _options.NodeName : null;
+
+    /// <summary>The node serves with what it has read before, but can miss that a peer is no longer trusted.</summary>
+    IEnumerable<Condition> IConditionSource.Conditions => _verifier.Fault is { } fault
+        ? Condition.Degraded(ConditionKind.Certificates, $"This node may accept a TLS certificate that is no longer trusted. {fault}")
+        : [];
 
     /// <inheritdoc />
     void ICertifiedTransport.ForgetConnections(IPEndPoint endPoint) => _lanes?.Renew(endPoint);
@@ -108,8 +116,8 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
             _tasks = tasks;
             var lanes = new PacketLanes(_options, _queues, _reports, _logger, tasks, DialForPacketsAsync);
             _lanes = lanes;
-            _reports.Metrics.Observe(() => lanes.OpenCount, () => lanes.QueuedCount);
-            tasks.Start(() => lanes.TendAsync(_stopped));
+            _reports.Metrics.Observe(() => lanes.OpenCount, () => lanes.QueuedCount, () => _expiry.TimeLeft.TotalSeconds);
+            tasks.Start(() => lanes.TendAsync(() => RecheckIfDue(tasks), _stopped));
             foreach (BoundPort port in _ports)
             {
                 var acceptor = new ConnectionAcceptor(port.Listener, (socket, source) => Take(socket, source, tasks), _queues, _counters, _options.TimeProvider, _logger);
@@ -122,6 +130,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
             TransportLog.Listening(_logger, endPoint);
         }
 
+        _expiry.WarnIfNear();
         return ValueTask.CompletedTask;
     }
 
@@ -233,13 +242,48 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
     {
         try
         {
-            _options.Certificate.Get(_options.TimeProvider.GetUtcNow(), _reports.FileUnusable);
+            FollowCertificate();
             _verifier.Prepare();
         }
         catch (Exception exception)
         {
             throw new TransportException($"Cannot listen with TLS: {exception.Message}", exception);
         }
+    }
+
+    private void FollowCertificate() => _expiry.Follow(_options.Certificate.Get(_options.TimeProvider.GetUtcNow()).TargetCertificate);
+
+    private void RecheckIfDue(RunningTasks tasks)
+    {
+        if (_expiry.TryBeginCheck())
+        {
+            tasks.Start(RecheckAsync);
+        }
+    }
+
+    /// <summary>Notices a renewed certificate and a repaired file, also while there is no handshake.</summary>
+    private async Task RecheckAsync()
+    {
+        try
+        {
+            if (_verifier.Fault is not null)
+            {
+                await _verifier.RefreshAsync(_stopped);
+            }
+
+            await _options.Certificate.RefreshAsync(_options, _reports, _stopped);
+            FollowCertificate();
+        }
+        catch (TlsFailureException failure)
+        {
+            TlsLog.CertificateNotChecked(_logger, failure.Message); // each handshake warns of it
+        }
+        catch (OperationCanceledException)
+        {
+            return;
+        }
+
+        _expiry.WarnIfNear();
     }
 
     private void Take(Socket socket, IPEndPoint source, RunningTasks tasks)

@@ -40,6 +40,9 @@ internal enum ConditionKind
     /// <summary>The name of the node.</summary>
     Name,
 
+    /// <summary>The files from which the TLS transport learns which certificates to trust.</summary>
+    Certificates,
+
     /// <summary>The registry, and the instances that it lists.</summary>
     Registry,
 

@@ -79,7 +79,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     {
         X509Certificate2 certificate = Authority.Issue("bob");
         TlsCertificateSource source = TlsCertificateSource.FromCallback(() => certificate);
-        SslStreamCertificateContext context = source.Get(DateTimeOffset.UtcNow, _ => { });
+        SslStreamCertificateContext context = source.Get(DateTimeOffset.UtcNow);
 
         certificate.Dispose();
 

@@ -1,0 +1,11 @@
+using Gossip.Supervision;
+
+namespace Gossip.Hosting.Running;
+
+/// <summary>Passes on what the node's transport reports. A transport is an option of the node, and no service of the host.</summary>
+internal sealed class TransportConditions(ClusterAccessor accessor) : IConditionSource
+{
+    /// <inheritdoc />
+    public IEnumerable<Condition> Conditions =>
+        accessor.Current?.Context.Options.Transport is IConditionSource transport ? transport.Conditions : [];
+}

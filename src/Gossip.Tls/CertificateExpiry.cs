@@ -1,0 +1,72 @@
+using System.Security.Cryptography.X509Certificates;
+using Gossip.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Transports.Tls;
+
+/// <summary>
+/// Announces the end of this node's certificate. It warns only in the last tenth of the certificate's life, and for 14 days at most, so
+/// that regular renewals cause no warning. It has no timer of its own, and is thread-safe.
+/// </summary>
+internal sealed class CertificateExpiry(TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan LongestNotice = TimeSpan.FromDays(14);
+    private static readonly TimeSpan LongestCheckInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromHours(1);
+
+    private readonly Lock _gate = new();
+    private readonly LineThrottle _throttle = new(LogInterval, time);
+    private DateTimeOffset _end;
+    private TimeSpan _notice;
+    private long _checked = time.GetTimestamp();
+
+    /// <summary>Negative after the end.</summary>
+    public TimeSpan TimeLeft
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _end - time.GetUtcNow();
+            }
+        }
+    }
+
+    /// <summary>Takes the certificate that the node has now.</summary>
+    public void Follow(X509Certificate2 certificate)
+    {
+        lock (_gate)
+        {
+            _end = certificate.NotAfter.ToUniversalTime();
+            _notice = Shorter((_end - certificate.NotBefore.ToUniversalTime()) / 10, LongestNotice);
+        }
+    }
+
+    /// <summary>Returns whether it is time to look at the certificate again. If so, the next interval begins.</summary>
+    public bool TryBeginCheck()
+    {
+        lock (_gate)
+        {
+            if (time.GetElapsedTime(_checked) < Shorter(_notice / 10, LongestCheckInterval))
+            {
+                return false;
+            }
+
+            _checked = time.GetTimestamp();
+            return true;
+        }
+    }
+
+    public void WarnIfNear()
+    {
+        lock (_gate)
+        {
+            if (TimeLeft <= _notice && _throttle.Allows(out _))
+            {
+                TlsLog.CertificateEnds(logger, _end);
+            }
+        }
+    }
+
+    private static TimeSpan Shorter(TimeSpan first, TimeSpan second) => first < second ? first : second;
+}

@@ -1,0 +1,46 @@
+using Gossip.Transports.Tls;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Gossip.Hosting.Tests;
+
+/// <summary>The health check of a host whose node uses TLS.</summary>
+[Category("Medium")]
+internal sealed class TlsHealthTests
+{
+    [Test]
+    public async Task An_unusable_revocation_list_degrades_the_check_until_it_is_repaired()
+    {
+        using var authority = new TestAuthority();
+        await using var hosts = new HostFixture();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        string list = Path.Combine(TemporaryFolder.Create("tls"), "revoked.crl");
+        await File.WriteAllBytesAsync(list, authority.RevocationList());
+        var transport = new TlsTransport(authority.Options("bob") with { RevocationListPath = list, TimeProvider = time });
+        IHost host = await hosts.StartAsync(services =>
+        {
+            services.AddGossip(hosts.Quick("bob")).Configure(options => options.Transport = transport);
+            services.AddHealthChecks().AddGossip();
+        });
+        await using var peer = new TlsTransport(authority.Options("alice") with { TimeProvider = time });
+        await peer.StartAsync(CancellationToken.None);
+
+        await File.WriteAllTextAsync(list, "");
+        await using Stream stream = await peer.ConnectAsync(new NodeAddress("bob", transport.LocalEndPoints[0]), CancellationToken.None);
+
+        HealthReportEntry health = await CheckAsync();
+        Assert.That(health.Status, Is.EqualTo(HealthStatus.Degraded));
+        Assert.That(health.Description, Does.Contain(list));
+        await File.WriteAllBytesAsync(list, authority.RevocationList());
+        await Eventually.Async(async () =>
+        {
+            time.Advance(TimeSpan.FromSeconds(20));
+            return (await CheckAsync()).Status == HealthStatus.Healthy;
+        });
+
+        async Task<HealthReportEntry> CheckAsync() =>
+            (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["gossip"];
+    }
+}
