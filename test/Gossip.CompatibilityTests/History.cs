@@ -37,6 +37,9 @@ internal static class History
     /// <summary>Version 0.10, whose nodes start their extra work from one budget.</summary>
     public const string TenthRelease = "80cfb3fad48136077e846b0fad533c7cf305e5d8";
 
+    /// <summary>Version 0.11, which marks a move in the backing store.</summary>
+    public const string EleventhRelease = "4eaf9f853d16c1cab1da509d280119890c53201e";
+
     /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
     public static IEnumerable<(Version Version, string Commit)> Releases =>
         from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")
