@@ -33,6 +33,9 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
     private int _readInTurn;
     private int _writtenInTurn;
 
+    /// <summary>The frame after a batch. Its kind is known only once it is decrypted.</summary>
+    private Frame? _afterBatch;
+
     /// <inheritdoc cref="LinkCipher.KeyRemoved"/>
     public CancellationToken KeyRemoved =>
         cipher?.Sealing.KeyRemoved is { IsCancellationRequested: true } removed ? removed : cipher?.Opening.KeyRemoved ?? default;
@@ -74,6 +77,38 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         }
 
         return frame;
+    }
+
+    /// <summary>Reads the next frame, if it has arrived already and <see cref="Frame.IsBatched"/>.</summary>
+    /// <exception cref="WireException">The frame is malformed, or was changed on the way.</exception>
+    public bool TryReadBatched(out Frame frame)
+    {
+        if (!TryTake(out frame))
+        {
+            return false;
+        }
+
+        _afterBatch = frame.IsBatched ? null : frame;
+        return frame.IsBatched;
+    }
+
+    /// <summary>Writes frames with one call to the stream, for as long as a source has more and they fit.</summary>
+    /// <param name="take">Returns the next frame that <see cref="Frame.IsBatched"/>, if there is one.</param>
+    /// <param name="cancellationToken">Cancels the write.</param>
+    public async ValueTask WriteBatchAsync(Func<Frame?> take, CancellationToken cancellationToken)
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(LongestFrame);
+        int length = 0;
+        while (length + LinkedMessages.Longest <= LongestPayload && take() is { } frame)
+        {
+            frame.Payload.CopyTo(buffer.AsMemory(length + HeaderLength));
+            length += Finish(buffer.AsMemory(length), frame.Kind, frame.Payload.Length).Length;
+        }
+
+        await stream.WriteAsync(buffer.AsMemory(0, length), cancellationToken);
+
+        // Not after a failed write: a transport may still use the buffer then.
+        ArrayPool<byte>.Shared.Return(buffer);
     }
 
     /// <summary>Writes a frame. One that changes the key is given with the offer as its payload, and left out if this node cannot accept that.</summary>
@@ -146,6 +181,13 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
 
     private bool TryTake(out Frame frame)
     {
+        if (_afterBatch is { } taken)
+        {
+            _afterBatch = null;
+            frame = taken;
+            return true;
+        }
+
         frame = default;
         Memory<byte> bytes = _received.AsMemory(_start.._end);
         if (!BinaryPrimitives.TryReadUInt16BigEndian(bytes.Span, out ushort length) || bytes.Length < sizeof(ushort) + length)
@@ -170,19 +212,23 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         return true;
     }
 
-    private ReadOnlyMemory<byte> Finish(byte[] buffer, FrameKind kind, int payloadLength)
+    private ReadOnlyMemory<byte> Finish(Memory<byte> buffer, FrameKind kind, int payloadLength)
     {
-        Span<byte> body = buffer.AsSpan(sizeof(ushort), 1 + payloadLength + _tagLength);
-        BinaryPrimitives.WriteUInt16BigEndian(buffer, checked((ushort)body.Length));
+        Span<byte> body = buffer.Span.Slice(sizeof(ushort), 1 + payloadLength + _tagLength);
+        BinaryPrimitives.WriteUInt16BigEndian(buffer.Span, checked((ushort)body.Length));
         body[0] = (byte)kind;
         Written += kind == FrameKind.Packets ? 0 : (uint)body.Length;
         cipher?.Sealing.Seal(body);
-        return buffer.AsMemory(0, sizeof(ushort) + body.Length);
+        return buffer[..(sizeof(ushort) + body.Length)];
     }
 }
 
 /// <summary>The unit that a link carries.</summary>
-internal readonly record struct Frame(FrameKind Kind, ReadOnlyMemory<byte> Payload = default);
+internal readonly record struct Frame(FrameKind Kind, ReadOnlyMemory<byte> Payload = default)
+{
+    /// <summary>Whether such frames come in bursts, so that several share one write, and one turn of the receiver's strand.</summary>
+    public bool IsBatched => Kind is FrameKind.Message or FrameKind.Receipt;
+}
 
 /// <summary>What a frame means. A node ignores kinds that it does not know.</summary>
 internal enum FrameKind : byte

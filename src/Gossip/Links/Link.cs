@@ -189,6 +189,10 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
             while (await RunAsideAsync(ReadAsync) is { } frame)
             {
                 receive(frame);
+                while (frame.IsBatched && frames.TryReadBatched(out Frame next))
+                {
+                    receive(next);
+                }
             }
         });
         await writing;
@@ -375,6 +379,12 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
             bool isClosing = _isClosing;
             if (_waiting.Reader.TryPeek(out (Frame Frame, TaskCompletionSource? Written) next))
             {
+                if (next is { Frame.IsBatched: true, Written: null })
+                {
+                    await frames.WriteBatchAsync(TakeBatched, aborted);
+                    continue;
+                }
+
                 await frames.WriteAsync(next.Frame, aborted);
                 _waiting.Reader.TryRead(out _);
                 next.Written?.TrySetResult();
@@ -405,6 +415,12 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
                 await SocketLoop.YieldTo(frames.Loop);
             }
         }
+    }
+
+    private Frame? TakeBatched()
+    {
+        _waiting.Reader.TryPeek(out (Frame Frame, TaskCompletionSource? Written) next);
+        return next is { Frame.IsBatched: true, Written: null } && _waiting.Reader.TryRead(out _) ? next.Frame : null;
     }
 }
 
