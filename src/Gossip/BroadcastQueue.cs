@@ -124,7 +124,7 @@ public sealed class BroadcastQueue
         KeptBroadcast? added;
         lock (_gate)
         {
-            added = Add(new(encoded, message.BroadcastNumber) { Series = message.BroadcastKey?.Series, Source = message.Source });
+            added = Add(new(encoded, message.BroadcastNumber) { Series = message.BroadcastKey?.Series, Source = message.Origin });
         }
 
         MakeRoomFor(added, message.Payload.Span);

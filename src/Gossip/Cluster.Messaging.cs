@@ -28,6 +28,10 @@ public sealed partial class Cluster
     }
 
     /// <summary>Sends a message to one node.</summary>
+    /// <remarks>
+    /// Reliable messages promise no order: to keep one, await each call before the next. Any number of calls may be open. Only a limited
+    /// number of messages are in flight to each destination, and the others wait. If the destination accepts nothing, they fail together.
+    /// </remarks>
     /// <param name="address">
     /// The destination: a <see cref="Member"/>, or any address, with the name of the node if it is known
     /// (<see cref="GossipOptions.RequireNodeNames"/>).
@@ -37,7 +41,7 @@ public sealed partial class Cluster
     /// memberlist peer accepts that much only unencrypted. Must not change before the task has completed.
     /// </param>
     /// <param name="delivery">How the message is delivered.</param>
-    /// <param name="cancellationToken">Cancels sending. A reliable message may have arrived nevertheless.</param>
+    /// <param name="cancellationToken">Cancels waiting and sending. A reliable message may have arrived nevertheless.</param>
     /// <returns>
     /// A task that completes, for best effort, when the network has accepted the packet, and for reliable delivery, when the receiver has
     /// accepted the message. With a key, a best-effort message to a silent member can still be waiting for it then.
@@ -159,6 +163,6 @@ public sealed partial class Cluster
                 $"The address {address.EndPoint} has no node name, which {nameof(GossipOptions.RequireNodeNames)} requires.", nameof(address));
         }
 
-        return new NodeAddress(address.Name ?? "", NetworkAddresses.Canonical(address.EndPoint));
+        return new NodeAddress(address.Name ?? "", NetworkAddresses.Canonical(address.EndPoint).Copy());
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip;
@@ -14,7 +15,7 @@ public sealed class UserMessage
     {
         ArgumentNullException.ThrowIfNull(source);
         Payload = payload;
-        Source = source;
+        Origin = source;
         Delivery = delivery;
         IsDirect = delivery == Delivery.Reliable;
     }
@@ -27,7 +28,7 @@ public sealed class UserMessage
     /// finds the member. The exception is a reliable message from a memberlist peer, or from a node that is no member:
     /// it can have the temporary port of its connection.
     /// </summary>
-    public IPEndPoint Source { get; }
+    public IPEndPoint Source => Origin.ForApplication();
 
     /// <summary>How the message was delivered.</summary>
     public Delivery Delivery { get; }
@@ -38,6 +39,9 @@ public sealed class UserMessage
     /// </summary>
     public bool IsDirect { get; init; }
 
+    /// <summary>The node's own object for <see cref="Source"/>, which the application never gets.</summary>
+    internal IPEndPoint Origin { get; }
+
     /// <summary>The number that identifies the copies of a broadcast; 0 if it has none.</summary>
     internal ulong BroadcastNumber { get; init; }
 
@@ -45,7 +49,7 @@ public sealed class UserMessage
     internal BroadcastKey? BroadcastKey { get; init; }
 
     /// <inheritdoc />
-    public override string ToString() => $"{Payload.Length} bytes from {Source} ({Delivery})";
+    public override string ToString() => $"{Payload.Length} bytes from {Origin} ({Delivery})";
 }
 
 /// <summary>How an application message is delivered.</summary>

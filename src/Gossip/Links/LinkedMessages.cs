@@ -14,6 +14,8 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
 
     private const int MostUnanswered = 256;
 
+    /// <summary>The other half is for checks, and for the messages of cancelled calls.</summary>
+    private readonly LinkWindow _window = new(MostUnanswered / 2, node.Options.ProbeTimeout, node.Time);
     private readonly Queue<(long Sent, TaskCompletionSource<bool?> IsTaken)> _unanswered = [];
     private long _answered = link.Began;
     private bool _hasAnswered;
@@ -23,16 +25,28 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
 
     private bool KeepsUp => link.IsOpen && _unanswered.Count < MostUnanswered && (_unanswered.Count == 0 || IsRecent(_unanswered.Peek().Sent));
 
-    /// <summary>Sends a message, if it is short and the link keeps up.</summary>
+    /// <summary>Sends a message, if it is short and the link keeps up. Waits for its turn in a burst.</summary>
     /// <returns>Whether the member has taken the message. If not, it never will, and the message can be sent in another way.</returns>
     /// <exception cref="IOException">It is not certain whether the member has taken the message.</exception>
     public async Task<bool> TrySendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {
-        if (message.Length > Longest || link.IsOutdated)
+        if (message.Length > Longest || !KeepsUp || !await _window.TryEnterAsync(cancellationToken))
         {
             return false;
         }
 
+        try
+        {
+            return !link.IsOutdated && await TrySendNowAsync(message, cancellationToken);
+        }
+        finally
+        {
+            _window.Leave();
+        }
+    }
+
+    private async Task<bool> TrySendNowAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    {
         // The other side may still decline a link that this one has just accepted.
         if ((_hasAnswered || !KeepsUp ? Check() : Send(default)) is { } answer)
         {

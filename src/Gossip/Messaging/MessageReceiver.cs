@@ -127,7 +127,8 @@ internal sealed class MessageReceiver
     /// <summary>Receives a message from a stream. Waits for room, for as long as the sender can be expected to wait.</summary>
     /// <returns>How long it has waited; <see langword="null"/> if there was room.</returns>
     /// <exception cref="WireException">There was no room in time.</exception>
-    public async Task<TimeSpan?> ReceiveAsync(ReadOnlyMemory<byte> payload, IPEndPoint source, CancellationToken cancellationToken)
+    public async Task<TimeSpan?> ReceiveAsync(
+        ReadOnlyMemory<byte> payload, IPEndPoint source, DirectHeader? header, CancellationToken cancellationToken)
     {
         if (payload.IsEmpty)
         {
@@ -151,7 +152,7 @@ internal sealed class MessageReceiver
         {
             cancellationToken.ThrowIfCancellationRequested();
             Overflow(source, _inbox.Count);
-            throw new WireException("The message was refused: too many messages are waiting to be received.");
+            throw new WireException(ErrorMessage.InboxFull(header));
         }
         finally
         {
@@ -253,11 +254,11 @@ internal sealed class MessageReceiver
 
     private void Overflow(UserMessage message, int waiting)
     {
-        Overflow(message.Source, waiting);
+        Overflow(message.Origin, waiting);
         if (message.BroadcastNumber != 0)
         {
             _diagnostics.Metrics.BroadcastMissed();
-            RequestState(message.Source);
+            RequestState(message.Origin);
         }
     }
 

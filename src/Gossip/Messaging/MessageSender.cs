@@ -24,6 +24,9 @@ internal sealed class MessageSender(
     /// <summary>The destinations that a long message is being sent to.</summary>
     private readonly HashSet<IPEndPoint> _busy = [];
 
+    /// <summary>Short messages have a lane of their own, so that they never wait behind long ones.</summary>
+    private readonly Dictionary<(NodeAddress Destination, bool IsLong), SendLane> _lanes = [];
+
     private readonly SlowReceivers _slow = new(node);
 
     public required MemberLinks Links { get; init; }
@@ -43,14 +46,89 @@ internal sealed class MessageSender(
     /// </summary>
     private async Task SendStreamAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
     {
+        try
+        {
+            if (!await TrySendOverLinkAsync(destination, payload, cancellationToken))
+            {
+                await SendInLaneAsync(destination, payload, cancellationToken);
+            }
+        }
+        catch (Exception exception)
+        {
+            // Whatever the network reported: if the caller cancelled, or the node has shut down, that is the reason.
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new DeliveryFailedException($"The message to {destination} was not delivered, or it is not certain that it was: {exception.Message}", exception);
+        }
+    }
+
+    private Task<bool> TrySendOverLinkAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
+        Links.Find(destination)?.Messages.TrySendAsync(payload, cancellationToken) ?? Task.FromResult(false);
+
+    private async Task SendInLaneAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+    {
+        (NodeAddress, bool) key = (destination, payload.Length > LinkedMessages.Longest);
+        if (!_lanes.TryGetValue(key, out SendLane? lane))
+        {
+            _lanes[key] = lane = new SendLane(node.Options.StreamTimeout, node.Time);
+        }
+
+        lane.Calls++;
+        try
+        {
+            bool isAccepted = false;
+            while (!isAccepted)
+            {
+                isAccepted = await TrySendInTurnAsync(lane, destination, payload, cancellationToken);
+            }
+        }
+        finally
+        {
+            if (--lane.Calls == 0)
+            {
+                _lanes.Remove(key);
+            }
+        }
+    }
+
+    /// <returns><see langword="false"/> if the message needs another turn: a slow reader has had room only for other messages.</returns>
+    private async Task<bool> TrySendInTurnAsync(
+        SendLane lane, NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+    {
+        bool hasWaited = await lane.EnterAsync(payload.Length, cancellationToken);
+        try
+        {
+            // The link may have been opened, or have caught up, meanwhile.
+            if (!hasWaited || !await TrySendOverLinkAsync(destination, payload, cancellationToken))
+            {
+                await SendOverConnectionAsync(destination, payload, cancellationToken);
+            }
+        }
+        catch (Exception exception)
+        {
+            if (cancellationToken.IsCancellationRequested)
+            {
+                lane.Cancelled(payload.Length);
+                throw;
+            }
+
+            lane.Failed(payload.Length, exception);
+            if (exception is WireException { Fault: WireFault.InboxFull } && lane.IsMoving)
+            {
+                return false;
+            }
+
+            throw;
+        }
+
+        lane.Accepted(payload.Length);
+        return true;
+    }
+
+    private async Task SendOverConnectionAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+    {
         Allowance.Share share = await TakeMemoryAsync(destination, payload.Length, cancellationToken);
         try
         {
-            if (Links.Find(destination) is { } link && await link.Messages.TrySendAsync(payload, cancellationToken))
-            {
-                return;
-            }
-
             if (await SendStreamOnceAsync(destination, payload, gone: Instances.None, cancellationToken) is { } gone)
             {
                 // Another instance is there by now, and has said so.
@@ -60,12 +138,6 @@ internal sealed class MessageSender(
                     throw new WireException("another node answers there each time.");
                 }
             }
-        }
-        catch (Exception exception)
-        {
-            // Whatever the network reported: if the caller cancelled, or the node has shut down, that is the reason.
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new DeliveryFailedException($"The message to {destination} was not delivered, or it is not certain that it was: {exception.Message}", exception);
         }
         finally
         {
@@ -157,7 +229,9 @@ internal sealed class MessageSender(
             case MessageType.Ack:
                 return IsTaken(destination, await reader.ReadBodyAsync(cancellationToken), header);
             case MessageType.Error:
-                throw await reader.ReadRefusalAsync(cancellationToken);
+                WireException refusal = await reader.ReadRefusalAsync(cancellationToken);
+                bool isInboxFull = refusal.Message.EndsWith(ErrorMessage.InboxFull(header), StringComparison.Ordinal);
+                throw isInboxFull ? new WireException(refusal.Message) { Fault = WireFault.InboxFull } : refusal;
             case var other:
                 throw new WireException($"it answered with a message of type {other}.");
         }

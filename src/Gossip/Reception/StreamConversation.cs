@@ -129,7 +129,7 @@ internal sealed class StreamConversation(
     {
         ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(cancellationToken);
         IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, reader.UserHeader.Sender);
-        TimeSpan? waited = await messages.ReceiveAsync(payload, sender, cancellationToken);
+        TimeSpan? waited = await messages.ReceiveAsync(payload, sender, header: null, cancellationToken);
         if (waited is not null && reader.UserHeader.AsksWait)
         {
             await AcknowledgeAsync(connection.Stream, header: null, Instances.None, waited, cancellationToken);
@@ -154,7 +154,7 @@ internal sealed class StreamConversation(
         {
             case DirectVerdict.Accepted:
                 ReadOnlyMemory<byte> payload = await reader.ReadDirectMessageAsync(header, cancellationToken);
-                TimeSpan? waited = await messages.ReceiveAsync(payload, sender, cancellationToken);
+                TimeSpan? waited = await messages.ReceiveAsync(payload, sender, header, cancellationToken);
                 await AcknowledgeAsync(connection.Stream, header, Instances.None, waited, cancellationToken);
                 break;
             case DirectVerdict.ForAnother:

@@ -28,6 +28,9 @@ internal enum WireFault
 
     /// <summary>The message is not encrypted with a key of this node.</summary>
     WrongKey,
+
+    /// <summary>The peer has certainly not taken this very message, because its inbox had no room.</summary>
+    InboxFull,
 }
 
 internal ref struct ErrorMessage : IFields
@@ -49,6 +52,16 @@ internal ref struct ErrorMessage : IFields
     /// <summary>Returns whether an error is one with which this library reports a temporary overload.</summary>
     public static bool IsOverload(string error) =>
         error.EndsWith(TooManyPushPulls, StringComparison.Ordinal) || error.EndsWith(TooMuchMemory, StringComparison.Ordinal);
+
+    /// <summary>
+    /// Returns the error for a message that got no room. Peers match this text, and may send the message again. So it names the header, if
+    /// there is one: a refusal that was recorded on the path must not make another message arrive twice.
+    /// </summary>
+    public static string InboxFull(DirectHeader? header)
+    {
+        const string Text = "The message was refused: too many messages are waiting to be received.";
+        return header is { } refused ? $"{Text} Its id is {refused.From:x}-{refused.To:x}-{refused.Number:x}." : Text;
+    }
 
     public static void Write(IBufferWriter<byte> output, string error)
     {
