@@ -86,6 +86,9 @@ internal sealed class MessengerContext
 
     public Cluster Cluster => Node.Cluster;
 
+    /// <summary>Whether the node has shut down before its messenger. The silence of the peers then says nothing about them.</summary>
+    public bool HasNodeEnded => Cluster.Completion.IsCompleted;
+
     /// <summary>Starts a supervised loop on the strand. It runs until the messenger stops.</summary>
     public void StartLoop(string work, Func<CancellationToken, Task> run) => StartLoop(work, (_, stopping) => run(stopping));
 

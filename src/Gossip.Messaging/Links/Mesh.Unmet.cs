@@ -45,6 +45,11 @@ internal sealed partial class Mesh
 
     private void GiveUpUnmet()
     {
+        if (context.HasNodeEnded)
+        {
+            return;
+        }
+
         string[] failed = [.. _unmet.Where(member => IsGone(member.Key, member.Value)).Select(member => member.Key)];
         string[] silent =
         [

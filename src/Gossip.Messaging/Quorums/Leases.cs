@@ -368,7 +368,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh, A
             long silence = _clock.Awake - contact.Heard;
             contact.IsSilent |= silence >= Contact.Lease;
             bool isLongSilent = Math.Min(silence, _clock.Awake - contact.Pinged) >= Contact.Patience;
-            if (isLongSilent && !MayBeRunning(peer) && !AwaitsHeir())
+            if (isLongSilent && !context.HasNodeEnded && !MayBeRunning(peer) && !AwaitsHeir())
             {
                 GiveUp(peer, silence);
             }

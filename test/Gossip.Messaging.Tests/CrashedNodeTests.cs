@@ -1,0 +1,33 @@
+using Gossip.Simulation;
+using Gossip.Simulation.Network;
+using Gossip.Simulation.Scenarios;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Messaging.Tests;
+
+/// <summary>A simulated crash ends the node, and leaves its messenger undisposed.</summary>
+public sealed class CrashedNodeTests
+{
+    [Test]
+    [Category("Medium")]
+    public void The_messenger_of_a_crashed_node_stops_serving_and_logs_no_error([Values] CrashKind kind)
+    {
+        using var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { LoggerFactory = log });
+        VirtualNode[] nodes = [cluster.AddNode(), cluster.AddNode(), cluster.AddNode()];
+        cluster.JoinAll();
+        Messenger[] messengers = cluster.Run(() => Task.FromResult(Array.ConvertAll(nodes, node => Messenger.Start(node.Cluster))));
+        ReplicatedMap<int>[] maps = Array.ConvertAll(messengers, messenger => messenger.Map<int>("carts", new() { ConfirmWrites = true }));
+        Assert.That(cluster.RunUntil(() => maps.All(map => !map.IsBehind), 1.Minutes()));
+        cluster.Advance(5.Seconds());
+
+        nodes[2].Crash(kind);
+        cluster.Advance(1.Minutes());
+
+        Assert.That(messengers[2].State, Is.EqualTo(MessengerState.Stopped));
+        Assert.Throws<ObjectDisposedException>(() => cluster.Run(async () => await maps[2].SetAsync("cart", 1)));
+        Assert.Throws<ObjectDisposedException>(() => cluster.Run(async () => await maps[2].ReadAsync("cart")));
+        cluster.Run(() => messengers[2].DisposeAsync().AsTask());
+        Assert.That(log.Entries.Where(entry => entry.Level >= LogLevel.Error), Is.Empty);
+    }
+}
