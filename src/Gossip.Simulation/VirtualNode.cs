@@ -69,7 +69,7 @@ public sealed class VirtualNode
     public bool Sees(VirtualNode other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return Cluster.TryGetMember(other.Name, out Member? member) && member.IsLive && member.EndPoint.Equals(other.EndPoint);
+        return Cluster.TryGetMember(other.Name, out Member? member) && member.IsLive && member.ListedEndPoint.Equals(other.EndPoint);
     }
 
     /// <summary>Returns the state in which this node lists another node.</summary>
@@ -92,6 +92,7 @@ public sealed class VirtualNode
     }
 
     /// <summary>Crashes the node: it stops immediately, without notifying others.</summary>
+    /// <remarks>A messenger on this node stops serving. Dispose it to end its timers too.</remarks>
     /// <param name="kind">Whether the machine is lost, the container, or only the process.</param>
     public void Crash(CrashKind kind = CrashKind.MachineLost)
     {

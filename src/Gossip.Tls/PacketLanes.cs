@@ -66,9 +66,9 @@ internal sealed class PacketLanes(
         connection.Stream.Shared = link =>
         {
             // The packets count as coming from the member's address, which it must not be able to choose.
-            if (link.Member.Name == connection.NodeName && link.Member.EndPoint.Address.Equals(remote))
+            if (link.Member.Name == connection.NodeName && link.Member.ListedEndPoint.Address.Equals(remote))
             {
-                PacketLane lane = NewLane(link.Member.Address, LaneOrigin.Shared);
+                PacketLane lane = NewLane(link.Member.ListedAddress, LaneOrigin.Shared);
                 lane.Open(connection, link);
                 link.Send(new Frame(FrameKind.Packets));
                 link.Ended.Register(() => Forget(lane));

@@ -79,7 +79,7 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
     void ICertifiedTransport.ForgetConnections(IPEndPoint endPoint) => _lanes?.Renew(endPoint);
 
     /// <inheritdoc />
-    public IReadOnlyList<IPEndPoint> LocalEndPoints => _localEndPoints;
+    public IReadOnlyList<IPEndPoint> LocalEndPoints => [.. _localEndPoints.Select(EndPointCopies.ForApplication)];
 
     /// <inheritdoc />
     public ChannelReader<Packet> Packets => _queues.Packets;

@@ -48,7 +48,7 @@ public sealed partial class Cluster
         public Task KeepLinkAsync(Member member, Func<Member, IDataLink, Task> use, Action foundForeign, CancellationToken cancellationToken)
         {
             // Only nodes of this library introduce each other.
-            Member guest = member.Versions.IsPlausible ? member : new Member(member.Name, member.EndPoint, [], cluster._node.Local.Versions, member.Incarnation, member.State);
+            Member guest = member.Versions.IsPlausible ? member : new Member(member.Name, member.ListedEndPoint, [], cluster._node.Local.Versions, member.Incarnation, member.State);
             return cluster.KeepLinkAsync(
                 member.Name,
                 new LinkUse(link => use(link.Member, link), foundForeign, ShortestPause, LongestPause)
@@ -94,7 +94,7 @@ public sealed partial class Cluster
             async stopping =>
             {
                 Pinger pinger = cluster._node.Network.Pinger;
-                return await pinger.Streams.PingAsync(member.Address, pinger.Pending.NextSequenceNumber(), timeout, stopping) switch
+                return await pinger.Streams.PingAsync(member.ListedAddress, pinger.Pending.NextSequenceNumber(), timeout, stopping) switch
                 {
                     { IsAnswered: true } => Knock.Answered,
                     { IsIgnored: true } => Knock.Ignored,
@@ -110,7 +110,7 @@ public sealed partial class Cluster
             {
                 Pinger pinger = cluster._node.Network.Pinger;
                 StreamAnswer answer = await pinger.Streams.PingAsync(
-                    member.Address, pinger.Pending.NextSequenceNumber(), Options.StreamTimeout, stopping, asksInstance: true);
+                    member.ListedAddress, pinger.Pending.NextSequenceNumber(), Options.StreamTimeout, stopping, asksInstance: true);
                 return answer.IsAnswered ? answer.Route : (Route?)null;
             },
             cancellationToken);
@@ -118,7 +118,7 @@ public sealed partial class Cluster
         public Task<bool> IsReachedAsync(Member member, TimeSpan timeout, CancellationToken cancellationToken)
         {
             Pinger pinger = cluster._node.Network.Pinger;
-            return cluster.RunAsync(stopping => pinger.ExpectAsync(member.Address, AskAsync, stopping), cancellationToken);
+            return cluster.RunAsync(stopping => pinger.ExpectAsync(member.ListedAddress, AskAsync, stopping), cancellationToken);
 
             async Task<bool> AskAsync(PendingProbe probe)
             {
@@ -129,10 +129,11 @@ public sealed partial class Cluster
         }
 
         public Task<bool> AnswersAnyAsync(Member member, int pings, TimeSpan timeout, CancellationToken cancellationToken) =>
-            cluster.RunAsync(end => cluster._node.Network.Pinger.AnswersAnyAsync(member.Address, pings, timeout, end), cancellationToken);
+            cluster.RunAsync(
+                end => cluster._node.Network.Pinger.AnswersAnyAsync(member.ListedAddress, pings, timeout, end), cancellationToken);
 
         public Task RejoinAsync(Member member, CancellationToken cancellationToken) =>
-            cluster.RunAsync(stopping => cluster._node.Joining.Joiner.TryMemberAsync(member.Address, join: false, stopping), cancellationToken);
+            cluster.RunAsync(stopping => cluster._node.Joining.Joiner.TryMemberAsync(member.ListedAddress, join: false, stopping), cancellationToken);
 
         public Task<string[]> FindLostAsync() => cluster._host.RunAsync(
             () => Task.FromResult(cluster._node.Membership.Absent.FindLost(cluster.Members).Select(member => member.Address.Name).ToArray()));

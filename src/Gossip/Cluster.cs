@@ -136,8 +136,7 @@ public sealed partial class Cluster : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         GossipOptions copy = options with { };
         GossipOptionsValidation.Validate(copy);
-        copy.Tags = copy.Tags.ToDictionary();
-        copy.Limits = copy.Limits with { };
+        copy.CopyMutableValues();
         return new CallerBoundary(copy.Scheduler).CallAsync(() => CallerContext.Detach(Start));
 
         Task<Cluster> Start() => Task.Factory.StartNew(

@@ -27,6 +27,7 @@ public sealed class Member
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(endPoint);
+        ListedEndPoint = endPoint.Copy();
     }
 
     internal Member(
@@ -38,7 +39,7 @@ public sealed class Member
         MemberState state)
     {
         Name = name;
-        EndPoint = endPoint;
+        ListedEndPoint = endPoint;
         _metadata = metadata;
         Versions = versions;
         Incarnation = incarnation;
@@ -48,8 +49,8 @@ public sealed class Member
     /// <summary>The member's name, unique in the cluster.</summary>
     public string Name { get; }
 
-    /// <summary>The address that the member listens on, for both packets and streams.</summary>
-    public IPEndPoint EndPoint { get; }
+    /// <summary>The address that the member listens on, for both packets and streams. Changing it does not change the member.</summary>
+    public IPEndPoint EndPoint => ListedEndPoint.ForApplication();
 
     /// <summary>
     /// Data about the member in addition to its <see cref="Tags"/>, 0 to 512 bytes. The application defines what the bytes mean.
@@ -93,7 +94,7 @@ public sealed class Member
     public bool IsLive => State is MemberState.Alive or MemberState.Suspect;
 
     /// <summary>The name and the endpoint of the member, to send messages to.</summary>
-    public NodeAddress Address => new(Name, EndPoint);
+    public NodeAddress Address => new(Name, ListedEndPoint.ForApplication());
 
     /// <summary>Converts a member to its <see cref="Address"/>.</summary>
     /// <param name="member">The member.</param>
@@ -101,7 +102,7 @@ public sealed class Member
     public static implicit operator NodeAddress(Member member)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return member.Address;
+        return new NodeAddress(member.Name, member.ListedEndPoint.ForApplication());
     }
 
     /// <summary>Creates the member for a node with these options, as other nodes know it when it has just started.</summary>
@@ -112,6 +113,12 @@ public sealed class Member
             AnswersOffers = options.Rules.PushBroadcasts,
             Run = run,
         };
+
+    /// <summary>The node's own object for <see cref="EndPoint"/>, which the application never gets.</summary>
+    internal IPEndPoint ListedEndPoint { get; }
+
+    /// <summary>The same for <see cref="Address"/>.</summary>
+    internal NodeAddress ListedAddress => new(Name, ListedEndPoint);
 
     /// <summary>Whether the member has announced that it answers offers of broadcasts. Other implementations do not relay that.</summary>
     internal bool AnswersOffers
@@ -143,7 +150,7 @@ public sealed class Member
     internal byte[] MetadataArray => _metadata;
 
     /// <inheritdoc />
-    public override string ToString() => $"{Name} ({EndPoint}, {State}, incarnation {Incarnation})";
+    public override string ToString() => $"{Name} ({ListedEndPoint}, {State}, incarnation {Incarnation})";
 
     /// <summary>Whether this is certainly the run that an earlier record describes. Without a run, any update may be a restart.</summary>
     internal bool IsSameRun(Member earlier) => Run.IsKnown || earlier.Run.IsKnown
@@ -151,7 +158,7 @@ public sealed class Member
         : Arrival == earlier.Arrival && Incarnation == earlier.Incarnation;
 
     /// <summary>Returns the member with another incarnation, and in a state that begins now unless the member is in it.</summary>
-    internal Member With(MemberState state, uint incarnation, TimeProvider timeProvider) => new(Name, EndPoint, _metadata, Versions, incarnation, state)
+    internal Member With(MemberState state, uint incarnation, TimeProvider timeProvider) => new(Name, ListedEndPoint, _metadata, Versions, incarnation, state)
     {
         StateChangedAt = state == State ? StateChangedAt : timeProvider.GetUtcNow(),
         StateChangedTimestamp = state == State ? StateChangedTimestamp : timeProvider.GetTimestamp(),
@@ -162,7 +169,7 @@ public sealed class Member
     };
 
     /// <summary>Returns the member with the parts of its announcement that a relay may have dropped or changed.</summary>
-    internal Member With(NodeRun run, bool isAddressMapped) => new(Name, EndPoint, _metadata, Versions, Incarnation, State)
+    internal Member With(NodeRun run, bool isAddressMapped) => new(Name, ListedEndPoint, _metadata, Versions, Incarnation, State)
     {
         StateChangedAt = StateChangedAt,
         StateChangedTimestamp = StateChangedTimestamp,
@@ -177,8 +184,8 @@ public sealed class Member
     /// </summary>
     /// <returns>The number of bytes, 4 or 16.</returns>
     internal int WriteAddress(Span<byte> destination) => IsAddressMapped
-        ? NetworkAddresses.WriteMapped(EndPoint.Address, destination)
-        : NetworkAddresses.Write(EndPoint.Address, destination);
+        ? NetworkAddresses.WriteMapped(ListedEndPoint.Address, destination)
+        : NetworkAddresses.Write(ListedEndPoint.Address, destination);
 
     [Flags]
     private enum Traits : byte

@@ -57,7 +57,7 @@ public sealed class MemberSnapshot : IReadOnlyList<Member>
     public bool TryFind(IPEndPoint endPoint, [NotNullWhen(true)] out Member? member)
     {
         ArgumentNullException.ThrowIfNull(endPoint);
-        member = this.Where(candidate => candidate.EndPoint.Equals(endPoint)).MaxBy(candidate => candidate.Arrival);
+        member = this.Where(candidate => candidate.ListedEndPoint.Equals(endPoint)).MaxBy(candidate => candidate.Arrival);
         return member is not null;
     }
 

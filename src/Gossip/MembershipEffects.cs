@@ -135,7 +135,7 @@ internal sealed class MembershipEffects(
 
     public void Reconnect(Member member)
     {
-        (network.Transport as ICertifiedTransport)?.ForgetConnections(member.EndPoint);
+        (network.Transport as ICertifiedTransport)?.ForgetConnections(member.ListedEndPoint);
         network.Links.Reconnect(member);
     }
 
@@ -145,13 +145,13 @@ internal sealed class MembershipEffects(
         switch (change)
         {
             case MemberJoined when !node.Local.Is(change.Member.Name):
-                node.Diagnostics.Log.MemberJoined(change.Member.Name, change.Member.EndPoint);
+                node.Diagnostics.Log.MemberJoined(change.Member.Name, change.Member.ListedEndPoint);
                 break;
             case MemberUpdated { IsRestart: true }:
-                node.Diagnostics.Log.MemberRestarted(change.Member.Name, change.Member.EndPoint);
+                node.Diagnostics.Log.MemberRestarted(change.Member.Name, change.Member.ListedEndPoint);
                 break;
             case MemberUpdated:
-                node.Diagnostics.Log.MemberUpdated(change.Member.Name, change.Member.EndPoint);
+                node.Diagnostics.Log.MemberUpdated(change.Member.Name, change.Member.ListedEndPoint);
                 break;
             case MemberLeft when !node.Local.Is(change.Member.Name):
                 node.Diagnostics.Log.MemberLeft(change.Member.Name);
@@ -160,7 +160,7 @@ internal sealed class MembershipEffects(
                 node.Diagnostics.Log.MemberFailed(failed.Member.Name, failed.DeclaredBy, failed.Reason);
                 break;
             case NameConflict conflict when node.Diagnostics.Throttle.Allows(LogCause.NameConflict, out LeftOut leftOut):
-                node.Diagnostics.Log.NameConflict(conflict.Member.Name, conflict.Member.EndPoint, conflict.Claimant, leftOut);
+                node.Diagnostics.Log.NameConflict(conflict.Member.Name, conflict.Member.ListedEndPoint, conflict.Claimant, leftOut);
                 break;
         }
     }

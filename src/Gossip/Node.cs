@@ -53,9 +53,9 @@ internal sealed class Node
         Messages = new MessageParts(Context, Network, Membership.Events, _errands);
         Messages.Receiver.BroadcastMissed += new StateCatchUp(Context, Joining.PushPull, Network.Work, _errands).Request;
         _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages, Mailboxes.Repair);
-        Detection.Crashes.Restarted += member => Mailboxes.Syncer.ExchangeWith(member.Address);
-        Network.Detours.Opened += member => Mailboxes.Repair.Ask(member.Address);
-        Network.Detours.Declined += member => Mailboxes.Syncer.ExchangeWith(member.Address);
+        Detection.Crashes.Restarted += member => Mailboxes.Syncer.ExchangeWith(member.ListedAddress);
+        Network.Detours.Opened += member => Mailboxes.Repair.Ask(member.ListedAddress);
+        Network.Detours.Declined += member => Mailboxes.Syncer.ExchangeWith(member.ListedAddress);
         Messages.Pusher.ExpectsMembers = ExpectsMembers;
         Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
 

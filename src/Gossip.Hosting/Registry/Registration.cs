@@ -57,7 +57,8 @@ internal sealed class Registration(
         }
     }
 
-    private static RegistryEntry EntryOf(Cluster cluster) => new(cluster.LocalMember.Name, cluster.LocalMember.EndPoint, Environment.MachineName);
+    private static RegistryEntry EntryOf(Cluster cluster) =>
+        new(cluster.LocalMember.Name, cluster.LocalMember.ListedEndPoint, Environment.MachineName);
 
     private async Task RoundAsync(Cluster cluster, Sightings sightings, CancellationToken stopping)
     {

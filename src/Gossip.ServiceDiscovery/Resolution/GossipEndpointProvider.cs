@@ -1,3 +1,4 @@
+using System.Net;
 using Gossip.ServiceDiscovery.Catalog;
 using Microsoft.Extensions.ServiceDiscovery;
 
@@ -57,7 +58,7 @@ internal sealed class GossipEndpointProvider(ServiceSubscription subscription, S
     {
         // If the query contains schemes, the endpoint includes the chosen one.
         ServiceEndpoint endpoint = ServiceEndpoint.Create(query.IncludedSchemes.Count == 0
-            ? location.EndPoint
+            ? new IPEndPoint(location.EndPoint.Address, location.EndPoint.Port)
             : new UriEndPoint(new Uri($"{location.Scheme}://{location.EndPoint}")));
         endpoint.Features.Set<IServiceEndpointProvider>(this);
         if (options.ShouldApplyHostNameMetadata(endpoint))

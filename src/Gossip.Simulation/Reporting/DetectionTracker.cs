@@ -79,13 +79,13 @@ internal sealed class DetectionTracker : IClusterObserver
             return;
         }
 
-        if (CrashOf(before.Name, before.EndPoint, node) is { } crash)
+        if (CrashOf(before.Name, before.ListedEndPoint, node) is { } crash)
         {
             _detections.Add(Now - crash.Time);
             crash.NoticedBy(node, Now);
         }
         else if (after is { State: MemberState.Failed }
-            && _members.TryGetValue(after.Name, out VirtualNode? member) && member.EndPoint.Equals(after.EndPoint))
+            && _members.TryGetValue(after.Name, out VirtualNode? member) && member.EndPoint.Equals(after.ListedEndPoint))
         {
             _falsePositives.Add(new FalsePositive(
                 Now,

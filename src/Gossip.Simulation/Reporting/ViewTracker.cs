@@ -173,7 +173,7 @@ internal sealed class ViewTracker : IClusterObserver
     }
 
     private bool IsTrue(Member member) =>
-        _truth.TryGetValue(member.Name, out VirtualNode? node) && node.EndPoint.Equals(member.EndPoint);
+        _truth.TryGetValue(member.Name, out VirtualNode? node) && node.EndPoint.Equals(member.ListedEndPoint);
 
     private void Count(View view, bool isTrue, int by)
     {
@@ -195,8 +195,8 @@ internal sealed class ViewTracker : IClusterObserver
         {
             if (view.Node.Cluster.TryGetMember(name, out Member? member) && member.IsLive)
             {
-                Count(view, member.EndPoint.Equals(before), -1);
-                Count(view, member.EndPoint.Equals(after), 1);
+                Count(view, member.ListedEndPoint.Equals(before), -1);
+                Count(view, member.ListedEndPoint.Equals(after), 1);
             }
         }
     }

@@ -143,7 +143,7 @@ public sealed class SimulationTrace : IClusterObserver
         if (member is not null)
         {
             Add(member.Name);
-            Add(member.EndPoint);
+            Add(member.ListedEndPoint);
             Add(member.MetadataArray);
             Add(((long)member.Incarnation << 8) | (byte)member.State);
             Add(member.StateChangedAt.Ticks);

@@ -259,7 +259,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         for (Next = Math.Max(Next, history.Start); Next < End && room > 0 && broadcasts.Count < settings.BatchLength; Next++)
         {
             KeptBroadcast broadcast = history[Next];
-            if (broadcast.IsWithdrawn || Member.EndPoint.Equals(broadcast.Source))
+            if (broadcast.IsWithdrawn || Member.ListedEndPoint.Equals(broadcast.Source))
             {
                 continue;
             }

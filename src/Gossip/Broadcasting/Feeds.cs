@@ -83,7 +83,8 @@ internal sealed class Feeds(NodeContext node, Outbox outbox, OfferSupport suppor
         foreach (Member member in history.IsEmpty ? [] : dependants.Union(others).Take(MostReceivers))
         {
             bool repairsEarlier = feeds.Count < dependants.Count;
-            Feed feed = present.Find(each => each.Member.Address.Equals(member.Address) && (each.RepairsEarlier || !repairsEarlier))
+            Feed feed = present.Find(each => each.Member.ListedAddress == member.ListedAddress
+                    && (each.RepairsEarlier || !repairsEarlier))
                 ?? new Feed(member, history, settings, repairsEarlier);
             feed.Member = member;
             feeds.Add(feed);

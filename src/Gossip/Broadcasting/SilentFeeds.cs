@@ -27,7 +27,7 @@ internal sealed class SilentFeeds(NodeContext node, Outbox outbox, Feeds feeds, 
         try
         {
             TimeSpan? since = feed.SilentSince;
-            Member? member = node.Table.Find(feed.Member.Address);
+            Member? member = node.Table.Find(feed.Member.ListedAddress);
             bool answers = member is not null && await pinger.AnswersAsync(member, thoroughly: false, cancellationToken);
             await node.Time.DelayAsync(Wait, cancellationToken);
             if (answers && since is not null && feed.SilentSince == since && feeds.Own.Concat(feeds.Relayed).Contains(feed))

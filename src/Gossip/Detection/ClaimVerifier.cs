@@ -54,7 +54,7 @@ internal sealed class ClaimVerifier(
             _open--;
             if (!cancellationToken.IsCancellationRequested)
             {
-                mailbox.Post(new MembershipCommand.SettleClaim(holder.Name, holder.EndPoint, outcome));
+                mailbox.Post(new MembershipCommand.SettleClaim(holder.Name, holder.ListedEndPoint, outcome));
             }
         }
     }
@@ -75,5 +75,5 @@ internal sealed class ClaimVerifier(
 
     /// <summary>Whether a node answers. One with this node's address cannot: the ping would come back to this node, which has another name.</summary>
     private async Task<bool> AnswersAsync(Member target, bool thoroughly, CancellationToken cancellationToken) =>
-        !target.EndPoint.Equals(node.Local.EndPoint) && await pinger.AnswersAsync(target, thoroughly, cancellationToken);
+        !target.ListedEndPoint.Equals(node.Local.EndPoint) && await pinger.AnswersAsync(target, thoroughly, cancellationToken);
 }

@@ -84,9 +84,9 @@ internal sealed class CrashCheck(
             return; // only the member's own machine can tell of its end
         }
 
-        if (node.DetectsCrashes && _broken.Count < Maximum && node.Table.Find(link.Member.Address) is { IsLive: true } member)
+        if (node.DetectsCrashes && _broken.Count < Maximum && node.Table.Find(link.Member.ListedAddress) is { IsLive: true } member)
         {
-            _broken[member.Address] = link;
+            _broken[member.ListedAddress] = link;
             errands.Start("checking whether an address is gone", stopping => CheckBrokenAsync(member, link, stopping));
         }
     }
@@ -97,7 +97,7 @@ internal sealed class CrashCheck(
     /// <summary>Believes that a member's address is gone, unless this node still has a link with it: an ended process has none.</summary>
     public void Believe(Member member)
     {
-        if (node.DetectsCrashes && links.Find(member.Address) is null)
+        if (node.DetectsCrashes && links.Find(member.ListedAddress) is null)
         {
             mailbox.Post(new MembershipCommand.DeclareEnded(member.Name, member.Incarnation, IsWitnessed: true));
         }
@@ -134,7 +134,7 @@ internal sealed class CrashCheck(
         }
     }
 
-    private bool IsSuspect(Member member) => node.Table.Find(member.Address) is { State: MemberState.Suspect };
+    private bool IsSuspect(Member member) => node.Table.Find(member.ListedAddress) is { State: MemberState.Suspect };
 
     private async Task CheckAsync(Member member, TimeSpan patience, CancellationToken cancellationToken)
     {
@@ -174,7 +174,7 @@ internal sealed class CrashCheck(
     /// <summary>Gives the process time to restart, while other members ping it too.</summary>
     /// <returns>Whether it has answered; <see langword="null"/> if too few of the others have said that it has not.</returns>
     private Task<bool?> IsReachedByOthersAsync(Member member, TimeSpan patience, CancellationToken cancellationToken) => pinger.ExpectAsync(
-        member.Address,
+        member.ListedAddress,
         async probe =>
         {
             long started = node.Time.GetTimestamp();
@@ -198,16 +198,16 @@ internal sealed class CrashCheck(
             Load.NoteWait(due);
             member = WithLastMetadata(member);
             if (IsMissing(link) && !Yields && await pinger.Streams.MayPingAsync(member)
-                && await pinger.ExpectAsync(member.Address, probe => IsGoneAsync(member, link, probe, cancellationToken), cancellationToken))
+                && await pinger.ExpectAsync(member.ListedAddress, probe => IsGoneAsync(member, link, probe, cancellationToken), cancellationToken))
             {
                 mailbox.Post(new MembershipCommand.DeclareEnded(member.Name, member.Incarnation, IsWitnessed: true));
             }
         }
         finally
         {
-            if (_broken.GetValueOrDefault(member.Address) == link)
+            if (_broken.GetValueOrDefault(member.ListedAddress) == link)
             {
-                _broken.Remove(member.Address);
+                _broken.Remove(member.ListedAddress);
             }
         }
     }
@@ -225,7 +225,7 @@ internal sealed class CrashCheck(
             long started = node.Time.GetTimestamp();
             pinger.SendProbe(member, probe);
             pinger.Relays.Ask(member, probe, neighbours);
-            StreamAnswer answer = await pinger.Streams.PingAsync(member.Address, probe.SequenceNumber, time, cancellationToken);
+            StreamAnswer answer = await pinger.Streams.PingAsync(member.ListedAddress, probe.SequenceNumber, time, cancellationToken);
             Load.NoteWait(node.Time.After(started, time));
             if (!answer.IsUnreachable || await probe.WaitAsync(time - node.Time.GetElapsedTime(started)) || !IsMissing(link))
             {
@@ -247,13 +247,13 @@ internal sealed class CrashCheck(
         return false;
     }
 
-    private bool IsMissing(MemberLink link) => link.Member.Address is var address
+    private bool IsMissing(MemberLink link) => link.Member.ListedAddress is var address
         && _broken.GetValueOrDefault(address) == link && links.Find(address) is null && !node.Local.IsLeaving && node.Table.Find(address) is { IsLive: true };
 
     /// <summary>A refutation shows that the member is alive. New metadata does not: it may be the last thing that the process sent.</summary>
     private Member WithLastMetadata(Member member) =>
-        node.Table.Find(member.Address) is { } current && !current.MetadataArray.AsSpan().SequenceEqual(member.MetadataArray) ? current : member;
+        node.Table.Find(member.ListedAddress) is { } current && !current.MetadataArray.AsSpan().SequenceEqual(member.MetadataArray) ? current : member;
 
     private Task<StreamAnswer> PingAsync(Member member, CancellationToken cancellationToken) =>
-        pinger.Streams.PingAsync(member.Address, pinger.Pending.NextSequenceNumber(), node.Options.ProbeTimeout, cancellationToken);
+        pinger.Streams.PingAsync(member.ListedAddress, pinger.Pending.NextSequenceNumber(), node.Options.ProbeTimeout, cancellationToken);
 }

@@ -26,12 +26,12 @@ internal static class LocalPing
         Span<byte> source = stackalloc byte[LongestAddress];
         int sourceLength = NetworkAddresses.Write(local.EndPoint.Address, source);
         Span<byte> address = stackalloc byte[LongestAddress];
-        int addressLength = NetworkAddresses.Write(target.EndPoint.Address, address);
+        int addressLength = NetworkAddresses.Write(target.ListedEndPoint.Address, address);
         PingMessage.WriteIndirect(
             output,
             sequenceNumber,
             address[..addressLength],
-            (ushort)target.EndPoint.Port,
+            (ushort)target.ListedEndPoint.Port,
             target.Name,
             wantsNack,
             source[..sourceLength],

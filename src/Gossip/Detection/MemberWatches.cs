@@ -114,16 +114,16 @@ internal sealed class MemberWatches(
 
     private void Watch(Member[] chosen)
     {
-        foreach (NodeAddress former in _watches.Keys.Except(chosen.Select(member => member.Address)).ToArray())
+        foreach (NodeAddress former in _watches.Keys.Except(chosen.Select(member => member.ListedAddress)).ToArray())
         {
             _watches.Remove(former, out CancellationTokenSource? watch);
             watch!.Cancel();
         }
 
-        foreach (Member member in chosen.Where(member => !_watches.ContainsKey(member.Address)))
+        foreach (Member member in chosen.Where(member => !_watches.ContainsKey(member.ListedAddress)))
         {
             var end = new CancellationTokenSource();
-            _watches.Add(member.Address, end);
+            _watches.Add(member.ListedAddress, end);
             errands.Start("watching a member", stopping => WatchAsync(member, end.Token, stopping));
         }
     }
@@ -169,7 +169,7 @@ internal sealed class MemberWatches(
 
     private void CheckUnlessLinked(MemberLink former)
     {
-        NodeAddress address = former.Member.Address;
+        NodeAddress address = former.Member.ListedAddress;
         if (!node.Local.IsLeaving && links.Find(address) is null && node.Table.Find(address) is { IsLive: true } member)
         {
             // A link that this node ended alone says nothing about the other process.

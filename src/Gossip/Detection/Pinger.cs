@@ -73,18 +73,18 @@ internal sealed class Pinger(
     /// <param name="thoroughly">Whether to try other members and a stream too, as in a probe.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<bool> AnswersAsync(Member target, bool thoroughly, CancellationToken cancellationToken) => ExpectAsync(
-        target.Address,
-        async probe => (Send(target.Address, probe) && await probe.WaitAsync(node.Options.ProbeTimeout))
+        target.ListedAddress,
+        async probe => (Send(target.ListedAddress, probe) && await probe.WaitAsync(node.Options.ProbeTimeout))
             || (thoroughly && !cancellationToken.IsCancellationRequested && await AnswersOthersAsync(target, probe)),
         cancellationToken);
 
     /// <summary>Whether a suspect answers a ping that tells it of the suspicion. The ping has no news, which would be lost on a dead member.</summary>
     public Task<bool> AnswersAccusationAsync(Member suspect, CancellationToken cancellationToken) => ExpectAsync(
-        suspect.Address,
+        suspect.ListedAddress,
         async probe =>
         {
             BeginProbe(suspect, probe);
-            return sender.Send(suspect.Address, suspect.Versions.ProtocolMaximum) && await probe.WaitAsync(node.Options.ProbeTimeout);
+            return sender.Send(suspect.ListedAddress, suspect.Versions.ProtocolMaximum) && await probe.WaitAsync(node.Options.ProbeTimeout);
         },
         cancellationToken);
 
@@ -147,7 +147,7 @@ internal sealed class Pinger(
         sender.Begin();
         AckMessage.WriteOffer(sender.Message, node.Local.Name, batch);
         sender.AddMessage();
-        sender.Send(receiver.Address, receiver.Versions.ProtocolMaximum);
+        sender.Send(receiver.ListedAddress, receiver.Versions.ProtocolMaximum);
     }
 
     /// <summary>Tells one node that a member has failed, and does not answer now either.</summary>
@@ -179,7 +179,7 @@ internal sealed class Pinger(
     {
         BeginProbe(target, probe);
         sender.Piggyback();
-        return sender.Send(target.Address, target.Versions.ProtocolMaximum);
+        return sender.Send(target.ListedAddress, target.Versions.ProtocolMaximum);
     }
 
     private void BeginProbe(Member target, PendingProbe probe)
@@ -219,7 +219,7 @@ internal sealed class Pinger(
         relays.Ask(target, probe);
         using var streamPing = new CancellationTokenSource();
         Task<StreamAnswer> streamAnswer = await streams.MayPingAsync(target)
-            ? streams.PingAsync(target, probe.SequenceNumber, node.Options.ProbeTimeout, streamPing.Token)
+            ? streams.PingAsync(target.ListedAddress, probe.SequenceNumber, node.Options.ProbeTimeout, streamPing.Token)
             : Task.FromResult(StreamAnswer.None);
         bool acknowledged = await probe.WaitAsync(node.Options.ProbeTimeout);
         streamPing.Cancel();

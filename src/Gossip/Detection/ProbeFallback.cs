@@ -30,7 +30,7 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
     {
         Member target = attempt.Target;
         attempt.Record?.RoundTrip.BackOff();
-        addressWatch.Look(target.EndPoint);
+        addressWatch.Look(target.ListedEndPoint);
         Detours?.Missed(target);
 
         (int relays, int expectedNacks) = pinger.Relays.Ask(target, probe);
@@ -47,7 +47,7 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
         streamPing.Cancel();
         StreamAnswer stream = await streamAnswer;
         cancellationToken.ThrowIfCancellationRequested();
-        if (probe.IsAcknowledgedBy(target.EndPoint))
+        if (probe.IsAcknowledgedBy(target.ListedEndPoint))
         {
             // Late, but from the member itself and not from a relay.
             results.Measure(target, attempt.Record, node.Time.GetElapsedTime(attempt.Sent, probe.AcknowledgedTimestamp));
@@ -60,10 +60,10 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
     /// <summary>Sends the packets for a member another way, because it has answered only over a stream. Warns if there is none.</summary>
     public void AvoidPackets(Member target)
     {
-        addressWatch.Look(target.EndPoint, results.GetsNoPackets);
+        addressWatch.Look(target.ListedEndPoint, results.GetsNoPackets);
         if (Detours?.TryStart(target) != true && node.Diagnostics.Throttle.Allows(LogCause.PacketsBlocked, out LeftOut leftOut))
         {
-            node.Diagnostics.Log.PacketsBlocked(target.Name, target.EndPoint, node.Local.EndPoint, leftOut);
+            node.Diagnostics.Log.PacketsBlocked(target.Name, target.ListedEndPoint, node.Local.EndPoint, leftOut);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
     /// </summary>
     private async Task<StreamAnswer> PingOverStreamAsync(Member target, PendingProbe probe, TimeSpan timeout, CancellationToken ending)
     {
-        StreamAnswer answer = await pinger.Streams.PingAsync(target.Address, probe.SequenceNumber, timeout, ending);
+        StreamAnswer answer = await pinger.Streams.PingAsync(target.ListedAddress, probe.SequenceNumber, timeout, ending);
         if (!answer.IsAnswered && !ending.IsCancellationRequested)
         {
             probe.FailStream();

@@ -28,12 +28,12 @@ internal sealed class ProbeRelays(NodeContext node, PacketSender sender, Random 
         {
             bool nacks = relay.Versions.ProtocolMaximum >= NackProtocol;
             expectedNacks += nacks ? 1 : 0;
-            probe.Ask(relay.EndPoint);
+            probe.Ask(relay.ListedEndPoint);
             sender.Begin();
             LocalPing.WriteIndirect(sender.Message, probe.SequenceNumber, target, nacks, node.Local);
             sender.AddMessage();
             sender.Piggyback();
-            sender.Send(relay.Address, relay.Versions.ProtocolMaximum);
+            sender.Send(relay.ListedAddress, relay.Versions.ProtocolMaximum);
         }
 
         return (relays.Length, expectedNacks);

@@ -117,7 +117,7 @@ internal sealed class Prober(
 
         node.Table.TryFind(target.Name, out MemberRecord? record);
         TimeSpan timeout = results.Scale(results.TimeoutFor(record));
-        pinger.Pending.Add(probe, target.Address);
+        pinger.Pending.Add(probe, target.ListedAddress);
         long sent = node.Time.GetTimestamp();
         return new ProbeAttempt(target, record, started, sent, timeout, pinger.SendProbe(target, probe), IsSecond: again is not null);
     }
@@ -142,7 +142,7 @@ internal sealed class Prober(
                 break;
             case ProbeVerdict.Repeat:
                 results.Repeat(further.ExpectedNacks, probe.Nacks);
-                _silent = target.Address;
+                _silent = target.ListedAddress;
                 break;
             case ProbeVerdict.Suspect:
                 results.Fail(target, further.ExpectedNacks, probe.Nacks);
@@ -165,7 +165,7 @@ internal sealed class Prober(
         results.Answered(attempt.Target, roundTrip, probe.Payload);
         if (Differences.Differs(probe.Digest) || results.Pause?.HasDoubts == true)
         {
-            Repair.Ask(attempt.Target.Address);
+            Repair.Ask(attempt.Target.ListedAddress);
         }
     }
 
@@ -182,7 +182,7 @@ internal sealed class Prober(
 
         if (node.Table.FindAt(new NodeAddress("", source)) is { } relay)
         {
-            Repair.Suggest(relay.Address);
+            Repair.Suggest(relay.ListedAddress);
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class RoundTrips(GossipOptions options)
     public void Add(MemberRecord? record, Member probed, TimeSpan roundTrip)
     {
         _ofAll.Add(roundTrip);
-        if (record is not null && record.Current.EndPoint.Equals(probed.EndPoint))
+        if (record is not null && record.Current.ListedEndPoint.Equals(probed.ListedEndPoint))
         {
             record.RoundTrip.Add(roundTrip);
         }

@@ -89,6 +89,6 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, WorkQueue wo
         // The suspect may have refuted only now. Without this time for gossip, a whole cluster would ask for its state.
         await node.Time.DelayAsync(round / 2, cancellationToken);
         return await work.WaitAsync(WorkKind.PushPull, () => record.Suspicion == suspicion, cancellationToken)
-            && await ask(record.Current.Address, cancellationToken);
+            && await ask(record.Current.ListedAddress, cancellationToken);
     }
 }

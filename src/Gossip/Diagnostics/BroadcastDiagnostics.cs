@@ -52,7 +52,7 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     {
         if (throttle.Allows(LogCause.BroadcastsUnconfirmed, out LeftOut leftOut))
         {
-            BroadcastsUnconfirmed(member.EndPoint, leftOut);
+            BroadcastsUnconfirmed(member.ListedEndPoint, leftOut);
         }
     }
 

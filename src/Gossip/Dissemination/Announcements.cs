@@ -57,7 +57,7 @@ internal sealed class Announcements(
     public void TellAccused(in Accusation accusation, bool dead, IPEndPoint endPoint) =>
         _direct.Add((new NodeAddress(accusation.Name, endPoint), 0, Write(accusation, dead).ToArray()));
 
-    public void TellAlive(Member own, Member receiver) => _direct.Add((receiver.Address, receiver.Versions.ProtocolMaximum, Write(own).ToArray()));
+    public void TellAlive(Member own, Member receiver) => _direct.Add((receiver.ListedAddress, receiver.Versions.ProtocolMaximum, Write(own).ToArray()));
 
     public void SendDirect()
     {
@@ -102,7 +102,7 @@ internal sealed class Announcements(
         Span<byte> address = stackalloc byte[16];
         int length = member.WriteAddress(address);
         AliveMessage.Write(
-            _message, member.Incarnation, member.Name, address[..length], (ushort)member.EndPoint.Port, member.MetadataArray,
+            _message, member.Incarnation, member.Name, address[..length], (ushort)member.ListedEndPoint.Port, member.MetadataArray,
             member.AnnouncedVersions, member.AnswersOffers, member.Run);
         return _message.WrittenSpan;
     }

@@ -92,7 +92,7 @@ internal sealed class Gossiper(
                 return;
             }
 
-            sender.Send(receiver.Address, receiver.Versions.ProtocolMaximum);
+            sender.Send(receiver.ListedAddress, receiver.Versions.ProtocolMaximum);
         }
     }
 

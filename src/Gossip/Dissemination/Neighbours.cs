@@ -27,7 +27,7 @@ internal sealed class Neighbours(NodeContext node, Func<Member, bool> isForeign,
         return [.. rings.Next.Union(rings.Foreign.InRandomOrder(random).Take(WatchRings.Count))];
     }
 
-    private bool IsForeign(Member earlier) => node.Table.Find(earlier.Address) is { } member && isForeign(member);
+    private bool IsForeign(Member earlier) => node.Table.Find(earlier.ListedAddress) is { } member && isForeign(member);
 
     private Rings Without(string subject)
     {

@@ -93,7 +93,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
         {
             if (message.Length > _writer.RemainingToFill && !IsEmpty)
             {
-                Send(receiver.Address, receiver.Versions.ProtocolMaximum, kind: kind, compresses: compresses);
+                Send(receiver.ListedAddress, receiver.Versions.ProtocolMaximum, kind: kind, compresses: compresses);
                 Begin();
             }
 
@@ -102,7 +102,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
 
         if (!IsEmpty)
         {
-            Send(receiver.Address, receiver.Versions.ProtocolMaximum, kind: kind, compresses: compresses);
+            Send(receiver.ListedAddress, receiver.Versions.ProtocolMaximum, kind: kind, compresses: compresses);
         }
     }
 

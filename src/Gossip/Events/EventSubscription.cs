@@ -142,7 +142,7 @@ internal sealed class EventSubscription
     /// <summary>Whether two versions of a member differ at most in what updates do not report: incarnation, suspicion and times.</summary>
     private static bool SaysTheSame(Member told, Member now) =>
         ReferenceEquals(told, now)
-        || (told.EndPoint.Equals(now.EndPoint) && told.MetadataArray.AsSpan().SequenceEqual(now.MetadataArray));
+        || (told.ListedEndPoint.Equals(now.ListedEndPoint) && told.MetadataArray.AsSpan().SequenceEqual(now.MetadataArray));
 
     /// <summary>Returns what a change means to a watcher that knows only what it has read.</summary>
     private NodeEvent? SinceTold(NodeEvent change, NodeEvent? unread)

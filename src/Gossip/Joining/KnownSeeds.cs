@@ -66,7 +66,7 @@ internal sealed class KnownSeeds(NodeContext node)
                 _ofJoins = [.. _ofJoins.Where(other => other.Text != seed), .. isAnyNode ? [(seed, now)] : Array.Empty<(string, long)>()];
                 _joinedThrough = isAnyNode
                     ? _joinedThrough
-                    : [(member, now), .. _joinedThrough.Where(other => !other.Member.EndPoint.Equals(endPoint)).Take(MaximumOfJoins - 1)];
+                    : [(member, now), .. _joinedThrough.Where(old => !old.Member.ListedEndPoint.Equals(endPoint)).Take(MaximumOfJoins - 1)];
             }
         }
 
@@ -129,7 +129,7 @@ internal sealed class KnownSeeds(NodeContext node)
     {
         bool isAllowed = node.Networks.Allows(address.EndPoint.Address);
         string? reason = !isAllowed ? $"The node answers, but its address is not in {nameof(GossipOptions.AllowedNetworks)}."
-            : node.Table.Snapshot.Departed.FirstOrDefault(member => member.EndPoint.Equals(address.EndPoint)) is { } departed ? $"'{departed.Name}' answers, but has left the cluster."
+            : node.Table.Snapshot.Departed.FirstOrDefault(member => member.ListedEndPoint.Equals(address.EndPoint)) is { } departed ? $"'{departed.Name}' answers, but has left the cluster."
             : null;
         return reason is null ? null : new JoinFailure(address.ToString(), new TransportException(reason) { IsRefusal = !isAllowed });
     }

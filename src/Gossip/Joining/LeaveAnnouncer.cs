@@ -36,7 +36,7 @@ internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductio
             await Task.WhenAll(node.Table.Snapshot.Departed
                 .Where(member => member.State == MemberState.Left && !node.Local.IsHere(member))
                 .Take(MostReceivers)
-                .Select(member => pinger.SayGoodbyeAsync(member.Address, new CancellationToken(canceled: true))));
+                .Select(member => pinger.SayGoodbyeAsync(member.ListedAddress, new CancellationToken(canceled: true))));
         }
 
         return false;
@@ -47,6 +47,6 @@ internal sealed class LeaveAnnouncer(NodeContext node, Introductions introductio
     {
         MemberSnapshot snapshot = node.Table.Snapshot;
         IEnumerable<Member> members = snapshot.InRandomOrder(random).Where(member => !node.Local.IsHere(member)).Take(count);
-        return [.. members.Select(member => member.Address), .. introductions.Pending(snapshot)];
+        return [.. members.Select(member => member.ListedAddress), .. introductions.Pending(snapshot)];
     }
 }

@@ -2,6 +2,7 @@ using Gossip.Diagnostics;
 using Gossip.Events;
 using Gossip.Members;
 using Gossip.Scheduling;
+using Gossip.Transports;
 
 namespace Gossip.Joining;
 
@@ -77,7 +78,7 @@ internal sealed class PeerRecorder(NodeContext node, AbsentMembers absent, Event
     {
         try
         {
-            RememberedPeer[] peers = [.. (await _calls.RunAsync(store.LoadAsync, LongestCall, CancellationToken.None)).OfType<RememberedPeer>()];
+            RememberedPeer[] peers = Copy(await _calls.RunAsync(store.LoadAsync, LongestCall, CancellationToken.None));
             absent.Load(peers, node.Table.Snapshot);
             _saved = absent.ToSave(node.Table.Snapshot, peers);
             return true;
@@ -145,10 +146,14 @@ internal sealed class PeerRecorder(NodeContext node, AbsentMembers absent, Event
 
         async ValueTask<bool> SaveAsync(CancellationToken cancellationToken)
         {
-            await store.SaveAsync(peers, cancellationToken);
+            await store.SaveAsync(Copy(peers), cancellationToken);
             return true;
         }
     }
+
+    /// <summary>The store may be application code, which can change what it gets or has returned.</summary>
+    private static RememberedPeer[] Copy(IEnumerable<RememberedPeer> peers) =>
+        [.. peers.Where(peer => peer?.EndPoint is not null).Select(peer => peer with { EndPoint = peer.EndPoint.Copy() })];
 
     private bool IsSaved(RememberedPeer[] peers) =>
         peers.Length == _saved.Length && peers.Select(peer => (peer.Name, peer.EndPoint)).ToHashSet().SetEquals(_saved.Select(peer => (peer.Name, peer.EndPoint)));

@@ -33,7 +33,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
         CancellationToken removed = node.Layers.Keyring?.NextRemoval ?? default;
         byte[] secret = NewSecret();
         (StreamAnswer answer, Stream? stream) = await pinger.Streams.OpenAsync(
-            member.Address, pinger.Pending.NextSequenceNumber(), node.Options.StreamTimeout, asksInstance: true, (secret, kind), cancellationToken);
+            member.ListedAddress, pinger.Pending.NextSequenceNumber(), node.Options.StreamTimeout, asksInstance: true, (secret, kind), cancellationToken);
         if (stream is not null && answer is { Instance: not Instances.None, Payload.Length: > 0 })
         {
             FrameStream frames = Frames(stream, [.. secret, .. answer.Payload], StreamRole.Dialler, kind);
@@ -104,7 +104,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
         }
         catch (WireException exception)
         {
-            node.Diagnostics.StreamFailed(member.EndPoint, exception);
+            node.Diagnostics.StreamFailed(member.ListedEndPoint, exception);
         }
         catch (Exception exception)
         {

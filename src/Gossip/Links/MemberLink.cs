@@ -34,7 +34,7 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
     {
         get
         {
-            uint? listed = node.Table.Find(member.Address)?.RunId;
+            uint? listed = node.Table.Find(member.ListedAddress)?.RunId;
             if (listed is null || listed == member.RunId)
             {
                 return false;
@@ -73,7 +73,7 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
 
     public bool TrySend(ReadOnlySpan<byte> packet)
     {
-        node.Options.DetourObserver?.Invoke(member.EndPoint, packet);
+        node.Options.DetourObserver?.Invoke(member.ListedEndPoint, packet);
         return packet.Length <= FrameStream.LongestPayload && TrySend(new Frame(FrameKind.Datagram, packet.ToArray()));
     }
 
@@ -87,7 +87,7 @@ internal sealed class MemberLink(NodeContext node, Member member, FrameStream fr
             node.Diagnostics.TellUnexpected("a link", exception);
             if (exception is WireException)
             {
-                node.Diagnostics.StreamFailed(member.EndPoint, exception);
+                node.Diagnostics.StreamFailed(member.ListedEndPoint, exception);
             }
         });
 }

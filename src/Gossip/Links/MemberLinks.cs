@@ -53,7 +53,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     public MemberLink? Find(in NodeAddress address)
     {
         MemberLink? link = _partners.GetValueOrDefault(address.Name)?.Link;
-        return link is { IsOpen: true, IsOfFormerRun: false } && link.Member.EndPoint.Equals(address.EndPoint) ? link : null;
+        return link is { IsOpen: true, IsOfFormerRun: false } && link.Member.ListedEndPoint.Equals(address.EndPoint) ? link : null;
     }
 
     /// <summary>Whether a member is known to be of another implementation. With a new incarnation, it may be another program.</summary>
@@ -133,7 +133,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         }
 
         // Another node with the same name must not take the link away from the member.
-        return Linkable(member.Name) is not null && NetworkAddresses.Matches(member.EndPoint, ping.SourceAddress, ping.SourcePort) ? member : null;
+        return Linkable(member.Name) is not null && NetworkAddresses.Matches(member.ListedEndPoint, ping.SourceAddress, ping.SourcePort) ? member : null;
     }
 
     /// <summary>Takes the stream of an admitted member. Its link replaces an earlier one, which the member no longer has.</summary>
@@ -250,7 +250,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
         RunFindings findings = node.Table.KeepFindings(member);
         long asked = node.Time.GetTimestamp();
         (FrameStream? frames, ulong? instance) = await handshake.AskAsync(member, LinkKind.Link, cancellationToken);
-        use.Work?.Budget.NoteExchange(member.EndPoint, node.Time.GetElapsedTime(asked));
+        use.Work?.Budget.NoteExchange(member.ListedEndPoint, node.Time.GetElapsedTime(asked));
         if (instance is Instances.None)
         {
             findings.AnsweredAsForeign(member.Incarnation, repeatedUntil: node.Time.After(node.Time.GetTimestamp(), ForeignPause));
@@ -350,7 +350,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
                 break;
             case FrameKind.Message when link.IsOpen:
                 bool isTaken = frame.Payload.Length is > 0 and <= LinkedMessages.Longest && !link.IsOutdated && Live(link.Member.Name) is not null
-                    && TryReceive(frame.Payload, link.Member.EndPoint);
+                    && TryReceive(frame.Payload, link.Member.ListedEndPoint);
                 link.Send(new Frame(FrameKind.Receipt, new[] { Convert.ToByte(isTaken) }));
                 break;
             case FrameKind.Attached when !Volatile.Read(ref _hasMessenger):
@@ -360,11 +360,11 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
                 link.MemberAsksForPackets = frame.Payload.Span is [1];
                 break;
             case FrameKind.Datagram when link.CanCarryPackets:
-                ReceivePacket(frame.Payload, link.Member.EndPoint);
+                ReceivePacket(frame.Payload, link.Member.ListedEndPoint);
                 break;
             case FrameKind.Receipt:
                 link.Messages.Receive(frame.Payload.Span);
-                link.AnsweringRun = node.Table.Find(link.Member.Address)?.RunId ?? link.AnsweringRun;
+                link.AnsweringRun = node.Table.Find(link.Member.ListedAddress)?.RunId ?? link.AnsweringRun;
                 break;
         }
     }
@@ -423,7 +423,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             _partners.Remove(name);
         }
 
-        bool HasMoved(Member former) => member is not null && !member.EndPoint.Equals(former.EndPoint);
+        bool HasMoved(Member former) => member is not null && !member.ListedEndPoint.Equals(former.ListedEndPoint);
     }
 
     private Member? Live(string name) =>

@@ -41,7 +41,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
     /// <returns>Whether packets reach the member over a link, or probably will soon.</returns>
     public bool TryStart(Member member)
     {
-        MemberLink? link = links.Find(member.Address);
+        MemberLink? link = links.Find(member.ListedAddress);
         if (link is { CarriesPackets: true })
         {
             link.Messages.Check(); // a firewall may have forgotten the connection
@@ -53,7 +53,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
             return false;
         }
 
-        if (_underWay.TryGetValue(member.Address, out long started))
+        if (_underWay.TryGetValue(member.ListedAddress, out long started))
         {
             return node.Time.GetElapsedTime(started) < ProbesBetweenTests * node.Options.ProbeInterval;
         }
@@ -63,7 +63,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
             return false;
         }
 
-        _underWay.Add(member.Address, node.Time.GetTimestamp());
+        _underWay.Add(member.ListedAddress, node.Time.GetTimestamp());
         errands.Start("sending packets over a link", stopping => RunAsync(member, stopping));
         return true;
     }
@@ -79,12 +79,12 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
         }
         finally
         {
-            _underWay.Remove(member.Address);
+            _underWay.Remove(member.ListedAddress);
         }
     }
 
     private async Task<bool> IsBlockedAsync(Member member, CancellationToken stopping) =>
-        !await pinger.AnswersDatagramsAsync(member.Address, stopping) && !stopping.IsCancellationRequested && node.Table.Find(member.Address) is { IsLive: true };
+        !await pinger.AnswersDatagramsAsync(member.ListedAddress, stopping) && !stopping.IsCancellationRequested && node.Table.Find(member.ListedAddress) is { IsLive: true };
 
     private async Task KeepWhileBlockedAsync(Member member, CancellationToken stopping)
     {
@@ -127,7 +127,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
             if (!_hasLogged)
             {
                 _hasLogged = true;
-                node.Diagnostics.Log.PacketsUseLinks(link.Member.Name, link.Member.EndPoint);
+                node.Diagnostics.Log.PacketsUseLinks(link.Member.Name, link.Member.ListedEndPoint);
             }
         }
 

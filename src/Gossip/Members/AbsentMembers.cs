@@ -135,7 +135,7 @@ internal sealed class AbsentMembers(GossipOptions options)
         HashSet<string> before = [.. saved.Select(peer => peer.Name)];
         return
         [
-            .. members.Select(member => new RememberedPeer(member.Name, member.EndPoint, now))
+            .. members.Select(member => new RememberedPeer(member.Name, member.ListedEndPoint, now))
                 .Concat(FindAll(members).Select(member => new RememberedPeer(member.Address.Name, member.Address.EndPoint, now - Time.GetElapsedTime(member.Since))))
                 .Where(peer => peer.Name != options.NodeName)
                 .OrderByDescending(peer => peer.LastSeen).ThenByDescending(peer => before.Contains(peer.Name)).DistinctBy(peer => peer.Name).Take(MaximumSaved),
@@ -176,5 +176,5 @@ internal sealed record AbsentMember(NodeAddress Address, bool AnswersStreamPings
     public long Told { get; set; }
 
     public static AbsentMember Of(Member member) => new(
-        member.Address, member.Versions.ProtocolMaximum >= Detection.StreamPinger.LowestProtocol, member.Incarnation, member.StateChangedTimestamp);
+        member.ListedAddress, member.Versions.ProtocolMaximum >= Detection.StreamPinger.LowestProtocol, member.Incarnation, member.StateChangedTimestamp);
 }

@@ -67,7 +67,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
                 _configured,
                 transport.LocalEndPoints,
                 node.Options.AddressFamilyPreference,
-                isDoubted ? [.. node.Table.Snapshot.Where(member => !node.Local.Is(member.Name)).Take(MostOthers).Select(member => member.EndPoint)] : [other],
+                isDoubted ? [.. node.Table.Snapshot.Where(member => !node.Local.Is(member.Name)).Take(MostOthers).Select(member => member.ListedEndPoint)] : [other],
                 isDoubted);
             if (!present.Equals(before))
             {

@@ -81,7 +81,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             return;
         }
 
-        if (!record.Current.EndPoint.Equals(news.EndPoint) && !claims.Passes(record, news, origin.HasVerifiedMoves))
+        if (!record.Current.ListedEndPoint.Equals(news.EndPoint) && !claims.Passes(record, news, origin.HasVerifiedMoves))
         {
             return;
         }
@@ -162,7 +162,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
         DateTimeOffset now = node.Time.GetUtcNow();
         var after = new Member(
             before.Name,
-            before.EndPoint.Equals(news.EndPoint) ? before.EndPoint : news.EndPoint, // one object for one address
+            before.ListedEndPoint.Equals(news.EndPoint) ? before.ListedEndPoint : news.EndPoint, // one object for one address
             news.Metadata,
             news.Versions ?? before.Versions,
             news.Incarnation,
@@ -176,13 +176,14 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             IsAddressMapped = news.IsAddressMapped,
         };
         node.Table.Update(record, after);
-        if (!before.EndPoint.Equals(after.EndPoint))
+        if (!before.ListedEndPoint.Equals(after.ListedEndPoint))
         {
             record.RoundTrip.Forget();
             node.Table.EndRun(before);
         }
 
-        bool isUpdated = !before.EndPoint.Equals(after.EndPoint) || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
+        bool isUpdated = !before.ListedEndPoint.Equals(after.ListedEndPoint)
+            || !before.MetadataArray.AsSpan().SequenceEqual(after.MetadataArray);
         bool hasNewRun = after.Run.IsKnown && after.Run.Id != before.Run.Id;
         if (hasNewRun && before.Incarnation > 0)
         {
@@ -200,7 +201,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
             node.Effects.SuspicionRefuted(after);
         }
 
-        if (before is { State: MemberState.Failed, Incarnation: > 0 } && before.EndPoint.Equals(after.EndPoint))
+        if (before is { State: MemberState.Failed, Incarnation: > 0 } && before.ListedEndPoint.Equals(after.ListedEndPoint))
         {
             node.Effects.FailureTakenBack();
         }

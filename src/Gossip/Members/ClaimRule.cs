@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Transports;
 
 namespace Gossip.Members;
 
@@ -42,7 +43,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
     {
         claim = record.Claim!.Settle(node.Time.GetTimestamp());
         Member holder = record.Current;
-        if (!holder.EndPoint.Equals(asked) || holder.EndPoint.Equals(claim.EndPoint))
+        if (!holder.ListedEndPoint.Equals(asked) || holder.ListedEndPoint.Equals(claim.EndPoint))
         {
             // The name has passed to another address in the meantime.
             return false;
@@ -58,7 +59,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
                 SpeakUp(record, claim);
                 return false;
             default:
-                record.Claim!.FoundSilent(holder.EndPoint, holder.Incarnation);
+                record.Claim!.FoundSilent(holder.ListedEndPoint, holder.Incarnation);
                 return !node.Local.Is(claim.Name) && (!holder.IsLive ? Passes(record, claim) : GiveUp(record, claim));
         }
     }
@@ -122,7 +123,7 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
     }
 
     private void RaiseConflict(Member holder, IPEndPoint claimant) =>
-        node.Effects.Raise(new NameConflict(holder, claimant, node.Time.GetUtcNow()));
+        node.Effects.Raise(new NameConflict(holder, claimant.Copy(), node.Time.GetUtcNow()));
 }
 
 /// <summary>The claims to a member's name from other addresses. Only for the membership loop.</summary>
@@ -166,5 +167,5 @@ internal sealed class NameClaim
 
     /// <summary>Whether the holder did not answer, and has not refuted since.</summary>
     public bool IsSilent(Member holder) =>
-        holder.State == MemberState.Suspect && holder.Incarnation == _silentIncarnation && holder.EndPoint.Equals(_silent);
+        holder.State == MemberState.Suspect && holder.Incarnation == _silentIncarnation && holder.ListedEndPoint.Equals(_silent);
 }

@@ -20,7 +20,7 @@ internal sealed class LiveAddresses(MemberTable table, TimeProvider timeProvider
         if (_members != table.Snapshot && (_members.Count == 0 || timeProvider.GetElapsedTime(_collected) >= Freshness))
         {
             _members = table.Snapshot;
-            _addresses = [.. _members.Select(member => member.EndPoint.Address)];
+            _addresses = [.. _members.Select(member => member.ListedEndPoint.Address)];
             _collected = timeProvider.GetTimestamp();
         }
 

@@ -69,7 +69,7 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
     public void Meet() => _met = _met == 0 ? _time.GetTimestamp() : _met;
 
     /// <summary>Whether a member is this node, or one that is said to have its address.</summary>
-    public bool IsHere(Member member) => Is(member.Name) || EndPoint.Equals(member.EndPoint);
+    public bool IsHere(Member member) => Is(member.Name) || EndPoint.Equals(member.ListedEndPoint);
 
     /// <summary>
     /// Whether this is another member that is said to have this node's address. That member is gone: an address is reused before the news of a

@@ -49,7 +49,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
 
     /// <summary>Finds the member that has both the name and the address.</summary>
     public Member? Find(in NodeAddress address) =>
-        TryFind(address.Name, out MemberRecord? record) && record.Current.EndPoint.Equals(address.EndPoint) ? record.Current : null;
+        TryFind(address.Name, out MemberRecord? record) && record.Current.ListedEndPoint.Equals(address.EndPoint) ? record.Current : null;
 
     /// <summary>Like <see cref="Find"/>, but an address without a name stands for the live member at its endpoint.</summary>
     public Member? FindAt(in NodeAddress address)
@@ -122,7 +122,7 @@ internal sealed class MemberTable(int capacity, Action<Member?, Member?>? change
             ChangeSides(record);
         }
 
-        if (member.State != before.State || member.Versions != before.Versions || !member.EndPoint.Equals(before.EndPoint)
+        if (member.State != before.State || member.Versions != before.Versions || !member.ListedEndPoint.Equals(before.ListedEndPoint)
             || member.AnswersOffers != before.AnswersOffers)
         {
             _roster++;

@@ -21,7 +21,7 @@ internal readonly record struct AliveNews(string Name, IPEndPoint EndPoint, byte
     public bool IsAddressMapped { get; init; }
 
     /// <summary>Whether the member joins, returns, restarts or moves. Only such news can be part of a join storm.</summary>
-    public bool IsArrival(Member known) => !known.IsLive || !known.EndPoint.Equals(EndPoint) || Run.DiffersFrom(known.Run);
+    public bool IsArrival(Member known) => !known.IsLive || !known.ListedEndPoint.Equals(EndPoint) || Run.DiffersFrom(known.Run);
 
     /// <summary>
     /// Whether the news is newer than what is known. An earlier run does not replace the live one, even with a higher incarnation.

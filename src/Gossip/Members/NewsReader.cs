@@ -20,7 +20,7 @@ internal sealed class NewsReader(MemberTable table, LocalNode? local = null)
         && record.Current is { State: MemberState.Alive } known
         && message.Incarnation <= known.Incarnation
         && (message.Incarnation < known.Incarnation || !AddsDetail(message, known))
-        && NetworkAddresses.Matches(known.EndPoint, message.Address, message.Port)
+        && NetworkAddresses.Matches(known.ListedEndPoint, message.Address, message.Port)
         && local?.Is(known.Name) != true;
 
     private static bool AddsDetail(in AliveMessage message, Member known) =>
@@ -36,9 +36,9 @@ internal sealed class NewsReader(MemberTable table, LocalNode? local = null)
         }
 
         Member? known = table.TryFind(message.Node, out MemberRecord? record) ? record.Current : null;
-        IPEndPoint? endPoint = known is not null && NetworkAddresses.Matches(known.EndPoint, message.Address, message.Port)
-            ? known.EndPoint
-            : NetworkAddresses.FromWire(message.Address, message.Port, similar: known?.EndPoint ?? local?.EndPoint);
+        IPEndPoint? endPoint = known is not null && NetworkAddresses.Matches(known.ListedEndPoint, message.Address, message.Port)
+            ? known.ListedEndPoint
+            : NetworkAddresses.FromWire(message.Address, message.Port, similar: known?.ListedEndPoint ?? local?.EndPoint);
         if (endPoint is null)
         {
             return false;

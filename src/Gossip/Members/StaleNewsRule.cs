@@ -5,7 +5,7 @@ internal sealed class StaleNewsRule(RuleContext node)
 {
     public void Apply(MemberRecord record, in AliveNews news, in NewsOrigin origin)
     {
-        if (record.Current.EndPoint.Equals(news.EndPoint))
+        if (record.Current.ListedEndPoint.Equals(news.EndPoint))
         {
             RestoreDetails(record, news, origin);
         }
@@ -54,7 +54,7 @@ internal sealed class StaleNewsRule(RuleContext node)
     private void Answer(MemberRecord record, in AliveNews news)
     {
         Member known = record.Current;
-        bool isOfAnotherRun = known.IsLive && known.EndPoint.Equals(news.EndPoint) && news.Run.DiffersFrom(known.Run);
+        bool isOfAnotherRun = known.IsLive && known.ListedEndPoint.Equals(news.EndPoint) && news.Run.DiffersFrom(known.Run);
         if (known.State == MemberState.Alive && !isOfAnotherRun)
         {
             return;

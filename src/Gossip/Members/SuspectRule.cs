@@ -33,7 +33,7 @@ internal sealed class SuspectRule(RuleContext node, RefuteRule refute)
         {
             node.Effects.SuspicionConfirmed(accusation.Name, suspicion);
             node.Effects.TellAccused(
-                new Accusation(accusation.Name, node.Local.Name, record.Current.Incarnation), dead: false, record.Current.EndPoint);
+                new Accusation(accusation.Name, node.Local.Name, record.Current.Incarnation), dead: false, record.Current.ListedEndPoint);
             node.Effects.Doubted(record.Current);
         }
     }

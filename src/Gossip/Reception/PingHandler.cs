@@ -67,7 +67,7 @@ internal sealed class PingHandler(
 
         if (member is not null && IsSeenElsewhere(member, source) && node.Diagnostics.Throttle.Allows(LogCause.SeenElsewhere, out LeftOut leftOut))
         {
-            node.Diagnostics.Log.SeenElsewhere(member.Name, member.EndPoint, source, leftOut);
+            node.Diagnostics.Log.SeenElsewhere(member.Name, member.ListedEndPoint, source, leftOut);
         }
 
         return null;
@@ -168,9 +168,9 @@ internal sealed class PingHandler(
     {
         bool isOfMember = node.Table.TryFind(ping.SourceNode, out MemberRecord? record)
             && (ping.SourceAddress.IsEmpty
-                ? record.Current.EndPoint.Equals(source)
-                : NetworkAddresses.Matches(record.Current.EndPoint, ping.SourceAddress, ping.SourcePort));
-        return isOfMember ? record!.Current.Address : new NodeAddress("", source);
+                ? record.Current.ListedEndPoint.Equals(source)
+                : NetworkAddresses.Matches(record.Current.ListedEndPoint, ping.SourceAddress, ping.SourcePort));
+        return isOfMember ? record!.Current.ListedAddress : new NodeAddress("", source);
     }
 
     /// <summary>
@@ -192,5 +192,5 @@ internal sealed class PingHandler(
     /// reach the member. Another port alone is normal behind NAT, unless others have trouble reaching the member.
     /// </summary>
     private static bool IsSeenElsewhere(Member member, IPEndPoint source) =>
-        member.State == MemberState.Alive ? !member.EndPoint.Address.Equals(source.Address) : !member.EndPoint.Equals(source);
+        member.State == MemberState.Alive ? !member.ListedEndPoint.Address.Equals(source.Address) : !member.ListedEndPoint.Equals(source);
 }

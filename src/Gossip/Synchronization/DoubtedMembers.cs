@@ -73,5 +73,5 @@ internal sealed class DoubtedMembers(
         }
     }
 
-    private bool IsStillInDoubt(Member member) => node.Table.Find(member.Address) is { } current && pause.IsInDoubt(current);
+    private bool IsStillInDoubt(Member member) => node.Table.Find(member.ListedAddress) is { } current && pause.IsInDoubt(current);
 }

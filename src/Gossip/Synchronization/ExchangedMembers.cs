@@ -71,7 +71,7 @@ internal sealed class ExchangedMembers(
     /// </summary>
     public void ThrowIfNamesake(List<RemoteMember> members, in NodeAddress destination)
     {
-        if (!node.Table.TryFind(node.Options.NodeName, out MemberRecord? own) || own.Current.EndPoint.Equals(destination.EndPoint))
+        if (!node.Table.TryFind(node.Options.NodeName, out MemberRecord? own) || own.Current.ListedEndPoint.Equals(destination.EndPoint))
         {
             return;
         }

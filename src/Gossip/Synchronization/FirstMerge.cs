@@ -75,7 +75,7 @@ internal sealed class FirstMerge(NodeContext node)
                     return;
                 }
 
-                await exchange.TryDialAsync(member, join: true, either.Token);
+                await exchange.TryDialAsync(member.ListedAddress, join: true, either.Token);
             }
         }
         catch (OperationCanceledException)

@@ -30,7 +30,7 @@ internal sealed class Introductions(TimeSpan remembered, TimeProvider timeProvid
     [
         .. from pending in _pending
            where timeProvider.GetElapsedTime(pending.Value) < remembered
-               && !snapshot.Concat(snapshot.Departed).Any(member => member.EndPoint.Equals(pending.Key.EndPoint))
+               && !snapshot.Concat(snapshot.Departed).Any(member => member.ListedEndPoint.Equals(pending.Key.EndPoint))
            select pending.Key,
     ];
 }

@@ -24,7 +24,7 @@ internal static class LocalState
                 output,
                 member.Name,
                 address[..length],
-                (ushort)member.EndPoint.Port,
+                (ushort)member.ListedEndPoint.Port,
                 member.MetadataArray,
                 member.Incarnation,
                 member.State,

@@ -77,7 +77,7 @@ internal sealed class PushPullSyncer(
         {
             _hasReturned = false;
             Differences.Unsettle();
-            repair.Ask(last.Address);
+            repair.Ask(last.ListedAddress);
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class PushPullSyncer(
         exchange.LastPartner is { } last && node.Table.Snapshot.TryFind(last.EndPoint, out Member? member) ? member : null;
 
     private NodeAddress? ChooseAtRandom() => node.Table.Snapshot.InRandomOrder(random)
-        .FirstOrDefault(member => member.State == MemberState.Alive && !node.Local.IsHere(member))?.Address;
+        .FirstOrDefault(member => member.State == MemberState.Alive && !node.Local.IsHere(member))?.ListedAddress;
 
     private async Task ExchangeAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
@@ -111,5 +111,5 @@ internal sealed class PushPullSyncer(
     /// <summary>Whether a member has left, or moved, since an exchange with it began. The failure is then nothing to report.</summary>
     private bool HasLeft(in NodeAddress partner) =>
         node.Table.TryFind(partner.Name, out MemberRecord? record)
-        && (record.Current.State == MemberState.Left || !record.Current.EndPoint.Equals(partner.EndPoint));
+        && (record.Current.State == MemberState.Left || !record.Current.ListedEndPoint.Equals(partner.EndPoint));
 }

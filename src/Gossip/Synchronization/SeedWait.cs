@@ -62,22 +62,22 @@ internal sealed class SeedWait(
         long due = node.Time.After(node.Time.GetTimestamp(), node.Health.Stretch(0.15 * node.Options.StreamTimeout));
         await node.Time.DelayUntilAsync(due, cancellationToken);
         Load.NoteWait(due);
-        if (Storm.Seed is null || node.Table.Find(seed.Address) is not { State: MemberState.Alive })
+        if (Storm.Seed is null || node.Table.Find(seed.ListedAddress) is not { State: MemberState.Alive })
         {
             return false;
         }
 
-        ViewComparison? comparison = await pinger.CompareAsync(seed.Address, cancellationToken);
+        ViewComparison? comparison = await pinger.CompareAsync(seed.ListedAddress, cancellationToken);
         if (comparison is null && Load.Requires(LoadResponse.WaitForSilentSeed))
         {
             return true;
         }
 
         // A seed that is busy may be silent once.
-        comparison ??= await pinger.CompareAsync(seed.Address, cancellationToken);
+        comparison ??= await pinger.CompareAsync(seed.ListedAddress, cancellationToken);
         if (comparison is not null && comparison.FindDifference() != 0)
         {
-            repair.Ask(seed.Address, batch: comparison.Digest); // its offer has not come through
+            repair.Ask(seed.ListedAddress, batch: comparison.Digest); // its offer has not come through
         }
 
         return comparison?.Digest == ViewDifferences.Collecting;

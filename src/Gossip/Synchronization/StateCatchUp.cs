@@ -47,7 +47,7 @@ internal sealed class StateCatchUp(NodeContext node, PushPullExchange exchange, 
             bool mayStart = await work.WaitAsync(WorkKind.PushPull, () => !node.Local.IsLeaving, cancellationToken);
             if (mayStart && ChoosePartner(source) is { } partner && _pace.TryTake())
             {
-                await exchange.TryDialAsync(partner, join: false, cancellationToken);
+                await exchange.TryDialAsync(partner.ListedAddress, join: false, cancellationToken);
             }
         }
     }
@@ -65,5 +65,5 @@ internal sealed class StateCatchUp(NodeContext node, PushPullExchange exchange, 
 
     private Member? ChoosePartner(IPEndPoint source) => node.Table.Snapshot.InRandomOrder(_random)
         .Where(member => member.State == MemberState.Alive && !node.Local.IsHere(member))
-        .MaxBy(member => member.EndPoint.Equals(source));
+        .MaxBy(member => member.ListedEndPoint.Equals(source));
 }

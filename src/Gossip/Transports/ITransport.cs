@@ -70,7 +70,7 @@ public interface ITransport : IAsyncDisposable
     /// The bytes. They are not used after the call returns. An empty packet arrives, too. The maximum length depends on the transport: at
     /// least <see cref="GossipLimits.PacketBufferSize"/>, at most 65,535. UDP over IPv4 carries 65,507.
     /// </param>
-    /// <param name="destination">The node to send to.</param>
+    /// <param name="destination">The node to send to. Its endpoint belongs to the caller: do not change it.</param>
     /// <returns>
     /// Whether the packet was handed to the network; <see langword="false"/> if it is known not to arrive: it is too large, the port is 0,
     /// no address of this transport leads there, or the transport does not listen.
@@ -78,7 +78,7 @@ public interface ITransport : IAsyncDisposable
     bool TrySendPacket(ReadOnlySpan<byte> payload, in NodeAddress destination);
 
     /// <summary>Opens a reliable byte stream.</summary>
-    /// <param name="destination">The node to connect to.</param>
+    /// <param name="destination">The node to connect to. Its endpoint belongs to the caller: do not change it.</param>
     /// <param name="cancellationToken">Cancels connecting. Has no effect on the stream after it is open.</param>
     /// <returns>
     /// The stream. Its reads and writes honour their cancellation tokens. Disposing it closes the connection, and may be done any number of

@@ -43,7 +43,7 @@ public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
     }
 
     /// <inheritdoc />
-    public IReadOnlyList<IPEndPoint> LocalEndPoints => _localEndPoints;
+    public IReadOnlyList<IPEndPoint> LocalEndPoints => [.. _localEndPoints.Select(EndPointCopies.ForApplication)];
 
     /// <inheritdoc />
     public ChannelReader<Packet> Packets => _queues.Packets;

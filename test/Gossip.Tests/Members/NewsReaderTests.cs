@@ -85,7 +85,7 @@ public sealed class NewsReaderTests
         new NewsReader(node.Table).TryRead(message, out AliveNews news);
 
         Assert.That(news.Name, Is.SameAs(node["b"].Name));
-        Assert.That(news.EndPoint, Is.SameAs(node["b"].EndPoint));
+        Assert.That(news.EndPoint, Is.SameAs(node["b"].ListedEndPoint));
         Assert.That(news.Metadata, Is.SameAs(node["b"].MetadataArray));
     }
 

@@ -70,7 +70,7 @@ internal sealed class BroadcastsAreLimited : Invariant
     /// <summary>Whether the packet answers a member that sent stale news about itself. The answer goes to its old or its current address.</summary>
     private bool IsAnswer(WatchedNode node, SentPacket packet) =>
         packet.Messages is [{ Type: MessageType.Suspect or MessageType.Dead } accusation]
-        && ((node.Cluster is { } cluster && cluster.TryGetMember(accusation.Subject, out Member? accused) && accused.EndPoint.Equals(packet.Destination))
+        && ((node.Cluster is { } cluster && cluster.TryGetMember(accusation.Subject, out Member? accused) && accused.ListedEndPoint.Equals(packet.Destination))
             || Monitor.LivesOf(accusation.Subject).Any(life => life.WasAt(packet.Destination)));
 
     /// <summary>Whether the packet tells a member that has restarted which of its runs is known.</summary>
@@ -87,7 +87,7 @@ internal sealed class BroadcastsAreLimited : Invariant
         && string.Equals(accusation.From, node.Name, StringComparison.Ordinal)
         && node.Cluster is { } cluster
         && cluster.TryGetMember(accusation.Subject, out Member? accused)
-        && accused.EndPoint.Equals(packet.Destination);
+        && accused.ListedEndPoint.Equals(packet.Destination);
 
     private static bool IsToldWithNack(WatchedNode node, SentPacket packet, int place) =>
         place == 1

@@ -23,7 +23,8 @@ internal sealed class EveryoneIsAliveToItself : Invariant
         {
             Break(node, $"It lists itself as {after}{(node.Life.HasLeft ? " although it has left" : "")}.");
         }
-        else if (!after.EndPoint.Equals(node.EndPoint) && !after.EndPoint.Equals(before?.EndPoint)) // it may not have noticed that it moved
+        else if (!after.ListedEndPoint.Equals(node.EndPoint)
+            && !after.ListedEndPoint.Equals(before?.ListedEndPoint)) // it may not have noticed that it moved
         {
             Break(node, $"It lists itself as {after}.");
         }

@@ -21,7 +21,7 @@ internal sealed class LeftStaysLeft : Invariant
 
         IReadOnlyList<NodeLife> lives = Monitor.LivesOf(after.Name);
         if (lives.Count > 0 && lives[^1] is { HasLeft: true } last
-            && last.EndPoint.Equals(before.EndPoint)
+            && last.EndPoint.Equals(before.ListedEndPoint)
             && before.Incarnation >= last.LeftWith
             && !IsNewsOfAnEarlierLife(lives, last, after))
         {

@@ -1,0 +1,29 @@
+using System.Net;
+using Gossip.Transports;
+
+namespace Gossip;
+
+/// <content>Separates a node's options from the application's.</content>
+public sealed partial record GossipOptions
+{
+    /// <summary>Replaces each value that the application could still change with a copy. The options must be valid.</summary>
+    internal void CopyMutableValues()
+    {
+        // With another transport, they are neither used nor validated.
+        if (Transport is null)
+        {
+            bool wereSet = HasOwnBindEndPoints;
+            BindEndPoints = [.. BindEndPoints.Select(EndPointCopies.Copy)];
+            HasOwnBindEndPoints = wereSet;
+        }
+
+        AdvertiseEndPoint = (AdvertiseEndPoint as IPEndPoint)?.Copy() ?? AdvertiseEndPoint;
+        NameServers = [.. NameServers.Select(EndPointCopies.Copy)];
+        Seeds = [.. Seeds];
+        AllowedNetworks = AllowedNetworks?.ToArray();
+        Metadata = Metadata.ToArray();
+        Tags = Tags.ToDictionary();
+        MetricTags = [.. MetricTags];
+        Limits = Limits with { };
+    }
+}
