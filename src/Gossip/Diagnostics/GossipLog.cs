@@ -96,6 +96,12 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(25, LogLevel.Warning, "Push/pull with {Address} failed: {Reason}{LeftOut}")]
     public partial void PushPullFailed(string address, string reason, LeftOut leftOut);
 
+    [LoggerMessage(
+        84,
+        LogLevel.Warning,
+        "The seed {Address} cannot be reached. If it was retired, remove it from the seeds. This is logged once a day. Reason: {Reason}")]
+    public partial void SeedSilent(string address, string reason);
+
     [LoggerMessage(26, LogLevel.Warning, "State of another node refused: {Fault}{LeftOut}")]
     public partial void MergeRefused(string fault, LeftOut leftOut);
 

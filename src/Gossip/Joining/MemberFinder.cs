@@ -46,6 +46,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     private static readonly TimeSpan s_patienceWithCache = TimeSpan.FromSeconds(45);
 
     private readonly Random _random = node.NewRandom();
+    private readonly SilentSeeds _silentSeeds = new(node);
     private readonly JoinBackoff _backoff = new(node.Options.JoinRetryDelay, node.Options.Limits.JoinRetryMaximumDelay, node.NewRandom());
 
     /// <summary>Whether the last attempt had an address to try.</summary>
@@ -156,21 +157,30 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     private Task SettleAsync(JoinResult result, CancellationToken cancellationToken) =>
         result.Contacted > 0 ? WaitAsync(s_settling, cancellationToken) : Task.CompletedTask;
 
-    /// <summary>Joins through a few random absent members.</summary>
+    /// <summary>Joins through a few absent members.</summary>
     /// <returns>The result. It contains failures only if this node saves its peers for the next run.</returns>
     private async Task<JoinResult> TryAbsentAsync(CancellationToken cancellationToken)
     {
         await peers.WaitUntilLoadedAsync(cancellationToken);
         bool keepsPeers = node.Options.PeerStore is not null;
-        AbsentMember[] chosen = [.. keepsPeers ? absent.FindAll(node.Table.Snapshot) : absent.FindLost(node.Table.Snapshot)];
-        _random.Shuffle(chosen);
+        AbsentMember[] chosen = Choose([.. keepsPeers ? absent.FindAll(node.Table.Snapshot) : absent.FindLost(node.Table.Snapshot)]);
         int begun = 0;
-        JoinFailure?[] outcomes = await Task.WhenAll(chosen.Take(AskedConcurrently).Select(async member =>
+        JoinFailure?[] outcomes = await Task.WhenAll(chosen.Select(async member =>
             !await joiner.AnswersAsync(member, cancellationToken) ? new JoinFailure(member.Address.ToString(), new TransportException("The node is not there, or has another name."))
             : ++begun <= Enough ? await joiner.TryMemberAsync(member.Address, join: true, cancellationToken)
             : null));
         JoinFailure[] failures = [.. outcomes.OfType<JoinFailure>()];
         return new JoinResult(outcomes.Length - failures.Length, keepsPeers ? failures : []);
+    }
+
+    /// <summary>
+    /// Half are the members that were seen last, which most likely still run. The others are random, so that each member gets its turn.
+    /// </summary>
+    private AbsentMember[] Choose(AbsentMember[] members)
+    {
+        _random.Shuffle(members);
+        IEnumerable<AbsentMember> latest = members.OrderByDescending(member => member.Since).Take(AskedConcurrently / 2);
+        return [.. members.Intersect(latest.Union(members).Take(AskedConcurrently))];
     }
 
     private void Report(IReadOnlyList<JoinFailure> failures, TimeSpan wait, bool isLasting)
@@ -279,7 +289,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     /// </summary>
     private bool MayBeReplaced(AbsentMember member) =>
         node.Table.Snapshot.Count == 1 && !node.Options.RequireNodeNames
-        && seeds.JoinedThrough.Any(joined => joined.EndPoint.Equals(member.Address.EndPoint))
+        && seeds.JoinedThrough.Any(joined => joined.ListedEndPoint.Equals(member.Address.EndPoint))
         && absent.FindLost(node.Table.Snapshot).Any(lost => lost.Address.Equals(member.Address));
 
     /// <summary>Tries one of the seeds. A seed that is a live member is skipped: it knows nothing that the other members do not.</summary>
@@ -324,13 +334,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     {
         if (await joiner.TryMemberAsync(address, join, cancellationToken) is { } failure)
         {
-            // Such a name lists an instance before it listens, and after it has ended.
-            bool isAbsentSeed = join && node.Options.SeedsListAll && MayPass(failure);
-            if (!isAbsentSeed && !IsKnownToHaveEnded(address, failure))
-            {
-                node.Diagnostics.PushPullFailed(address, failure.Error);
-            }
-
+            ReportHealFailure(address, failure, isSeed: join);
             return false;
         }
 
@@ -338,12 +342,31 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         return true;
     }
 
+    private void ReportHealFailure(NodeAddress address, JoinFailure failure, bool isSeed)
+    {
+        // Such a name lists an instance before it listens, and after it has ended.
+        bool isAbsentSeed = isSeed && node.Options.SeedsListAll && MayPass(failure);
+        if (isAbsentSeed || IsKnownToHaveEnded(address, failure))
+        {
+            return;
+        }
+
+        if (isSeed && failure.Error is TimeoutException or TransportException { IsRefusal: false })
+        {
+            _silentSeeds.Report(address, failure.Error);
+        }
+        else
+        {
+            node.Diagnostics.PushPullFailed(address, failure.Error);
+        }
+    }
+
     /// <summary>Seeds and registries go on naming a member that has crashed. That its port is closed, or reused, is no news.</summary>
     private bool IsKnownToHaveEnded(NodeAddress address, JoinFailure failure)
     {
         MemberSnapshot members = node.Table.Snapshot;
         bool isLost = absent.FindLost(members).Any(lost => lost.Address.EndPoint.Equals(address.EndPoint));
-        bool isBackElsewhere = members.Any(member => member.Name == address.Name && !member.EndPoint.Equals(address.EndPoint));
+        bool isBackElsewhere = members.Any(member => member.Name == address.Name && !member.ListedEndPoint.Equals(address.EndPoint));
         bool isNotThere = failure.Error is TransportException { IsConnectionRefused: true }
             or MergeRefusedException { IsAnotherNode: true };
         return isNotThere && (isLost || isBackElsewhere);

@@ -195,6 +195,7 @@ public sealed class SeedCheckTests(bool hasSessions) : IDisposable
         _instances.Advance(90);
 
         Assert.That(both.SelectMany(one => Logged(one, 25)), Is.Empty);
+        Assert.That(both.SelectMany(one => Logged(one, 84)), Is.Empty);
     }
 
     [Test]

@@ -304,6 +304,7 @@ public sealed class BackgroundJoinTests
         cluster.Advance(10 * GossipOptions.Lan().HealInterval);
 
         Assert.That(log.Lines.Skip(before), Has.None.StartsWith("Push/pull with "));
+        Assert.That(log.Lines.Skip(before), Has.None.StartsWith("The seed "));
     }
 
     [Test]
