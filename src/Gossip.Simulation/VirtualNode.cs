@@ -92,7 +92,7 @@ public sealed class VirtualNode
     }
 
     /// <summary>Crashes the node: it stops immediately, without notifying others.</summary>
-    /// <remarks>A messenger on this node stops serving. Dispose it to end its timers too.</remarks>
+    /// <remarks>A messenger on this node refuses further work. Dispose it to end its timers too.</remarks>
     /// <param name="kind">Whether the machine is lost, the container, or only the process.</param>
     public void Crash(CrashKind kind = CrashKind.MachineLost)
     {
