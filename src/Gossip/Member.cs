@@ -96,7 +96,7 @@ public sealed class Member
     /// <summary>The name and the endpoint of the member, to send messages to.</summary>
     public NodeAddress Address => new(Name, ListedEndPoint.ForApplication());
 
-    /// <summary>Converts a member to its <see cref="Address"/>.</summary>
+    /// <summary>Converts a member to its <c>Address</c>.</summary>
     /// <param name="member">The member.</param>
     [SuppressMessage("Usage", "CA2225", Justification = "Address is the named way.")]
     public static implicit operator NodeAddress(Member member)
@@ -114,10 +114,10 @@ public sealed class Member
             Run = run,
         };
 
-    /// <summary>The node's own object for <see cref="EndPoint"/>, which the application never gets.</summary>
+    /// <summary>The node's own object for <c>EndPoint</c>, which the application never gets.</summary>
     internal IPEndPoint ListedEndPoint { get; }
 
-    /// <summary>The same for <see cref="Address"/>.</summary>
+    /// <summary>The same for <c>Address</c>.</summary>
     internal NodeAddress ListedAddress => new(Name, ListedEndPoint);
 
     /// <summary>Whether the member has announced that it answers offers of broadcasts. Other implementations do not relay that.</summary>

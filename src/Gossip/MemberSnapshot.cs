@@ -51,7 +51,7 @@ public sealed class MemberSnapshot : IReadOnlyList<Member>
     /// known
     /// yet, both are listed there, and the newer one is found.
     /// </summary>
-    /// <param name="endPoint">The endpoint, such as the <see cref="UserMessage.Source"/> of a packet.</param>
+    /// <param name="endPoint">The endpoint, such as the <c>UserMessage.Source</c> of a packet.</param>
     /// <param name="member">The member.</param>
     /// <returns>Whether there is one.</returns>
     public bool TryFind(IPEndPoint endPoint, [NotNullWhen(true)] out Member? member)

@@ -39,7 +39,7 @@ public sealed class UserMessage
     /// </summary>
     public bool IsDirect { get; init; }
 
-    /// <summary>The node's own object for <see cref="Source"/>, which the application never gets.</summary>
+    /// <summary>The node's own object for <c>Source</c>, which the application never gets.</summary>
     internal IPEndPoint Origin { get; }
 
     /// <summary>The number that identifies the copies of a broadcast; 0 if it has none.</summary>

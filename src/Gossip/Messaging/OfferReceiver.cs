@@ -55,7 +55,7 @@ internal sealed class OfferReceiver(
 
         // As with a ping, the answer goes to a member or to the source, and never to a third party.
         Member? member = node.Table.TryFind(offer.From, out MemberRecord? record) && record.Current.IsLive ? record.Current : null;
-        NodeAddress asker = member is null || node.Local.IsHere(member) ? new NodeAddress("", source) : member.Address;
+        NodeAddress asker = member is null || node.Local.IsHere(member) ? new NodeAddress("", source) : member.ListedAddress;
         TimeSpan membership = Membership;
         ulong lacking = FindLacking(offer, membership, asker.EndPoint);
         bool isBusy = messages.MustWait(offer.Broadcasts, lacksSome: lacking != 0);

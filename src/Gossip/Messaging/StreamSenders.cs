@@ -15,6 +15,6 @@ internal static class StreamSenders
     {
         string? certified = (connection.Stream as ICertifiedStream)?.PeerName;
         Member[] named = [.. members.Where(member => HashOf(member.Name) == hash && (certified is null || certified == member.Name))];
-        return named is [Member sender] ? sender.EndPoint : connection.Source;
+        return named is [Member sender] ? sender.ListedEndPoint : connection.Source;
     }
 }
