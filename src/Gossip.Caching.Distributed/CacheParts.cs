@@ -57,6 +57,7 @@ internal sealed class CacheParts : IDisposable
         _isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
         bool trustsSave = settings.Store != CacheStoreRole.Shared || file?.HasFormerSave == true;
         ReplicatedMapOptions mapOptions = GossipDistributedCache.MapOptionsOf(settings, file);
+        mapOptions.InvalidationScope = services.GetRequiredService<RemovedTagScope>();
         var contact = new StoreContact(Context.Messenger, Context.Time);
         var loneWrites = new LoneWriteLog(settings.MaximumMemory, Context.Time);
         _wait = new MigrationWait(Context.Messenger, contact, loneWrites, Context.Time, Context.Log);

@@ -3,6 +3,7 @@ using Gossip.Caching.Distributed;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Messaging.Maps;
 using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -58,6 +59,8 @@ public static class GossipDistributedCacheExtensions
         services.AddOptions<GossipDistributedCacheOptions>()
             .PostConfigure<IOptionsMonitor<GossipHostingOptions>>((options, hosting) => options.Folder = hosting.Get(cluster).DesignTime ? null : options.Folder)
             .ValidateOnStart();
+        services.AddSingleton(_ => new RemovedTagScope(services));
+        services.AddSingleton<ISecondLevelObserver>(provider => provider.GetRequiredService<RemovedTagScope>());
         services.AddKeyedSingleton(cluster, (provider, _) => new CacheParts(provider, cluster));
         services.AddKeyedSingleton<IConditionSource>(cluster, (provider, _) => new CacheConditions(provider, cluster));
         HostedPart.Add(services, cluster, (provider, part) =>

@@ -37,6 +37,9 @@ internal readonly record struct LargeValue(Guid Id, int Length)
             ? id
             : null;
 
+    /// <summary>Returns whether a key is that of a part other than the first.</summary>
+    public static bool IsLaterPart(string key) => IdOfPart(key) is not null && !key.EndsWith(":0", StringComparison.Ordinal);
+
     public byte[] ToReference()
     {
         byte[] reference = new byte[ReferenceLength];

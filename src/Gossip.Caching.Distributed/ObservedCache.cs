@@ -11,7 +11,7 @@ namespace Gossip.Caching.Distributed;
 /// <param name="findWait">Returns what a write, or else a read, would wait for now.</param>
 /// <param name="writes">The histogram.</param>
 internal sealed class ObservedCache(IBufferDistributedCache cache, Func<bool, CacheWait?> findWait, WriteMetrics writes)
-    : IBufferDistributedCache
+    : IUnwrappedCache
 {
     private bool ObservesWrites => writes.AreOn || CacheSpans.AreOn;
 

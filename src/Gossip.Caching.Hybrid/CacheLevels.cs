@@ -1,3 +1,4 @@
+using Gossip.Messaging.Maps;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +16,11 @@ internal sealed record CacheLevels(HybridCache Cache, IMemoryCache Local, Watche
     {
         var services = new SecondLevelServices(provider);
         HybridCache cache = services.CreateCache(registration, registration.ServiceKey);
+        if (services.Level is { } level)
+        {
+            provider.GetService<ISecondLevelObserver>()?.Observe(level.Shared, FrameworkCheck.IsEntry);
+        }
+
         TimeProvider time = provider.GetService<TimeProvider>() ?? TimeProvider.System;
         return new CacheLevels(cache, services.GetRequiredService<IMemoryCache>(), services.Level, time);
     }

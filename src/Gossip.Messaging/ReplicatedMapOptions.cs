@@ -101,6 +101,9 @@ public sealed class ReplicatedMapOptions
     /// <summary>See <see cref="EvictAsCache"/>.</summary>
     internal Func<string, int, bool>? IsInvalidation { get; private set; }
 
+    /// <summary>Exempts entries from the invalidations of a cache.</summary>
+    internal IInvalidationScope? InvalidationScope { get; set; }
+
     internal bool IsCache => IsInvalidation is not null;
 
     /// <summary>See <see cref="RequireBeforeUse"/>.</summary>

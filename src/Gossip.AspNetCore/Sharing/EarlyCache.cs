@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using Gossip.Caching.Distributed;
 using Gossip.Caching.Hybrid;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
@@ -15,7 +16,7 @@ namespace Gossip.AspNetCore.Sharing;
 /// changes. They are applied to the shared cache before the application's services start, and before any later change.
 /// </summary>
 internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges early, StartCheck start, TimeProvider time)
-    : IBufferDistributedCache
+    : IUnwrappedCache
 {
     /// <summary>Takes the place of the shared cache, which was just added.</summary>
     [SuppressMessage("Reliability", "CA2000", Justification = "The source has no timer, and serves all providers of the services.")]

@@ -37,6 +37,9 @@ internal sealed class EntryKinds(ReplicatedMapOptions options)
         RemovedTags = this[EntryKind.Invalidation],
     };
 
+    /// <summary>The number of invalidations that the <see cref="IInvalidationScope"/> does not recognize.</summary>
+    public int UnrecognizedInvalidations { get; private set; }
+
     /// <summary>The bytes that the entries of a kind take.</summary>
     public long this[EntryKind kind] => _memory[(int)kind];
 
@@ -64,5 +67,9 @@ internal sealed class EntryKinds(ReplicatedMapOptions options)
         int kind = (int)Of(entry);
         _memory[kind] += sign * entry.Memory;
         _inBuckets[(SharedEntries.BucketOf(entry.KeyHash) * Count) + kind] += sign;
+        if (kind == (int)EntryKind.Invalidation && options.InvalidationScope?.Recognizes(entry.Value!) == false)
+        {
+            UnrecognizedInvalidations += sign;
+        }
     }
 }

@@ -10,7 +10,13 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
     private const long TimeForLargeValue = 30 * TimeSpan.TicksPerSecond;
 
     private readonly EvictionQueue[] _queues =
-        [.. Enum.GetValues<EntryKind>().Select(kind => new EvictionQueue(map.Contents.Shared, kinds, kind))];
+    [
+        .. from kind in Enum.GetValues<EntryKind>()
+           where kind != EntryKind.Invalidation
+           select new EvictionQueue(map.Contents.Shared, kinds, kind),
+    ];
+
+    private readonly InvalidationQueue _invalidations = map.Contents.Invalidations!;
 
     /// <summary>A tenth of what the map holds, which is its limit whenever it evicts.</summary>
     private long Share => map.Contents.Shared.Memory / 10;
@@ -22,6 +28,13 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
 
     private MapEntry? NextOfCache()
     {
+        // A copy that has fallen behind may have an invalidation, and still lack what that applies to on the other members.
+        bool hasFallenBehind = map.HasServed && !map.IsCurrent;
+        if (kinds[EntryKind.Invalidation] > Share / 2 && _invalidations.IsScoped && !hasFallenBehind)
+        {
+            return _invalidations.Peek();
+        }
+
         if (kinds[EntryKind.Fixed] > Share)
         {
             return NextFixed();
@@ -45,7 +58,7 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
         }
 
         return kinds[EntryKind.Invalidation] > kinds[EntryKind.ReadFixed]
-            ? Oldest(EntryKind.Invalidation)
+            ? _invalidations.Peek()
             : Oldest(EntryKind.ReadFixed) ?? Oldest(EntryKind.Fixed);
     }
 

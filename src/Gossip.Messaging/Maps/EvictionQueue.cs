@@ -8,16 +8,10 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
     /// <summary>The oldest eighth of at least this many entries goes.</summary>
     private const int SampleLength = 4096;
 
-    /// <summary>About this many entries are sorted at most, because the map is locked meanwhile.</summary>
-    private const int MostChosen = 8192;
-
-    /// <summary>In ticks. A value can be written a moment after the record that invalidates it.</summary>
-    private const long LateWrite = TimeSpan.TicksPerSecond;
-
     private readonly Queue<(string Key, long Rank)> _chosen = new();
     private int _nextBucket;
 
-    /// <summary>Returns the entry that goes next. Before an invalidation come all entries that it may apply to.</summary>
+    /// <summary>Returns the entry that goes next.</summary>
     /// <returns><see langword="null"/> if the kind has no entry.</returns>
     public MapEntry? Peek()
     {
@@ -40,45 +34,18 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
         return null;
     }
 
-    private bool Includes(MapEntry entry) =>
-        !entry.IsRemoval && (kind == EntryKind.Invalidation ? !entry.IsSliding : kinds.Of(entry) == kind);
+    private static long RankOf(MapEntry entry) => Math.Max(entry.Stamp.Time, entry.Renewed);
 
-    private long RankOf(MapEntry entry) => kind == EntryKind.Invalidation
-        ? entry.Stamp.Time + (kinds.Of(entry) == kind ? LateWrite : 0)
-        : Math.Max(entry.Stamp.Time, entry.Renewed);
+    private bool Includes(MapEntry entry) => !entry.IsRemoval && kinds.Of(entry) == kind;
 
     private void Choose()
     {
         List<MapEntry> sample = Sample();
         int count = (sample.Count + 7) / 8;
-        if (kind == EntryKind.Invalidation)
-        {
-            // Here no older entry may be overlooked, so the sample only says how far to go.
-            int index = (int)Math.Min(count - 1, (long)sample.Count * MostChosen / entries.Count);
-            sample = FindAllUpTo(sample.Select(RankOf).Order().ElementAt(index));
-            count = Math.Min(sample.Count, (entries.Count + 7) / 8);
-        }
-
         foreach (MapEntry entry in sample.OrderBy(entry => (RankOf(entry), entry.Change)).Take(count))
         {
             _chosen.Enqueue((entry.Key, RankOf(entry)));
         }
-    }
-
-    private List<MapEntry> FindAllUpTo(long rank)
-    {
-        List<MapEntry> found = [];
-        for (int bucket = 0; bucket < SharedEntries.BucketCount; bucket++)
-        {
-            // The stamp is cheap to look at, unlike the kind. No rank is earlier.
-            bool hasValues = kinds.IsInBucket(EntryKind.Fixed, bucket) || kinds.IsInBucket(EntryKind.ReadFixed, bucket);
-            if (hasValues || kinds.IsInBucket(kind, bucket))
-            {
-                entries.CollectUpTo(bucket, hasValues ? rank : rank - LateWrite, found);
-            }
-        }
-
-        return found.FindAll(entry => Includes(entry) && RankOf(entry) <= rank);
     }
 
     private List<MapEntry> Sample()

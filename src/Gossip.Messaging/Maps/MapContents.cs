@@ -29,11 +29,15 @@ internal sealed class MapContents
         _options = options;
         Shared = new SharedEntries(self) { Kinds = options.MaximumMemory is null ? null : new EntryKinds(options) };
         Lapses = new MapLapses(Shared, options);
+        Invalidations = Shared.Kinds is { } kinds ? new InvalidationQueue(Shared, kinds, options.InvalidationScope) : null;
     }
 
     public SharedEntries Shared { get; }
 
     public MapLapses Lapses { get; }
+
+    /// <summary>Only in a map that evicts.</summary>
+    public InvalidationQueue? Invalidations { get; }
 
     /// <summary>What readers see, with entries that have expired since the last sweep.</summary>
     public IEnumerable<MapEntry> Visible =>

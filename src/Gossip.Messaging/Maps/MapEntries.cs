@@ -105,6 +105,9 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         links.Offer(entry.Key, isOwned ? MapOffer.Owned : MapOffer.Shared);
     }
 
+    /// <summary>Ends a version on all members, in a map that evicts.</summary>
+    public void Evict(MapEntry entry) => Write(_contents.Invalidations!.Evict(entry, map.Now), isOwned: false);
+
     /// <summary>Ends a version that every member ends by itself.</summary>
     public void Expire(MapEntry entry) => Put(entry.ToLapse(), isOwned: false);
 
@@ -268,6 +271,12 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
     private void Put(MapEntry entry, bool isOwned)
     {
+        if (!isOwned && _contents.Invalidations?.TryAdmit(entry) == false)
+        {
+            Evict(entry);
+            return;
+        }
+
         entry.Arrival = map.Clock.Age;
         if (entry.Stamp.Time > _contents.LatestTime)
         {

@@ -126,7 +126,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
                 map.Diagnostics.Evicted(map.Name, _shared.Kinds!.Of(entry), map.Options.MaximumMemory!.Value);
             }
 
-            End(entry);
+            entries.Evict(entry);
         }
     }
 

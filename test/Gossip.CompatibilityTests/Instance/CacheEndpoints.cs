@@ -16,6 +16,7 @@ internal static class CacheEndpoints
         app.MapPost("/hybrid/{key}/remove", async (HybridCache cache, string key) => await cache.RemoveAsync(key));
         app.MapPost("/hybrid/{key}/remove-tag", async (HybridCache cache, string key) => await cache.RemoveByTagAsync($"tag of {key}"));
 
+        app.MapGet("/entry/{key}", async ([FromServices] IDistributedCache cache, string key) => await cache.GetAsync(key) is not null);
         app.MapPost("/session/{key}", async ([FromServices] IDistributedCache cache, string key) =>
         {
             byte[] visits = [.. await cache.GetAsync(key) ?? [], 0];

@@ -1,3 +1,5 @@
+using static Gossip.Messaging.Tests.Maps.FullCacheRun;
+
 namespace Gossip.Messaging.Tests.Maps;
 
 /// <summary>Users log in and out of a small cache, while it is flooded and its instances are cut off, paused and replaced.</summary>
@@ -8,16 +10,16 @@ public sealed class FullCacheExplorerTests
     public void No_logout_is_undone_and_no_login_is_lost([Range(1, 10)] int seed) => Explore(seed);
 
     [Test]
-    public void A_failed_write_may_take_effect_after_a_later_one_has_expired() => Explore(9412383);
+    public void A_failed_write_may_take_effect_after_a_later_one_has_expired() => Explore(9412383, Records.None);
 
     [Test]
-    public void A_minority_that_returns_waits_for_the_successors_of_the_majority() => Explore(845089);
+    public void A_minority_that_returns_waits_for_the_successors_of_the_majority() => Explore(845089, Records.None);
 
     [Test]
-    public void The_greatest_limit_holds_while_its_instance_is_cut_off() => Explore(6482291);
+    public void The_greatest_limit_holds_while_its_instance_is_cut_off() => Explore(6482291, Records.None);
 
     [Test]
-    public void An_instance_that_has_given_up_others_can_be_replaced_during_a_partition() => Explore(7464293);
+    public void An_instance_that_has_given_up_others_can_be_replaced_during_a_partition() => Explore(7464293, Records.None);
 
     [Test]
     [Category("Long")]
@@ -28,9 +30,11 @@ public sealed class FullCacheExplorerTests
     [Explorer]
     public void No_logout_is_undone_and_no_login_is_lost_with_fresh_seeds() => Seeds.Explore(Explore);
 
-    private static void Explore(int seed)
+    private static void Explore(int seed) => Explore(seed, (Records)((uint)seed % 3));
+
+    private static void Explore(int seed, Records records)
     {
-        using var run = new FullCacheRun(seed);
+        using var run = new FullCacheRun(seed, records);
         run.Live();
     }
 }

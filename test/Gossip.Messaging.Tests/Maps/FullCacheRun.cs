@@ -28,11 +28,16 @@ internal sealed class FullCacheRun : IDisposable
     private readonly HashSet<string?> _unconfirmed = [];
     private readonly User[] _users;
     private readonly int[] _limits;
+    private readonly Records _records;
+
+    /// <summary>The numbers of the values whose tags were removed.</summary>
+    private readonly List<int> _invalidated = [];
     private int _writes;
     private bool _wasFull;
 
-    public FullCacheRun(int seed)
+    public FullCacheRun(int seed, Records records)
     {
+        _records = records;
         _random = new Random(seed);
         _cluster = new VirtualCluster(seed);
         _registry = new VirtualRegistry(_cluster);
@@ -41,8 +46,19 @@ internal sealed class FullCacheRun : IDisposable
         _limits = _random.Next(2) == 0 ? [1 << 20] : [1 << 20, 5 << 18, 7 << 18];
         var latency = TimeSpan.FromSeconds(0.0002 * Math.Pow(50, _random.NextDouble()));
         _cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(latency) };
-        Tell($"seed {seed}, latency {latency.TotalSeconds}");
+        Tell($"seed {seed}, latency {latency.TotalSeconds}, records: {records}");
     }
+
+    /// <summary>Whether tags are removed, and which instances know the entries that their records apply to.</summary>
+    public enum Records
+    {
+        None,
+        ScopedOnAll,
+        ScopedOnSome,
+    }
+
+    /// <summary>An instance without the scope lets records displace the logins that have no sliding expiry.</summary>
+    private MapExpiry[] LoginExpiries => _records == Records.ScopedOnSome ? Lasting[..1] : Lasting;
 
     public void Live()
     {
@@ -108,6 +124,11 @@ internal sealed class FullCacheRun : IDisposable
     {
         for (int i = 0; i < count; i++)
         {
+            if (_records != Records.None)
+            {
+                RemoveTags();
+            }
+
             Pick<Action>([Visit, Purge, Purge, Flood, Deploy, () => Advance(Pick([0.1, 2, 2, 16]))])();
             _present.ForEach(Check);
         }
@@ -127,7 +148,7 @@ internal sealed class FullCacheRun : IDisposable
         else if (choice < 6)
         {
             string value = $"{++_writes}";
-            await instance.Map.SetExpiringAsync(user.Key, value, Pick(choice == 2 ? Brief : Lasting));
+            await instance.Map.SetExpiringAsync(user.Key, value, Pick(choice == 2 ? Brief : LoginExpiries));
 
             // A write that has failed may still take effect, and an entry that has expired need not keep it out. A logout must.
             user.Possible = choice == 2 ? [value, null, .. user.Possible.Where(_unconfirmed.Contains)] : [value];
@@ -172,6 +193,29 @@ internal sealed class FullCacheRun : IDisposable
             _cluster.Run(() => Task.WhenAll(
                 Enumerable.Range(0, 10).Select(async _ => await instance.Map.SetExpiringAsync($"{++_writes,500}", value, expiry))));
         }
+    }
+
+    /// <summary>Writes values and the records that invalidate them, while instances read earlier ones.</summary>
+    private void RemoveTags()
+    {
+        Advance(0.2);
+        int batches = Pick([1, 5, _limits.Max() / 50_000]);
+        Tell($"{batches * 10} tags are removed");
+        _wasFull = true;
+        for (int i = 0; i < batches; i++)
+        {
+            _cluster.Run(() => Task.WhenAll(Enumerable.Range(0, 10).Select(_ => RemoveTagAsync(++_writes))));
+            _present.ForEach(Check);
+            Advance(Pick([0, 0.05, 0.3]));
+        }
+    }
+
+    private async Task RemoveTagAsync(int number)
+    {
+        await Pick(_present).Map.SetExpiringAsync($"value{number}", "old", Lasting[1]);
+        await Pick(_present).Map.SetExpiringAsync($"tag{number}", new string('x', 6000), Lasting[1]);
+        _invalidated.Add(number);
+        await Pick(_present).Map.ReadAsync($"value{Pick(_invalidated)}");
     }
 
     private void Deploy()
@@ -230,7 +274,7 @@ internal sealed class FullCacheRun : IDisposable
     {
         try
         {
-            await instance.Map.SetExpiringAsync(user.Key, value, Pick(Lasting));
+            await instance.Map.SetExpiringAsync(user.Key, value, Pick(LoginExpiries));
         }
         catch (MapBehindException)
         {
@@ -257,6 +301,14 @@ internal sealed class FullCacheRun : IDisposable
 
     private void Check(Instance instance)
     {
+        foreach (int number in instance.Map.IsBehind ? [] : _invalidated)
+        {
+            if (instance.Map.ContainsKey($"value{number}"))
+            {
+                Require(instance.Map.ContainsKey($"tag{number}"), $"{instance.Node.Name} has value{number} without its record");
+            }
+        }
+
         foreach (User user in instance.Map.IsBehind ? [] : _users)
         {
             string? value = instance.Map.GetValueOrDefault(user.Key);
@@ -276,8 +328,9 @@ internal sealed class FullCacheRun : IDisposable
         node.JumpClock(TimeSpan.FromSeconds(Pick([0, 0, 0, -3600, 25])));
         Messenger messenger = _cluster.Run(() => Task.FromResult(Messenger.Start(node.Cluster, new MessengerOptions { Registry = entry })));
         entry.Messenger = messenger;
-        var cache = new ReplicatedMapOptions { ConfirmWrites = true, MaximumMemory = Pick(_limits) };
-        var instance = new Instance(node, entry, messenger, messenger.Map<string>("cache", cache.EvictAsCache((_, _) => false)));
+        bool lacksScope = _records == Records.ScopedOnSome && _random.Next(2) == 0;
+        ReplicatedMapOptions cache = ValueScope.Cache(Pick(_limits), lacksScope ? null : new ValueScope());
+        var instance = new Instance(node, entry, messenger, messenger.Map<string>("cache", cache));
         Tell($"{node.Name} starts with {cache.MaximumMemory} bytes");
         if (!_cluster.RunUntil(() => !instance.Map.IsBehind, TimeSpan.FromMinutes(2)))
         {
