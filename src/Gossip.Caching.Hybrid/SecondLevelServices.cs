@@ -10,6 +10,10 @@ namespace Gossip.Caching.Hybrid;
 /// <summary>An optional service that stands between the framework's caches and the application's <see cref="IDistributedCache"/>.</summary>
 internal interface ISecondLevelFilter
 {
+    /// <inheritdoc cref="WatchedLevel.IsAdded"/>
+    bool IsLevelAdded { get; }
+
+    /// <summary>Returns the cache itself if it needs no filter.</summary>
     IDistributedCache Wrap(IDistributedCache cache);
 
     /// <summary>Called only for a cache whose second level this filter has wrapped.</summary>
@@ -21,7 +25,6 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
 {
     private readonly ISecondLevelFilter? _filter = application.GetService<ISecondLevelFilter>();
     private readonly ILocalMemoryCache? _memory = application.GetService<ILocalMemoryCache>();
-    private bool _isFiltered;
 
     /// <summary>
     /// The second level that the cache has taken; <see langword="null"/> if it has none that other instances could share.
@@ -89,7 +92,7 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
     public bool TryCreateSerializer<T>([NotNullWhen(true)] out IHybridCacheSerializer<T>? serializer)
     {
         serializer = application.GetService<IHybridCacheSerializer<T>>() ?? AskFactories<T>();
-        if (serializer is not null && _isFiltered)
+        if (serializer is not null && Level is { IsFiltered: true })
         {
             serializer = _filter!.Wrap(serializer);
         }
@@ -130,8 +133,8 @@ internal sealed class SecondLevelServices(IServiceProvider application) : IKeyed
             return _memory is null ? service : null;
         }
 
-        _isFiltered = filter is not null;
         Level = WatchedLevel.Create(cache, filter?.Wrap(cache) ?? cache);
+        Level.IsAdded = filter is { IsLevelAdded: true };
         Level.TagRace = application.GetService<TagRaceCheck>();
         return Level;
     }

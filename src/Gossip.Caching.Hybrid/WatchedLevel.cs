@@ -26,7 +26,10 @@ internal class WatchedLevel : IDistributedCache
     public IDistributedCache Shared { get; }
 
     /// <summary>Whether Gossip has added this level. Otherwise the application has chosen it.</summary>
-    public bool IsAdded => !ReferenceEquals(Shared, _filtered);
+    public bool IsAdded { get; set; }
+
+    /// <summary>Whether it has a filter. Such a level can also be used before the start.</summary>
+    public bool IsFiltered => !ReferenceEquals(Shared, _filtered);
 
     public LoadWrites Loads { get; } = new();
 
@@ -99,14 +102,14 @@ internal class WatchedLevel : IDistributedCache
         _current.Value is { } change ? ChangeAsync(change, key, write, token) : Loads.WriteAsync(key, write);
 
     /// <summary>
-    /// The application's own second level may fail as it does without Gossip. One that Gossip has added, and so filters, must not bring
+    /// The application's own second level may fail as it does without Gossip. One that Gossip has added must not bring
     /// back a value that the application has replaced.
     /// </summary>
     private async Task ChangeAsync(Change change, string key, Func<Task> write, CancellationToken token)
     {
         change.HasReachedLevel |= !IsAdded;
         await Loads.WaitAsync(key, token).ConfigureAwait(false);
-        if (change.RemovesFirst && IsAdded)
+        if (change.RemovesFirst && IsFiltered)
         {
             await _filtered.RemoveAsync(key, token).ConfigureAwait(false);
         }
@@ -120,7 +123,7 @@ internal class WatchedLevel : IDistributedCache
     {
         public bool HasReachedLevel { get; set; }
 
-        /// <summary>Before the start, the added level lets a set give way if a read has missed its key. A removal prevents that.</summary>
+        /// <summary>Before the start, a filtered level lets a set give way if a read has missed its key. A removal prevents that.</summary>
         public bool RemovesFirst { get; init; }
     }
 

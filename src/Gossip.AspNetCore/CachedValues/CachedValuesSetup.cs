@@ -1,3 +1,4 @@
+using Gossip.Caching.Distributed;
 using Gossip.Caching.Hybrid;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
@@ -19,7 +20,7 @@ internal static partial class CachedValuesSetup
 {
     public static void Add(IServiceCollection services)
     {
-        bool hasHybridCache = services.Any(service => service.ServiceType == typeof(HybridCache) && HasFrameworkCache(service));
+        bool hasHybridCache = services.Any(HasFrameworkCache);
         ServiceDescriptor? fragments = FindFragmentStorage(services);
         if (!hasHybridCache && fragments is null)
         {
@@ -53,8 +54,18 @@ internal static partial class CachedValuesSetup
         }
     }
 
-    private static bool HasFrameworkCache(ServiceDescriptor cache) =>
-        GossipHybridCacheExtensions.IsOfFramework(cache) || cache.Origin().IsOfGossip();
+    /// <summary>The application has added Gossip's cache itself. All builds share its values, unless a copy is shown to differ.</summary>
+    public static void AddToChosenCache(IServiceCollection services)
+    {
+        if (services.Any(HasFrameworkCache))
+        {
+            services.AddSingleton<ISecondLevelFilter>(provider => new ChosenCacheFilter(provider));
+            SecondLevelServices.AddToUnconnected(services);
+        }
+    }
+
+    private static bool HasFrameworkCache(ServiceDescriptor service) =>
+        service.ServiceType == typeof(HybridCache) && (GossipHybridCacheExtensions.IsOfFramework(service) || service.Origin().IsOfGossip());
 
     /// <summary>By name, so that an application without views does not load the tag helpers. A storage of its own stays as it is.</summary>
     private static ServiceDescriptor? FindFragmentStorage(IServiceCollection services)
@@ -79,10 +90,25 @@ internal static partial class CachedValuesSetup
     {
         private readonly BuildId _build = provider.GetRequiredService<BuildId>();
         private readonly Writers _writers = provider.GetRequiredService<Writers>();
-        private readonly ImmutableValues _immutables = new(LoggerOf(provider));
+        private readonly ImmutableValues _immutables = new(LoggerOf(provider), InDoubt.Different);
+
+        public bool IsLevelAdded => true;
 
         public IDistributedCache Wrap(IDistributedCache cache) =>
-            new StampedCache(cache, _build, _writers) { StaysLocal = _immutables.StaysLocal };
+            new StampedCache(new WithholdingCache(cache, _immutables), _build, _writers);
+
+        public IHybridCacheSerializer<T> Wrap<T>(IHybridCacheSerializer<T> serializer) => _immutables.Wrap(serializer);
+    }
+
+    private sealed class ChosenCacheFilter(IServiceProvider provider) : ISecondLevelFilter
+    {
+        private readonly CacheParts _parts = provider.GetRequiredClusterService<CacheParts>(Options.DefaultName);
+        private readonly ImmutableValues _immutables = new(LoggerOf(provider), InDoubt.Equal);
+
+        public bool IsLevelAdded => false;
+
+        /// <summary>A backing store gets the values that it would get without Gossip.</summary>
+        public IDistributedCache Wrap(IDistributedCache cache) => _parts.Store is null ? new WithholdingCache(cache, _immutables) : cache;
 
         public IHybridCacheSerializer<T> Wrap<T>(IHybridCacheSerializer<T> serializer) => _immutables.Wrap(serializer);
     }

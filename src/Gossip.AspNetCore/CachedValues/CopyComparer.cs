@@ -8,11 +8,17 @@ using System.Runtime.InteropServices;
 
 namespace Gossip.AspNetCore.CachedValues;
 
+/// <summary>What an object and its copy count as if they cannot be compared.</summary>
+internal enum InDoubt
+{
+    Different,
+    Equal,
+}
+
 /// <summary>
 /// Compares an object with its copy, field by field. <c>Equals</c> would not do: most classes lack it, and some compare only an id.
-/// In doubt, the two differ.
 /// </summary>
-internal sealed class CopyComparer
+internal sealed class CopyComparer(InDoubt inDoubt)
 {
     private const BindingFlags OwnFields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
@@ -22,15 +28,26 @@ internal sealed class CopyComparer
     private readonly Dictionary<object, object> _seen = new(ReferenceEqualityComparer.Instance);
 
     /// <returns>How the two differ, as a clause; <see langword="null"/> if they are equal.</returns>
-    public static string? FindDifference<T>(T original, T copy) =>
-        RuntimeFeature.IsDynamicCodeCompiled ? new CopyComparer().Compare(original, copy) : FindDifferenceNatively(original, copy);
+    public static string? FindDifference<T>(T original, T copy, InDoubt inDoubt = InDoubt.Different)
+    {
+        try
+        {
+            return RuntimeFeature.IsDynamicCodeCompiled
+                ? new CopyComparer(inDoubt).Compare(original, copy)
+                : FindDifferenceNatively(original, copy, inDoubt);
+        }
+        catch (Exception exception)
+        {
+            return inDoubt == InDoubt.Equal ? null : $"comparing it with its copy throws {exception.GetType().Name}";
+        }
+    }
 
     /// <summary>A native program may lack the descriptions of fields, and cannot tell.</summary>
-    internal static string? FindDifferenceNatively<T>(T original, T copy)
+    internal static string? FindDifferenceNatively<T>(T original, T copy, InDoubt inDoubt = InDoubt.Different)
     {
         if (RuntimeHelpers.IsReferenceOrContainsReferences<T>())
         {
-            return original is null && copy is null
+            return inDoubt == InDoubt.Equal || (original is null && copy is null)
                 ? null
                 : "a native program cannot compare an immutable object with its copy. Without [ImmutableObject], the type travels";
         }
@@ -126,7 +143,7 @@ internal sealed class CopyComparer
         }
 
         AddFields(original, copy, place);
-        return !HidesContent(type);
+        return inDoubt == InDoubt.Equal || !HidesContent(type);
     }
 
     private bool AddItems(IEnumerable original, IEnumerable copy, string place)

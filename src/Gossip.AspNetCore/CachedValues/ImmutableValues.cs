@@ -13,7 +13,7 @@ namespace Gossip.AspNetCore.CachedValues;
 /// itself, so it need not survive a serializer. The cache serializes it only to measure it and to write it to the second level. So the
 /// serializer can end the bytes with a mark, by which the second level recognises the entry.
 /// </summary>
-internal sealed partial class ImmutableValues(ILogger logger)
+internal sealed partial class ImmutableValues(ILogger logger, InDoubt inDoubt)
 {
     /// <summary>In bytes: the mark, and more than the framework writes after a value.</summary>
     private const int TailLength = 64;
@@ -31,7 +31,7 @@ internal sealed partial class ImmutableValues(ILogger logger)
             return new MarkingNull<T>(serializer, _nullMark);
         }
 
-        return NeedsCheck<T>() ? new Checking<T>(serializer, _refusals) : serializer;
+        return NeedsCheck<T>() ? new Checking<T>(serializer, _refusals, inDoubt) : serializer;
     }
 
     /// <summary>Returns whether an entry for the second level has a mark. Warns once for each type.</summary>
@@ -66,6 +66,22 @@ internal sealed partial class ImmutableValues(ILogger logger)
     private static bool IsSimple(Type type) => Type.GetTypeCode(type) != TypeCode.Object || Array.IndexOf(
         [typeof(Guid), typeof(DateTimeOffset), typeof(TimeSpan), typeof(DateOnly), typeof(TimeOnly)], type) >= 0;
 
+    /// <returns>Why the value must stay local, if it must. The message of an exception is left out: it may quote the value.</returns>
+    private static string? SerializeAndCheck<T>(IHybridCacheSerializer<T> serializer, T value, IBufferWriter<byte> target, InDoubt inDoubt)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        serializer.Serialize(value, bytes);
+        target.Write(bytes.WrittenSpan);
+        try
+        {
+            return CopyComparer.FindDifference(value, serializer.Deserialize(new ReadOnlySequence<byte>(bytes.WrittenMemory)), inDoubt);
+        }
+        catch (Exception exception)
+        {
+            return $"making a copy throws {exception.GetType().Name}";
+        }
+    }
+
     [LoggerMessage(
         163, LogLevel.Warning,
         "HybridCache keeps values of {Type} on the instance that has them, because {Reason}. To share them, let the serializer restore "
@@ -90,40 +106,27 @@ internal sealed partial class ImmutableValues(ILogger logger)
 
         public void Serialize(T value, IBufferWriter<byte> target)
         {
-            serializer.Serialize(value, target);
-            if (value is null)
+            if (value is not null)
+            {
+                serializer.Serialize(value, target);
+            }
+            else if (SerializeAndCheck(serializer, value, target, InDoubt.Different) is not null)
             {
                 target.Write(mark);
             }
         }
     }
 
-    private sealed class Checking<T>(IHybridCacheSerializer<T> serializer, ConcurrentDictionary<Type, Refusal> refusals)
+    private sealed class Checking<T>(IHybridCacheSerializer<T> serializer, ConcurrentDictionary<Type, Refusal> refusals, InDoubt inDoubt)
         : IHybridCacheSerializer<T>
     {
         public T Deserialize(ReadOnlySequence<byte> source) => serializer.Deserialize(source);
 
         public void Serialize(T value, IBufferWriter<byte> target)
         {
-            var bytes = new ArrayBufferWriter<byte>();
-            serializer.Serialize(value, bytes);
-            target.Write(bytes.WrittenSpan);
-            if (FindFault(value, bytes.WrittenMemory) is { } reason)
+            if (SerializeAndCheck(serializer, value, target, inDoubt) is { } reason)
             {
                 target.Write(refusals.GetOrAdd(typeof(T), new Refusal(reason)).Mark);
-            }
-        }
-
-        /// <summary>The message of an exception is left out, because it may quote the value.</summary>
-        private string? FindFault(T value, ReadOnlyMemory<byte> bytes)
-        {
-            try
-            {
-                return CopyComparer.FindDifference(value, serializer.Deserialize(new ReadOnlySequence<byte>(bytes)));
-            }
-            catch (Exception exception)
-            {
-                return $"making a copy throws {exception.GetType().Name}";
             }
         }
     }

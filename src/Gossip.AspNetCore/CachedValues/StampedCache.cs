@@ -17,38 +17,15 @@ internal sealed class StampedCache(IDistributedCache shared, BuildId build, Writ
     /// <summary>The tag that Blazor gives a persisted circuit, after its length.</summary>
     private static ReadOnlySpan<byte> CircuitTag => "\u003CMicrosoft.AspNetCore.Components.Server.PersistedCircuitState"u8;
 
-    /// <summary>Returns whether an entry must stay on this instance. Its write then removes what the key had.</summary>
-    public Func<byte[], bool> StaysLocal { get; init; } = _ => false;
-
     public byte[]? Get(string key) => Unstamp(key, shared.Get(key));
 
     public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
         Unstamp(key, await shared.GetAsync(key, token).ConfigureAwait(false));
 
-    public void Set(string key, byte[] value, DistributedCacheEntryOptions options)
-    {
-        if (StaysLocal(value))
-        {
-            shared.Remove(key);
-            return;
-        }
-
-        shared.Set(key, Stamp(key, value), options);
-    }
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => shared.Set(key, Stamp(key, value), options);
 
     public async Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
-        if (StaysLocal(value))
-        {
-            // Before the start, a removal would also hit a live value that this instance has only missed.
-            if (await shared.GetAsync(key, token).ConfigureAwait(false) is not null)
-            {
-                await shared.RemoveAsync(key, token).ConfigureAwait(false);
-            }
-
-            return;
-        }
-
         await writers.AddOwnAsync(token).ConfigureAwait(false);
         await shared.SetAsync(key, Stamp(key, value), options, token).ConfigureAwait(false);
     }

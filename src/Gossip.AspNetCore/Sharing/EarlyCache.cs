@@ -18,23 +18,29 @@ namespace Gossip.AspNetCore.Sharing;
 internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges early, StartCheck start, TimeProvider time)
     : IUnwrappedCache
 {
-    /// <summary>Takes the place of the shared cache, which was just added.</summary>
+    private const string AllTagsKey = FrameworkCheck.TagPrefix + FrameworkCheck.AllTags;
+
+    /// <summary>Whether the application has added the shared cache itself, so that cached values must outlast a deployment.</summary>
+    private bool IsChosen { get; init; }
+
+    /// <summary>Takes the place of the shared cache.</summary>
     [SuppressMessage("Reliability", "CA2000", Justification = "The source has no timer, and serves all providers of the services.")]
-    public static void Add(IServiceCollection services)
+    public static void Add(IServiceCollection services, bool isChosen)
     {
-        ServiceDescriptor cache = services.Find(typeof(IBufferDistributedCache))!;
         var hostStarts = new CancellationTokenSource();
         services.AddSingleton(provider =>
         {
             ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
             var guesses = new GuessCheck(provider, Time(provider), logger);
-            return new EarlyChanges(Shared(provider), Time(provider), logger, hostStarts.Token) { Guesses = guesses };
+            return new EarlyChanges(Parts(provider).Cache, Time(provider), logger, hostStarts.Token) { Guesses = guesses };
         });
         services.AddSingleton(provider => new EarlyCache(
-            Shared(provider), provider.GetRequiredService<EarlyChanges>(), provider.GetRequiredService<StartCheck>(), Time(provider)));
-        services[services.IndexOf(cache)] = ServiceDescriptor.Singleton<IBufferDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
-        services[services.IndexOf(services.Find(typeof(IDistributedCache))!)] =
-            ServiceDescriptor.Singleton<IDistributedCache>(provider => provider.GetRequiredService<EarlyCache>());
+            Parts(provider).Cache, provider.GetRequiredService<EarlyChanges>(), provider.GetRequiredService<StartCheck>(), Time(provider))
+        {
+            IsChosen = isChosen,
+        });
+        Replace(ServiceDescriptor.Singleton<IBufferDistributedCache>(provider => Choose(provider)));
+        Replace(ServiceDescriptor.Singleton<IDistributedCache>(provider => Choose(provider)));
 
         // First, because a HybridCache that is opened before this would take all existing values for invalidated.
         services.Insert(0, new ServiceCollection().OpenWithMessenger((provider, _) =>
@@ -54,7 +60,19 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
             part.On(HostStep.CloseParts, part.StopLoopsAsync);
         });
 
-        IBufferDistributedCache Shared(IServiceProvider provider) => (IBufferDistributedCache)cache.ImplementationFactory!(provider);
+        void Replace(ServiceDescriptor service)
+        {
+            if (services.Find(service.ServiceType) is { } cache && cache.IsFromAssemblyOf(typeof(CacheParts)))
+            {
+                services[services.IndexOf(cache)] = service;
+            }
+        }
+
+        // A backing store can be used before the start. Only the final options tell whether there is one.
+        static IBufferDistributedCache Choose(IServiceProvider provider) =>
+            Parts(provider).Store is null ? provider.GetRequiredService<EarlyCache>() : Parts(provider).Cache;
+
+        static CacheParts Parts(IServiceProvider provider) => provider.GetRequiredClusterService<CacheParts>(Options.DefaultName);
 
         static TimeProvider Time(IServiceProvider provider) =>
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider;
@@ -137,6 +155,12 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         if (!key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal))
         {
             return early.TryGuessMiss(key);
+        }
+
+        // HybridCache asks for this in the background when it is created, so the answer can wait for the start.
+        if (IsChosen && key == AllTagsKey)
+        {
+            return false;
         }
 
         // HybridCache would remember a miss as "never invalidated". It takes an exception as "invalidated now".

@@ -1,4 +1,3 @@
-using Gossip.AspNetCore.CachedValues;
 using Gossip.Caching.Distributed;
 using Gossip.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
@@ -30,7 +29,7 @@ internal sealed partial class GuessCheck(IServiceProvider services, TimeProvider
         }
 
         // HybridCache has the value in its local level too.
-        if (ValueStamp.Read(change.Value) is not null)
+        if (FrameworkCheck.IsEntry(change.Value))
         {
             IMemoryCache? local = services.GetService<ILocalMemoryCache>() ?? services.GetService<IMemoryCache>();
             local?.Remove(key);

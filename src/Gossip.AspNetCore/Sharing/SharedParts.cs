@@ -47,6 +47,7 @@ internal static class SharedParts
                select new HybridCacheNote(cache.ServiceKey, IsConnected: IsShared(cache) || share.HybridCache),
         ];
         Func<IServiceProvider, Part>? keys = LoginKeys.Add(services, application);
+        bool hasChosenCache = HasCacheOfDefaultCluster(services);
         Part?[] others =
         [
             Sessions(services, application), Hubs(services, share.SignalR), .. HybridCaches(services, share.HybridCache), OutputCache(services, share.OutputCache),
@@ -57,6 +58,11 @@ internal static class SharedParts
         {
             CachedValuesSetup.Add(services);
             SizeLimitCheck.Add(services);
+        }
+        else if (hasChosenCache)
+        {
+            EarlyCache.Add(services, isChosen: true);
+            CachedValuesSetup.AddToChosenCache(services);
         }
 
         // Which limiters the application has chosen shows only in its requests.
@@ -84,6 +90,10 @@ internal static class SharedParts
             hybrids.Select(note => note.Describe(provider, distributed)).Prepend(provider.GetService<LoginKeys>()?.DescribeTakeover());
     }
 
+    private static bool HasCacheOfDefaultCluster(IServiceCollection services) =>
+        services.Find(typeof(IDistributedCache))?.IsFromAssemblyOf(typeof(CacheParts)) == true
+        && services.Any(service => service.ServiceType == typeof(CacheParts) && service.ServiceKey is "");
+
     private static Part? Sessions(IServiceCollection services, Application application)
     {
         ServiceDescriptor? cache = services.Find(typeof(IDistributedCache));
@@ -99,7 +109,10 @@ internal static class SharedParts
         }
 
         return cache is null && !hasSessions ? null : new(hasSessions ? "sessions" : nameof(IDistributedCache), nameof(GossipSharingOptions.Sessions), Share(
-            isShared, isDefault, application.Options.Share.Sessions, () => EarlyCache.Add(services.AddGossipDistributedCache())));
+            isShared,
+            isDefault,
+            application.Options.Share.Sessions,
+            () => EarlyCache.Add(services.AddGossipDistributedCache(), isChosen: false)));
     }
 
     private static IEnumerable<string> UnusedCacheSettings(Application application) =>
