@@ -35,14 +35,17 @@ internal sealed class Steadiness
     /// <summary>Whether a lease has lapsed lately. Can be read from any thread.</summary>
     public bool HasLapsed => _lapses > 0 || _lapsedAt.HasValue;
 
-    /// <summary>Whether several of its latest answers were late. That is an earlier sign, and a weaker one.</summary>
+    /// <summary>Whether several of its latest answers were late, or one very late. That is an earlier sign, and a weaker one.</summary>
     public bool IsLate => BitOperations.PopCount(_lateAnswers) > 1;
 
     public void NoteAnswer(long roundTrip)
     {
         _fastestAnswer = Math.Min(_fastestAnswer, roundTrip);
-        int bit = roundTrip - _fastestAnswer > LateAnswer ? 1 : 0;
-        _lateAnswers = unchecked((ushort)((_lateAnswers << 1) | bit));
+        long delay = roundTrip - _fastestAnswer;
+
+        // Answers arrive in order, so a very late one has held up the next too. Waiting for that one could outlast the lease.
+        int bits = delay > 2 * LateAnswer ? 0b11 : delay > LateAnswer ? 0b1 : 0;
+        _lateAnswers = unchecked((ushort)((_lateAnswers << 1) | bits));
     }
 
     /// <summary>One of the two processes has just continued after a stall.</summary>
