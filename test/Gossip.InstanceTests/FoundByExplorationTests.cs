@@ -423,6 +423,14 @@ internal sealed class FoundByExplorationTests
         + "start:b ready start:d ready wait:2.531 kill:b")]
     public Task The_survivors_agree_at_once_on_a_write_that_a_crash_has_interrupted(string script) => PassesAsync(script);
 
+    [Test]
+    public Task A_write_that_returns_after_its_server_has_closed_is_on_the_others() =>
+        PassesAsync("own 12001195 start:c start:e ready cut:c wait:1.705 heal term:e:0 after:e:end term:c:0 wait:0.042 start:ab");
+
+    [Test]
+    public Task An_instance_backs_a_healthy_peer_and_not_an_older_one_that_is_slow() =>
+        PassesAsync("registry 12002300 busy mesh:abc start:a ready start:b ready start:c ready wait:6 delay:a:600 wait:6");
+
     private static string AfterFiles(int count) => string.Join(' ', Enumerable.Repeat("after:abcde:file", count));
 
     private static async Task PassesAsync(string script) => Assert.That(await ResultAsync(script), Does.StartWith("passed"), script);

@@ -58,6 +58,16 @@ internal sealed class KnownFailureTests
         + "term:db:5", Rule.StopKeepsSessions, "d3 Error 232")]
     [TestCase("registry 9204970 share container:abcde start:a start:b start:e after:c:load wait:2.963 heal kill:b term:aec:5 gone "
         + "start:a start:e", Rule.NoOldAnswer, "e5 Error 232")]
+    [TestCase("seeds-own 1365 start:a start:b check start:c wait:1.462 cut:c wait:0.408 start:d ready kill:a start:a after:a:join "
+        + "term:bcd:2", Rule.NoOldAnswer, "c3 Error 222")]
+    [TestCase("folder 12000227 savetime:40 start:c start:a wait:1.2 cut:a deny:c:registry wait:17 term:c:0 gone wait:0.232 term:a:8",
+        Rule.NoOldAnswer, "a2 Error 223")]
+    [TestCase("folder 12001018 start:a start:b start:c after:c:load pause:c reject:b wait:21 term:abc:0.3 gone",
+        Rule.StopKeepsSessions, "c4 Error 232")]
+    [TestCase("folder 12001062 start:e ready hang:e cut:e wait:0.832 start:a ready term:ea:0 heal allow gone start:e",
+        Rule.StopKeepsSessions, "e3 Error 232")]
+    [TestCase("registry 841 dns:30 loadtime:16 start:a start:b wait:35 term:ab:8 gone start:a after:a:file pause:a start:b ready kill:b "
+        + "start:b", Rule.ServiceReturns, "b5 Warning 213")]
     public async Task A_known_failure_still_fails(string text, Rule rule, string? logged = null)
     {
         var script = Script.Parse(text);

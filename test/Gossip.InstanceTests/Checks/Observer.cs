@@ -60,7 +60,7 @@ internal sealed class Observer
         Moves.Observe();
         if (!Divisions.IsOn)
         {
-            ForEachPair(ObserveService);
+            ForEachPair((one, other) => ObserveService(one, other, other.Serves));
         }
         else if (!_site.Resets.Overlaps(Now - TimeToReset, Now) && _site.Running.Any() && AreAllOne)
         {
@@ -77,9 +77,15 @@ internal sealed class Observer
         }
 
         Observe();
-        if (!instance.HasStore)
+        if (instance.HasStore)
         {
-            NoteService(instance);
+            return;
+        }
+
+        NoteService(instance);
+        if (!instance.Server.IsOpen && !Divisions.IsOn)
+        {
+            ForEachPair((one, other) => ObserveService(one, other, otherServes: other == instance));
         }
     }
 
@@ -144,7 +150,7 @@ internal sealed class Observer
         }
     }
 
-    private void ObserveService(Instance one, Instance other)
+    private void ObserveService(Instance one, Instance other, bool otherServes)
     {
         Bond bond = Copies.Between(one, other);
         if (bond.Follows || bond.Faults.IsOn || !one.Serves)
@@ -155,7 +161,7 @@ internal sealed class Observer
         // A process outlasts its ports by a moment.
         bool hasClosed = other is { Signalled: not null, Server.IsOpen: false, Transport.IsDown: true };
         bool hasCopy = !hasClosed && (Of(other).FirstServed ?? Of(other).TookOver) is not null;
-        if (other.Serves || (hasCopy && bond.PartedSince is null))
+        if (otherServes || (hasCopy && bond.PartedSince is null))
         {
             Copies.Follow(one, other);
         }
