@@ -46,7 +46,7 @@ internal sealed class FaultExperiment : Experiment
         string text = string.Create(CultureInfo.InvariantCulture, $$"""
             ## Rapid: {{Faulty}} of {{MarkdownTable.Count(Nodes)}} members fail
 
-            All crash at the same moment. In the paper, memberlist's views have several sizes in between, and Rapid goes from N to N − 10 in one
+            All ten lose their machines together. In the paper, memberlist's views have several sizes in between, and Rapid goes from N to N − 10 in one
             step, about 10 s later than memberlist.
 
             {{CrashTable(crashes)}}
