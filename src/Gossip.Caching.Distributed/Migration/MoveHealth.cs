@@ -80,7 +80,8 @@ internal sealed class MoveHealth(MigrationParts parts, TimeProvider time, StoreL
         string situation = stage switch
         {
             Stage.Memory => $"{Entries} are only in memory, and have not returned to the store. Until they have, do not remove Gossip or "
-                + "stop all instances. A store with old entries needs a fresh prefix or table: see \"Rolling back step 2\" in the manual.",
+                + "stop all instances. A store with old entries needs a fresh prefix or table: "
+                + "see \"Leaving Redis, and returning\", section \"Rolling back step 2\", in the manual.",
             Stage.LeavingMemory => $"{Entries} are only in memory, and their copying to the store has not ended. Writes wait. "
                 + "Check that the store works and has room, and keep the instances running.",
             Stage.LeavingStore => $"{Entries} are still in the store, and their copying to memory has not ended. Writes wait. "
