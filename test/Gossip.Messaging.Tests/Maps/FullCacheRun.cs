@@ -30,8 +30,8 @@ internal sealed class FullCacheRun : IDisposable
     private readonly int[] _limits;
     private readonly Records _records;
 
-    /// <summary>The numbers of the values whose tags were removed.</summary>
-    private readonly List<int> _invalidated = [];
+    /// <summary>The keys of the values whose tags were removed, and of their records.</summary>
+    private readonly List<(string Value, string Record)> _invalidated = [];
     private int _writes;
     private bool _wasFull;
 
@@ -200,22 +200,22 @@ internal sealed class FullCacheRun : IDisposable
     {
         Advance(0.2);
         int batches = Pick([1, 5, _limits.Max() / 50_000]);
-        Tell($"{batches * 10} tags are removed");
+        Tell($"{batches * 4} tags are removed");
         _wasFull = true;
         for (int i = 0; i < batches; i++)
         {
-            _cluster.Run(() => Task.WhenAll(Enumerable.Range(0, 10).Select(_ => RemoveTagAsync(++_writes))));
+            _cluster.Run(() => Task.WhenAll(Enumerable.Range(0, 4).Select(_ => RemoveTagAsync(++_writes))));
             _present.ForEach(Check);
-            Advance(Pick([0, 0.05, 0.3]));
+            Advance(Pick([0, 0.02, 0.2]));
         }
     }
 
     private async Task RemoveTagAsync(int number)
     {
         await Pick(_present).Map.SetExpiringAsync($"value{number}", "old", Lasting[1]);
-        await Pick(_present).Map.SetExpiringAsync($"tag{number}", new string('x', 6000), Lasting[1]);
-        _invalidated.Add(number);
-        await Pick(_present).Map.ReadAsync($"value{Pick(_invalidated)}");
+        await Pick(_present).Map.SetExpiringAsync($"tag{number}", new string('x', 15_000), Lasting[1]);
+        _invalidated.Add(($"value{number}", $"tag{number}"));
+        await Pick(_present).Map.ReadAsync(Pick(_invalidated).Value);
     }
 
     private void Deploy()
@@ -301,11 +301,11 @@ internal sealed class FullCacheRun : IDisposable
 
     private void Check(Instance instance)
     {
-        foreach (int number in instance.Map.IsBehind ? [] : _invalidated)
+        foreach ((string value, string record) in instance.Map.IsBehind ? [] : _invalidated)
         {
-            if (instance.Map.ContainsKey($"value{number}"))
+            if (instance.Map.ContainsKey(value) && !instance.Map.ContainsKey(record))
             {
-                Require(instance.Map.ContainsKey($"tag{number}"), $"{instance.Node.Name} has value{number} without its record");
+                Require(false, $"{instance.Node.Name} has {value} without its record");
             }
         }
 
