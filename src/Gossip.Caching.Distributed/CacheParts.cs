@@ -51,11 +51,14 @@ internal sealed class CacheParts : IDisposable
         };
         RegistryStorage? FindRegistry() => RegistryStorage.Create(services, $"distributed cache\n{application}", cluster);
         var disk = Disk.Of(services);
+        string? folder = string.IsNullOrWhiteSpace(settings.Folder) ? FindRegistry()?.FilePath : settings.Folder;
+        using IDisposable? watch = Context.Messenger.WatchOpening(GossipDistributedCache.MapName, folder);
         var file = CacheFile.Of(disk, settings.Folder, Context.ApplicationId, FindRegistry);
         _unusedFile = file?.Keyring is null ? CacheFile.Of(disk, folder: null, Context.ApplicationId, FindRegistry) : null;
         _folderTells = file is { Keyring: null, HasTraces: true };
         _isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
         bool trustsSave = settings.Store != CacheStoreRole.Shared || file?.HasFormerSave == true;
+        watch?.Dispose(); // what follows can wait for other things than the folder
         ReplicatedMapOptions mapOptions = GossipDistributedCache.MapOptionsOf(settings, file);
         mapOptions.InvalidationScope = services.GetRequiredService<RemovedTagScope>();
         var contact = new StoreContact(Context.Messenger, Context.Time);

@@ -217,6 +217,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <inheritdoc cref="Maps.MapExchange.WaitForRoomAsync"/>
     internal Task WaitForRoomAsync(CancellationToken cancellationToken) => _parts.Maps.WaitForRoomAsync(cancellationToken);
 
+    /// <inheritdoc cref="Maps.FileWatch.WatchOpening"/>
+    internal IDisposable? WatchOpening(string map, string? path) => _parts.Maps.WatchOpening(map, path);
+
     /// <inheritdoc cref="Snapshots.SnapshotStop.Hurry"/>
     internal void Hurry() => _parts.Snapshots.Hurry();
 

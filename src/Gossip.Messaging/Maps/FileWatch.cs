@@ -44,7 +44,11 @@ internal sealed class FileWatch(MapLog log)
         _logged = Array.ConvertAll(hanging, work => work.Map);
     }
 
-    public void LogHang(string map, string path) => log.DiskHangs(map, path, Limit.TotalSeconds);
+    /// <summary>Reports a hang until the result is disposed. While a map opens, the loop may not run yet, so this needs a timer.</summary>
+    public IDisposable? WatchOpening(string map, string? path, TimeProvider time) =>
+        path is null ? null : time.CreateGuardedTimer(_ => LogHang(map, path), null, Limit, Timeout.InfiniteTimeSpan);
+
+    private void LogHang(string map, string path) => log.DiskHangs(map, path, Limit.TotalSeconds);
 
     private static bool Hangs(FileWork work) => work.Duration > Limit;
 

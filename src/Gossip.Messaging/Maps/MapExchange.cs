@@ -134,6 +134,9 @@ internal sealed class MapExchange(
         MessengerGuard.ThrowIfStopped(!replica.IsLoaded);
     }
 
+    /// <inheritdoc cref="FileWatch.WatchOpening"/>
+    public IDisposable? WatchOpening(string map, string? path) => diagnostics.Files.WatchOpening(map, path, timeProvider);
+
     /// <inheritdoc cref="MapCalls.ApplyDueWrites"/>
     public void ApplyDueWrites() => Array.ForEach(Volatile.Read(ref _maps), entry => entry.Calls.ApplyDueWrites());
 
@@ -246,7 +249,8 @@ internal sealed class MapExchange(
             : null;
         var calls = new MapCalls(replica, timeProvider, Boundary);
         var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file);
-        file?.Open(timeProvider);
+        using IDisposable? watch = WatchOpening(name, options.File);
+        file?.Open();
         lock (_creation)
         {
             MessengerGuard.ThrowIfStopped(_isClosed);

@@ -11,12 +11,10 @@ internal sealed class MapSaver(MapReplica replica, MapFile file, MapDiagnostics 
     /// <summary>Whether the file could not be read. It may be good, so it must not be overwritten.</summary>
     private bool _isUnread;
 
-    /// <summary>Reads the file for the first time. The loops of the messenger may not run yet, so a timer reports a hang.</summary>
+    /// <summary>Reads the file for the first time.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a file, the map starts.")]
-    public void Open(TimeProvider time)
+    public void Open()
     {
-        using ITimer overdue = time.CreateGuardedTimer(
-            _ => diagnostics.Files.LogHang(replica.Name, file.FullName), null, FileWatch.Limit, Timeout.InfiniteTimeSpan);
         try
         {
             Load();

@@ -99,6 +99,13 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
             await CheckOpeningAsync(first);
         }
 
+        if (dependency == Dependency.SnapshotFolder && fault == DependencyFault.Hangs)
+        {
+            await CheckNewcomerAsync(host => _ = host.Cache);
+            await CheckNewcomerAsync(host => host.Messenger.Map<string>(
+                "stock", new() { File = DrillHost.WithFile("stock").File, ConfirmWrites = true, SaveOnlyAtStop = true }));
+        }
+
         await StopAsync([_hosts[2]], TimeToStopOne);
         await VisitAsync(TimeToReport);
         foreach (DrillHost host in _hosts)
@@ -138,6 +145,15 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
         Require(request.Join(Patience.Limit), "Getting an open map waits for the file of another.");
         await VisitAsync(TimeToReport - TimeToAnswer);
         Require(host.Log.Exists(line => line.Contains("'stock'", StringComparison.Ordinal)), "The log does not name the map that opens.");
+    }
+
+    /// <summary>An instance uses its folder before any of its loops runs.</summary>
+    private async Task CheckNewcomerAsync(Action<DrillHost> open)
+    {
+        var newcomer = new DrillHost(site, _outage, site.Machines[3]);
+        site.FindFiber().Begin(() => open(newcomer));
+        await VisitAsync(TimeToReport - TimeToAnswer);
+        Require(newcomer.Log.Exists(NamesDependency), "The log of a starting instance does not name the dependency.");
     }
 
     private async Task CheckRecoveryAsync()
