@@ -24,7 +24,7 @@ internal sealed class AlarmTests
     public async Task A_start_in_the_last_moment_of_a_container_logs_no_error()
     {
         string log = await TraceAsync(
-            "registry 3101109 slow busy container:ce start:c ready wait:1.2 term:c:0 wait:0.309 start:e ready");
+            "registry 3101111 slow busy container:ce start:c ready wait:1.2 term:c:0 wait:0.309 start:e ready");
 
         Assert.That(log, Does.EndWith("passed").And.Contain("Warning 224").And.Not.Contain("Error "));
     }

@@ -121,7 +121,7 @@ internal sealed class FoundByExplorationTests
         + "start:e ready blackout:abcde", "CrashOfAll")]
     [TestCase("own 1901962 slow busy start:b ready start:c ready wait:1.2 term:b:2 term:ac:8 after:b:save cut:b kill:b wait:1.576 "
         + "start:e ready wait:1.145 term:e:2", "SaveElsewhere")]
-    [TestCase("seeds 1902693 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
+    [TestCase("seeds 1902697 busy start:a after:a:serve wait:0.093 kill:a", "CrashOfAll NoTrace")]
     [TestCase("seeds 2000324 start:e after:e:serve wait:0.162 cut:e start:b ready wait:0.592 term:b:8 deny:e:folder term:a:8 "
         + "wait:21 blackout:abcde", "LoneStart NoTrace")]
     [TestCase("own 3300018 slow start:a start:b ready start:c wait:1.2 term:b:8 term:ac:0.3 reject:b wait:0.847 reject:a wait:3.522 heal "

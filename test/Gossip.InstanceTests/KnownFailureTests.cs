@@ -32,7 +32,7 @@ internal sealed class KnownFailureTests
         + "start:d ready start:a ready", Rule.LossIsLogged, "a3 Warning 1013")]
     [TestCase("registry 8102866 slow share loadtime:1 container:abcde mesh:abcde start:a start:b ready wait:1.2 term:a:5 term:b:2 gone "
         + "start:ab after:b:look kill:b start:b wait:2.131", Rule.StopKeepsSessions, "b5 Error 232")]
-    [TestCase("seeds 8108339 slow busy late latency:3 container:abcde start:a ready start:b ready wait:6 kill:b wait:3.421 start:d "
+    [TestCase("seeds 8108399 slow busy late latency:3 container:abcde start:a ready start:b ready wait:6 kill:b wait:3.421 start:d "
         + "after:abcde:file wait:0.002 pause:a wait:0.266 wait:0.715 resume:a wait:2.553 start:b after:abcde:file after:abcde:file "
         + "after:abcde:file after:abcde:file after:abcde:file term:adb:0 gone start:a ready", Rule.StopKeepsSessions)]
     [TestCase("registry 8106729 store container:a start:a ready start:b ready wait:1.2 start:c wait:1.065 pause:a wait:0.618 kill:b "
