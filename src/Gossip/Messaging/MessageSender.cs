@@ -52,6 +52,9 @@ internal sealed class MessageSender(
             {
                 await SendInLaneAsync(destination, payload, cancellationToken);
             }
+
+            _lanes.GetValueOrDefault((destination, IsLong: false))?.NoteAnyAccepted();
+            _lanes.GetValueOrDefault((destination, IsLong: true))?.NoteAnyAccepted();
         }
         catch (Exception exception)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Gossip.Scheduling;
+using Gossip.Wire;
 
 namespace Gossip.Messaging;
 
@@ -25,6 +26,7 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
     private readonly LinkedList<(int Places, TaskCompletionSource<Exception?> Turn)> _waiting = [];
     private int _free = Places;
     private long _lastProgress = time.GetTimestamp();
+    private long _lastAcceptedInAnyLane = long.MinValue;
     private int _failuresInRow;
 
     /// <summary>The number of calls that use this lane. Its owner forgets it at zero.</summary>
@@ -73,8 +75,18 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
         Admit();
     }
 
+    /// <summary>The destination has accepted a message of this node, in any lane or over the link.</summary>
+    public void NoteAnyAccepted() => _lastAcceptedInAnyLane = time.GetTimestamp();
+
     public void Failed(int length, Exception failure)
     {
+        // All messages share the inbox. If others have got its free places, its reader is only slow.
+        if (failure is WireException { Fault: WireFault.InboxFull } && _lastAcceptedInAnyLane > _lastProgress)
+        {
+            _lastProgress = _lastAcceptedInAnyLane;
+            _failuresInRow = 0;
+        }
+
         _failuresInRow++;
         Free(length);
         if (IsIdle && !IsMoving)

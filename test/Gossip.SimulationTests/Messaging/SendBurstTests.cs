@@ -31,7 +31,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
     }
 
     [Test]
-    public void A_burst_waits_for_a_reader_that_takes_one_message_a_second([Values(10, 40)] int count)
+    public void A_burst_waits_for_a_reader_that_takes_one_message_a_second([Values(10, 40)] int count, [Values(0, 16)] int longOnes)
     {
         using VirtualCluster cluster = Start(new() { InboxDepth = 1 });
         var received = new List<int>();
@@ -44,10 +44,10 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
             }
         });
 
-        AssertAllSucceed(cluster, Burst(cluster, count));
+        AssertAllSucceed(cluster, [.. Burst(cluster, count), .. Burst(cluster, longOnes, length: 17_000)]);
 
         cluster.Advance(5.Seconds());
-        Assert.That(received.Order(), Is.EqualTo(Enumerable.Range(0, count)));
+        Assert.That(received.Order(), Is.EqualTo(Enumerable.Range(0, count).Concat(Enumerable.Range(0, longOnes)).Order()));
     }
 
     [Test]
