@@ -1,3 +1,4 @@
+using Gossip.Scheduling;
 using Microsoft.AspNetCore.OutputCaching;
 
 namespace Gossip.Caching.Output;
@@ -17,7 +18,9 @@ internal class GossipOutputCacheStore(IOutputCacheStore pages, RenderGuard guard
 
     /// <inheritdoc />
     public ValueTask EvictByTagAsync(string tag, CancellationToken cancellationToken) =>
-        tag is null ? pages.EvictByTagAsync(tag!, cancellationToken) : evictions.EvictEverywhereAsync(tag, cancellationToken);
+        tag is null
+            ? pages.EvictByTagAsync(tag!, cancellationToken)
+            : CallerBoundary.Default.CallAsync(token => evictions.EvictEverywhereAsync(tag, token), cancellationToken);
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => evictions.DisposeAsync();

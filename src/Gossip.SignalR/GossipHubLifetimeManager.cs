@@ -158,15 +158,18 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
 
     /// <inheritdoc />
     public override Task AddToGroupAsync(string connectionId, string groupName, CancellationToken cancellationToken = default) =>
-        ChangeGroupAsync(connectionId, groupName, isAdded: true);
+        CallerBoundary.Default.CallAsync(() => ChangeGroupAsync(connectionId, groupName, isAdded: true));
 
     /// <inheritdoc />
     public override Task RemoveFromGroupAsync(string connectionId, string groupName, CancellationToken cancellationToken = default) =>
-        ChangeGroupAsync(connectionId, groupName, isAdded: false);
+        CallerBoundary.Default.CallAsync(() => ChangeGroupAsync(connectionId, groupName, isAdded: false));
 
     /// <summary>Calls a client. The exceptions and their texts are those that ASP.NET Core specifies for every lifetime manager.</summary>
-    public override async Task<T> InvokeConnectionAsync<T>(
-        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken)
+    public override Task<T> InvokeConnectionAsync<T>(
+        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(() => InvokeAsync<T>(connectionId, methodName, args, cancellationToken));
+
+    private async Task<T> InvokeAsync<T>(string connectionId, string methodName, object?[] args, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(connectionId);
         HubClient? client = _audiences.Find(connectionId);
@@ -253,7 +256,10 @@ internal sealed class GossipHubLifetimeManager<THub> : HubLifetimeManager<THub>,
     /// <summary>
     /// Sends a message to all of its clients, or to none if the token is cancelled already. After that, the token only ends the wait for slow clients.
     /// </summary>
-    private async Task SendAsync(Target target, InvocationMessage invocation, CancellationToken cancellationToken)
+    private Task SendAsync(Target target, InvocationMessage invocation, CancellationToken cancellationToken) =>
+        CallerBoundary.Default.CallAsync(() => DeliverAsync(target, invocation, cancellationToken));
+
+    private async Task DeliverAsync(Target target, InvocationMessage invocation, CancellationToken cancellationToken)
     {
         bool isCancelled = cancellationToken.IsCancellationRequested;
         if (!_bus.IsRunning)

@@ -32,6 +32,16 @@ public sealed class OutputCacheTests
     }
 
     [Test]
+    public async Task A_UI_thread_can_wait_for_an_eviction()
+    {
+        await using var hosts = new GossipHosts();
+        PageServer sender = await StartAsync(hosts);
+        await StartAsync(hosts);
+
+        await UiContext.AssertNotNeededAsync(() => sender.Store.EvictByTagAsync("prices", default).AsTask());
+    }
+
+    [Test]
     public async Task Pages_stay_on_the_instance_that_rendered_them()
     {
         await using var hosts = new GossipHosts();

@@ -50,18 +50,18 @@ public sealed class CallerTests
     public async Task A_call_neither_needs_nor_keeps_the_context_of_its_caller(string row)
     {
         await using var world = new CallerWorld();
-        var window = new Window();
+        var ui = new UiContext();
         var user = new WeakReference(null);
 
         await CallAsync(world, row, call =>
         {
             _user.Value = new object();
             user.Target = _user.Value;
-            window.Run(call);
+            ui.Run(call);
         });
 
         await Eventually.Async(() => IsCollected(user), "nothing keeps the caller's ExecutionContext");
-        Assert.That(window.Uses, Is.Zero);
+        Assert.That(ui.Uses, Is.Zero);
     }
 
     [Test]
