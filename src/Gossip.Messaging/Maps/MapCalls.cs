@@ -50,7 +50,8 @@ internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoun
         }
 
         return cancellationToken.CanBeCanceled
-            ? boundary.CallAsync(static call => new ValueTask(call.Done.AwaitAsync(call.Token)), (Done: confirmed, Token: cancellationToken))
+            ? boundary.CallAsync(
+                static call => new ValueTask(call.Done.AwaitAsync(call.Token)), (Done: confirmed, Token: cancellationToken))
             : new ValueTask(confirmed.Task);
     }
 

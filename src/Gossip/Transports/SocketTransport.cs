@@ -212,7 +212,8 @@ public sealed class SocketTransport : IMeasuredTransport, ICompletingTransport
     {
         var acceptor = new ConnectionAcceptor(port.Listener, Take, _queues, _counters, _options.TimeProvider, _logger) { Loop = Loop };
         return CallerContext.Detach(() => Task.Factory.StartNew(
-            () => acceptor.RunAsync(_stopped), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap());
+            () => acceptor.RunAsync(_stopped), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current))
+            .Unwrap();
     }
 
     private void Take(Socket socket, IPEndPoint source)

@@ -15,7 +15,7 @@ namespace Gossip.Messaging.Tests.Callers;
 /// <param name="Release">Causes what it waits for.</param>
 internal sealed record Call(Func<Task> Begin, Func<Task>? Release = null);
 
-/// <summary>For each asynchronous public member of the core, Messaging and Hosting: a call that has to wait, or why there is none.</summary>
+/// <summary>For each asynchronous public member of the core, Messaging and Hosting: a call that waits, or why there is none.</summary>
 internal static class CallerTable
 {
     private const string Callback = "The application implements it, and the library calls it.";

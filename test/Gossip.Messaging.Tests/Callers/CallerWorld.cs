@@ -83,7 +83,7 @@ internal sealed class CallerWorld : IAsyncDisposable
         return (IHost)Keep((IAsyncDisposable)builder.Build());
     }
 
-    /// <summary>Runs an action while the first node's loops stand still, so that its calls cannot complete before they have returned.</summary>
+    /// <summary>Runs an action while the first node's loops stand still, so that its calls have to wait.</summary>
     public async Task WhileHeldAsync(Action action)
     {
         Exception? failure = null;

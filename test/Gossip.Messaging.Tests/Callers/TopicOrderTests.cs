@@ -13,7 +13,7 @@ public sealed class TopicOrderTests : IDisposable
     public TopicOrderTests()
     {
         _received = _messengers.Collect<byte[]>(1, "busy", "quiet");
-        _messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(5)) };
+        _messengers.Cluster.Network.Conditions = new() { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(5)) };
     }
 
     [Test]
