@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.SignalR.Tests;
 
@@ -17,4 +18,16 @@ internal sealed class UiThreadTests : HubClusterTests
 
         Assert.That(await client.NextAsync(), Is.EqualTo("check"));
     }
+
+    [Test]
+    public async Task A_UI_thread_can_be_the_first_to_use_a_hub()
+    {
+        HubServer server = await Servers.StartServerAsync();
+        await Servers.StartServerAsync();
+
+        await UiContext.AssertNotNeededAsync(
+            () => server.Services.GetRequiredService<IHubContext<UnmappedHub>>().Groups.AddToGroupAsync("connection", "chess"));
+    }
+
+    internal sealed class UnmappedHub : Hub;
 }

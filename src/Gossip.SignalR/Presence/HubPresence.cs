@@ -56,7 +56,7 @@ internal sealed class HubPresence : IPresence, IAsyncDisposable
                 _linked.SetResult();
                 return _loaded.Task.WaitAsync(timeout);
             });
-            _following = RunAsync();
+            _following = CallerContext.Detach(RunAsync);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 
 namespace Gossip.SignalR.Servers;
@@ -22,7 +23,7 @@ internal sealed class HubBus : IAsyncDisposable
     {
         (_host, _messenger, _ownTopic) = (host, host.Messenger, ownTopic);
         _subscription = _messenger.Subscribe<ReadOnlyMemory<byte>>(MessageScope.Application);
-        _listening = SubscribeAsync(ownTopic);
+        _listening = CallerContext.Detach(SubscribeAsync, ownTopic);
     }
 
     public Supervisor Supervisor => Supervisor.Of(_messenger);
