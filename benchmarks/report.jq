@@ -180,7 +180,7 @@ def start:
     | .[1] as $figure | [.[0], ($result | .development, .production | .[$figure] | .without, .added | short)] | line),
   (first($results[] | select(.who == "idle"))
     | "", "The mean of such instances from the packages, which share a registry and get no requests. Turns of \(.turn_s) s begin after \(.settle_s) s,",
-      "and the compiler's thread is not counted. Beside the three instances, the dashboard, rest and single membership updates are measured.",
+      "and the compiler's thread is not counted. Beside the three instances, other benchmarks run that mostly wait.",
       heading(["at rest", "without", "added"]),
       (each(.instances) as $n
         | (["**\($n) instances:** processor time, ms a second", "millicores"], ["resident memory, MB", "megabytes"]) as [$title, $used]
