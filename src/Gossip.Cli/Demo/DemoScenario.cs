@@ -34,6 +34,7 @@ internal sealed class DemoScenario
         var outcomes = new List<DemoOutcome>();
         foreach (DemoStep step in _script.Steps)
         {
+            await Task.Delay(step.Rest, _time, cancellationToken);
             outcomes.Add(await PlayAsync(step, cancellationToken));
             if (outcomes[^1].Failure is not null)
             {

@@ -82,7 +82,11 @@ internal sealed class DemoScript : IAsyncDisposable
         TimeSpan.FromSeconds(25),
         cancellationToken => _nodes[Killed].Cluster.ShutdownAsync().WaitAsync(cancellationToken),
         new DemoExpectation(Survivors, [Killed], e => e is MemberFailed, _ => $"sees that {Killed} failed"),
-        "all 4 others know");
+        "all 4 others know")
+    {
+        // Nodes begin to watch each other a moment after the last join. Before that, only probes find a crash.
+        Rest = TimeSpan.FromSeconds(1),
+    };
 
     private DemoStep Leave() => new(
         "leave",

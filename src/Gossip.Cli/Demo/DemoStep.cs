@@ -13,7 +13,11 @@ internal sealed record DemoStep(
     TimeSpan Limit,
     Func<CancellationToken, Task> ActAsync,
     DemoExpectation Expectation,
-    string Conclusion);
+    string Conclusion)
+{
+    /// <summary>How long the cluster is left alone before the step begins.</summary>
+    public TimeSpan Rest { get; init; }
+}
 
 /// <summary>The outcome of a step.</summary>
 /// <param name="Step">The step.</param>
