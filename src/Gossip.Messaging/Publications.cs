@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Gossip.Messaging.Topics;
 using Gossip.Scheduling;
 
@@ -6,10 +7,17 @@ namespace Gossip.Messaging;
 /// <summary>
 /// Publishes the application's messages, those of each topic in the order of the calls. A message waits until the messenger is linked, and
 /// its subscribers have room. Only the first of each topic waits for room, so a long queue on one topic does not keep the others out.
+/// The calls behind it share its turn, up to a number of bytes, so that short messages keep up with long ones.
 /// </summary>
 internal sealed class Publications(MessengerContext context, LifeCycle life, TopicExchange topics)
 {
     private readonly CallOrder _order = new();
+
+    /// <summary>The bytes that are left of the turn of each topic whose calls wait.</summary>
+    private readonly ConcurrentDictionary<string, long> _turns = new(StringComparer.Ordinal);
+
+    /// <summary>Half of the room that a full queue makes before it admits callers again.</summary>
+    private long BytesOfTurn => context.Options.MaximumQueuedBytes / 8;
 
     /// <summary>Publishes a message. The token cancels that while it waits.</summary>
     public ValueTask PublishAsync(in Publication publication, CancellationToken cancellationToken)
@@ -26,10 +34,20 @@ internal sealed class Publications(MessengerContext context, LifeCycle life, Top
     /// <inheritdoc cref="CallOrder.DrainAsync"/>
     public ValueTask<bool> DrainAsync(CancellationToken cancellationToken) => _order.DrainAsync(cancellationToken);
 
-    private ValueTask PublishLaterAsync(Publication publication, List<Task>? room, CancellationToken cancellationToken)
+    private async ValueTask PublishLaterAsync(Publication publication, List<Task>? room, CancellationToken cancellationToken)
     {
         bool hasWaited = false;
-        return _order.RunAsync(publication.Topic, TryPublish, WaitAsync, cancellationToken);
+        try
+        {
+            await _order.RunAsync(publication.Topic, TryPublish, WaitAsync, cancellationToken);
+        }
+        finally
+        {
+            if (!_order.HasWaiting(publication.Topic))
+            {
+                _turns.TryRemove(publication.Topic, out _);
+            }
+        }
 
         bool TryPublish()
         {
@@ -38,7 +56,9 @@ internal sealed class Publications(MessengerContext context, LifeCycle life, Top
                 return false;
             }
 
-            List<Task>? waits = PublishOrWait(publication, hasWaited, cancellationToken);
+            long left = hasWaited ? BytesOfTurn : _turns.GetValueOrDefault(publication.Topic);
+            List<Task>? waits = PublishOrWait(publication, hasWaited: left > 0, cancellationToken);
+            _turns[publication.Topic] = waits is null ? left - publication.Message.Length : 0;
             Volatile.Write(ref room, waits);
             return waits is null;
         }

@@ -141,9 +141,11 @@ internal sealed class PacketLane(TlsTransportOptions options, TlsMetrics metrics
         }
     }
 
-    public int Fill(Span<byte> buffer) => _queue.Fill(buffer);
+    public Traffic FindReady() => _queue.IsEmpty ? Traffic.None : Traffic.Packets;
 
-    public void Receive(ReadOnlySpan<byte> bytes)
+    public int Fill(Span<byte> buffer, Traffic stream) => _queue.Fill(buffer);
+
+    public void Receive(ReadOnlySpan<byte> bytes, Traffic stream)
     {
         _isAccepted = true;
         while (!bytes.IsEmpty && _endReason != Expired)

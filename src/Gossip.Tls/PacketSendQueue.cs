@@ -13,6 +13,17 @@ internal sealed class PacketSendQueue(int capacity, int maximumBytes, TlsMetrics
 
     public int Count => _packets.Count;
 
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _packets.Count == 0;
+            }
+        }
+    }
+
     /// <returns>Whether the packet was added. If not, it is counted as dropped.</returns>
     public bool TryAdd(ReadOnlySpan<byte> packet)
     {

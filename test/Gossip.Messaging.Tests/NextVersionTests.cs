@@ -68,12 +68,12 @@ public sealed class NextVersionTests
         var link = new Link(new FrameStream(Stream.Null, cipher: null), new LinkContext(TimeProvider.System, default, default, _ => { }));
         var peer = new PeerLink(new Member("other", new IPEndPoint(IPAddress.Loopback, 1)), link, new Peers(TimeProvider.System, ""), 1000, TimeProvider.System);
         byte[] greeting = canRead ? [.. FirstGreeting, 0x91, (byte)Abilities.Traces] : FirstGreeting;
-        peer.Receive([(byte)greeting.Length, 0, 0, 0, (byte)ExchangeKind.Hello, .. greeting]);
+        peer.Receive([(byte)greeting.Length, 0, 0, 0, (byte)ExchangeKind.Hello, .. greeting], Traffic.Ordinary);
         byte[] sent = new byte[100];
-        peer.Fill(sent);
+        peer.Fill(sent, Traffic.Ordinary);
 
         peer.TrySend(ExchangeKind.Topics, new byte[1], rented: null, trace: [1]);
-        peer.Fill(sent);
+        peer.Fill(sent, Traffic.Ordinary);
 
         Assert.That((ExchangeKind)sent[4], Is.EqualTo(canRead ? ExchangeKind.Trace : ExchangeKind.Topics));
     }

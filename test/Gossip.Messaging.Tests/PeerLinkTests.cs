@@ -21,7 +21,7 @@ public sealed class PeerLinkTests
             peer.Close();
         }
 
-        Assert.That(peer.Fill(new byte[100]), closes ? Is.Zero : Is.Positive);
+        Assert.That(peer.Fill(new byte[100], Traffic.Ordinary), closes ? Is.Zero : Is.Positive);
         await Task.WhenAll(link.RunAsync(_ => { }), running);
     }
 
@@ -61,13 +61,15 @@ public sealed class PeerLinkTests
 
         public int WrittenByLender { get; private set; }
 
-        public int Fill(Span<byte> buffer)
+        public Traffic FindReady() => Left > 0 ? Traffic.Packets : Traffic.None;
+
+        public int Fill(Span<byte> buffer, Traffic stream)
         {
             WrittenByLender += Thread.CurrentThread == Lender ? 1 : 0;
             return Left-- > 0 ? 1 : 0;
         }
 
-        public void Receive(ReadOnlySpan<byte> bytes)
+        public void Receive(ReadOnlySpan<byte> bytes, Traffic stream)
         {
         }
     }

@@ -57,7 +57,7 @@ internal abstract class Connection
 
     /// <summary>
     /// Queues a message. Never waits, and may be called from any thread. Messages arrive in the order of the calls, except that urgent kinds
-    /// overtake. If the other side does not keep up, the link ends.
+    /// can overtake. If the other side does not keep up, the link ends.
     /// </summary>
     /// <param name="kind">The exchange that the message belongs to.</param>
     /// <param name="message">The message, which must not change afterwards. The same bytes may go to many connections.</param>
@@ -69,7 +69,10 @@ internal abstract class Connection
     /// <summary>Like <see cref="Send"/>, within <see cref="IExchange.Receive"/> of this connection. The replies to all that arrived together leave together.</summary>
     public virtual void Reply(ExchangeKind kind, ReadOnlyMemory<byte> message) => Send(kind, message);
 
-    /// <summary>Queues a message once there is room for it, however long that takes. Does nothing if the link has ended.</summary>
+    /// <summary>
+    /// Queues a message once there is room for it, however long that takes, and in the order of the calls. Does nothing if the link has
+    /// ended. An idle link writes it on the caller's thread, which saves waking another. So the caller must hold no lock.
+    /// </summary>
     public virtual ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
     {
         Send(kind, message);
@@ -106,7 +109,7 @@ internal abstract class Connection
     }
 
     /// <summary>Waits until there is room for messages that may be left out, but not for long.</summary>
-    /// <param name="hasWaited">Whether the caller has waited for this message before.</param>
+    /// <param name="hasWaited">Whether the caller, or an earlier call whose turn it shares, has waited for room.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The wait, after which the caller asks again; <see langword="null"/> if it can go on.</returns>
     public virtual Task? WaitForRoom(bool hasWaited, CancellationToken cancellationToken) => null;

@@ -82,6 +82,6 @@ internal enum ExchangeKind : byte
     /// <summary>The sender knows which instances run. Sent only to a peer with <see cref="Abilities.SeedCheck"/>.</summary>
     SeedCheck = 12,
 
-    /// <summary>Sent as <see cref="Maps"/>, but overtakes all messages except <see cref="Leases"/> if the peer reads those.</summary>
+    /// <summary>Sent as <see cref="Maps"/>, but in a stream of its own if the peer reads <see cref="Leases"/>.</summary>
     UrgentMaps = 255,
 }

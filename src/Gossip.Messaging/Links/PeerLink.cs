@@ -20,12 +20,10 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     private static readonly TimeSpan LongestSilence = 4 * BetweenBeats;
 
     private readonly Lock _gate = new();
-    private readonly SendQueue _queue = new(maximumQueuedBytes, time);
+    private readonly PeerQueues _queues = new(maximumQueuedBytes, time);
 
-    /// <summary>The messages that overtake those of <see cref="_queue"/>, the more urgent ones last.</summary>
-    private readonly SendQueue[] _urgent = [new(maximumQueuedBytes, time), new(maximumQueuedBytes, time)];
+    /// <summary>One for each stream.</summary>
     private readonly MessageAssembler?[] _arriving = new MessageAssembler?[3];
-    private bool _hasSentGreeting;
     private volatile bool _hasLeft;
     private bool _hasMessengerEnded;
     private volatile bool _isReady;
@@ -80,44 +78,39 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     {
         lock (_gate)
         {
-            SendQueue queue = kind == ExchangeKind.Leases ? _urgent[1] : kind == ExchangeKind.UrgentMaps && Abilities.HasFlag(Abilities.Leases) ? _urgent[0] : _queue;
-            queue.Add(kind == ExchangeKind.UrgentMaps ? ExchangeKind.Maps : kind, message);
-            if (queue.Bytes <= 2 * maximumQueuedBytes + LongestMessage)
+            if (_queues.Add(kind, message, Abilities) <= (2 * maximumQueuedBytes) + LongestMessage)
             {
                 return;
             }
 
-            EndQueues();
+            _queues.End();
         }
 
         Release();
     }
 
-    public override async ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
+    public override ValueTask SendAsync(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
     {
-        while (true)
+        LinkedListNode<WaitingCall>? place;
+        lock (_gate)
         {
-            TaskCompletionSource room;
-            lock (_gate)
-            {
-                if (!_queue.IsFull)
-                {
-                    Enqueue(kind, message, IfUnderstood(trace));
-                    return;
-                }
-
-                room = _queue.AddWait();
-            }
-
-            await room.AwaitAsync(cancellationToken);
+            place = _queues.Room.AddInTurn(kind, message, IfUnderstood(trace));
         }
+
+        if (place is not null)
+        {
+            return WaitInLineAsync(place, cancellationToken);
+        }
+
+        link.Wake(onThisThread: true);
+        return default;
     }
 
     public override bool TrySend(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace)
     {
         lock (_gate)
         {
-            return _queue.TryAdd(kind, message, rented, IfUnderstood(trace));
+            return _queues.Room.TryAdd(kind, message, rented, IfUnderstood(trace));
         }
     }
 
@@ -141,8 +134,8 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     {
         lock (_gate)
         {
-            TimeSpan longest = _queue.TimeToWait(hasWaited);
-            return longest > TimeSpan.Zero ? WaitAsync(_queue.AddWait(), longest, cancellationToken) : null;
+            TimeSpan longest = _queues.Room.TimeToWait(hasWaited);
+            return longest > TimeSpan.Zero ? WaitAsync(_queues.Room.AddPublisher(hasWaited), longest, cancellationToken) : null;
         }
     }
 
@@ -157,7 +150,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         await link.WaitForEndAsync(CancellationToken.None);
         lock (_gate)
         {
-            EndQueues();
+            _queues.End();
         }
 
         if (IsGreeted)
@@ -185,7 +178,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
         lock (_gate)
         {
-            if (!_hasWritten && _queue.Bytes == 0)
+            if (!_hasWritten && _queues.Ordinary.Bytes == 0)
             {
                 Enqueue(ExchangeKind.Hello, default);
             }
@@ -212,25 +205,30 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
             }
             else
             {
-                _queue.End(); // the greeting still waits, and must not follow now
+                _queues.Room.End(); // the greeting still waits, and must not follow now
             }
         }
 
         link.Close(IsGreeted ? null : TimeSpan.FromSeconds(0.1));
     }
 
-    public int Fill(Span<byte> buffer) => Fill(buffer, out _);
+    public Traffic FindReady()
+    {
+        lock (_gate)
+        {
+            _queues.Room.NoteWritable();
+            return _queues.Ready;
+        }
+    }
 
-    public int Fill(Span<byte> buffer, out int urgency)
+    public int Fill(Span<byte> buffer, Traffic stream)
     {
         int length;
         bool hasDrained;
         lock (_gate)
         {
-            urgency = !_hasSentGreeting ? 0 : _urgent[1].Bytes > 0 ? 2 : _urgent[0].Bytes > 0 ? 1 : 0;
-            (length, hasDrained) = (urgency == 0 ? _queue : _urgent[urgency - 1]).Take(buffer);
+            (length, hasDrained) = _queues.Take(buffer, stream);
             _hasWritten |= length > 0;
-            _hasSentGreeting |= length > 0;
         }
 
         if (hasDrained)
@@ -244,13 +242,25 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         return length;
     }
 
-    public void Receive(ReadOnlySpan<byte> bytes) => Receive(bytes, urgency: 0);
+    public void Yielded(int bytes)
+    {
+        lock (_gate)
+        {
+            _queues.Room.Yielded(bytes);
+        }
+    }
 
-    public void Receive(ReadOnlySpan<byte> bytes, int urgency)
+    public void Receive(ReadOnlySpan<byte> bytes, Traffic stream)
     {
         Volatile.Write(ref _heard, time.GetTimestamp());
         Peer?.Hear();
-        (_arriving[urgency] ??= new MessageAssembler(Receive)).Add(bytes);
+        int index = stream switch
+        {
+            Traffic.Leases => 2,
+            Traffic.Confirmed => 1,
+            _ => 0,
+        };
+        (_arriving[index] ??= new MessageAssembler(Receive)).Add(bytes);
         if (_hasReplied)
         {
             _hasReplied = false;
@@ -262,16 +272,25 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     private byte[]? IfUnderstood(byte[]? trace) => Abilities.HasFlag(Abilities.Traces) ? trace : null;
 
-    private void EndQueues()
+    private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message)
     {
-        _queue.End();
-        Array.ForEach(_urgent, queue => queue.End());
+        _queues.Ordinary.Add(kind, message);
+        link.Wake();
     }
 
-    private void Enqueue(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace = null)
+    private async ValueTask WaitInLineAsync(LinkedListNode<WaitingCall> place, CancellationToken cancellationToken)
     {
-        _queue.Add(kind, message, trace: trace);
-        link.Wake();
+        try
+        {
+            await place.Value.Turn.AwaitAsync(cancellationToken);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _queues.Room.Withdraw(place);
+            }
+        }
     }
 
     private async Task WaitAsync(TaskCompletionSource room, TimeSpan longest, CancellationToken cancellationToken)

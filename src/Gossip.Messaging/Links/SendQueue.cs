@@ -1,13 +1,10 @@
 using System.Buffers.Binary;
-using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;
 
-/// <summary>
-/// The messages that wait for one member. Publishers wait while it is more than half full, as long as the member takes a quarter of it in a
-/// second. They go on without a slower member. Guarded by <see cref="PeerLink"/>.
-/// </summary>
-internal sealed class SendQueue(long maximumBytes, TimeProvider time)
+/// <summary>The messages of one stream that wait for a member. Guarded by <see cref="PeerLink"/>.</summary>
+/// <param name="leader">A queue whose earlier messages those of this one never pass.</param>
+internal sealed class SendQueue(SendQueue? leader = null)
 {
     /// <summary>The length of what comes before each message: its length and its exchange.</summary>
     public const int HeaderLength = sizeof(int) + 1;
@@ -15,26 +12,24 @@ internal sealed class SendQueue(long maximumBytes, TimeProvider time)
     /// <summary>The memory for a message that waits, besides its bytes.</summary>
     private const int Overhead = 96;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-
-    private readonly Queue<(ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented)> _messages = new();
-    private readonly List<TaskCompletionSource> _waiting = [];
+    private readonly Queue<Entry> _messages = new();
 
     /// <summary>What is still to be sent of a long message.</summary>
     private ReadOnlyMemory<byte> _unsent;
 
-    /// <summary>The bytes that were taken of the current quarter, and since when publishers need the rest.</summary>
-    private long _taken;
-    private long? _neededSince;
-    private bool _isSlow;
-    private bool _hasRefused;
+    /// <summary>The number of messages that were added.</summary>
+    private long _added;
     private bool _hasEnded;
 
     public long Bytes { get; private set; }
 
-    public bool IsFull => Bytes > maximumBytes;
+    /// <summary>Whether <see cref="Take"/> has bytes.</summary>
+    public bool IsReady => !_unsent.IsEmpty || (_messages.TryPeek(out Entry next) && MayBegin(next));
 
-    /// <summary>Adds a message, even if there is no room. Does nothing after the end.</summary>
+    /// <summary>The number of messages that were taken up to their last byte.</summary>
+    private long Finished => _added - _messages.Count - (_unsent.IsEmpty ? 0 : 1);
+
+    /// <summary>Adds a message. Does nothing after the end.</summary>
     public void Add(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented = null, byte[]? trace = null)
     {
         if (trace is not null)
@@ -45,85 +40,21 @@ internal sealed class SendQueue(long maximumBytes, TimeProvider time)
         if (!_hasEnded)
         {
             rented?.Share();
-            _messages.Enqueue((kind, message, rented));
+            _messages.Enqueue(new Entry(kind, message, rented, After: leader?._added ?? 0));
+            _added++;
             Bytes += Overhead + message.Length + (rented?.Unused ?? 0);
         }
     }
 
-    /// <inheritdoc cref="Connection.TrySend"/>
-    public bool TryAdd(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace)
-    {
-        _hasRefused |= IsFull;
-        if (!_hasRefused)
-        {
-            Add(kind, message, rented, trace);
-        }
-
-        return !_hasRefused;
-    }
-
-    /// <summary>Returns how long a publisher should wait for room at most; zero if it should go on.</summary>
-    /// <param name="hasWaited">Whether it has waited before. Then it may use the second half, so that new publishers cannot keep it out.</param>
-    public TimeSpan TimeToWait(bool hasWaited)
-    {
-        if (Bytes <= (hasWaited ? maximumBytes : maximumBytes / 2))
-        {
-            return TimeSpan.Zero;
-        }
-
-        TimeSpan rest = Patience - time.GetElapsedTime(_neededSince ??= time.GetTimestamp());
-        _isSlow |= rest < TimeSpan.FromMilliseconds(1); // timers count whole milliseconds
-        return _isSlow ? TimeSpan.Zero : rest;
-    }
-
-    /// <summary>Returns what is completed when there is more room.</summary>
-    public TaskCompletionSource AddWait()
-    {
-        _waiting.Add(Completions.New());
-        return _waiting[^1];
-    }
-
     /// <summary>Moves the next messages into a frame.</summary>
-    /// <returns>The number of bytes, and whether there is more room now after a message was refused.</returns>
-    public (int Length, bool HasDrained) Take(Span<byte> frame)
-    {
-        long before = Bytes;
-        int length = Write(frame);
-        _taken += before - Bytes;
-        if (_taken >= maximumBytes / 4)
-        {
-            // A member that was slow has to do clearly better, or publishers would wait for it again and again.
-            _isSlow &= _neededSince is not { } since || time.GetElapsedTime(since) > Patience / 2;
-            (_taken, _neededSince) = (0, _isSlow ? time.GetTimestamp() : null);
-        }
-        else if (Bytes > maximumBytes / 2)
-        {
-            return (length, false);
-        }
-        else if (before == 0)
-        {
-            (_isSlow, _neededSince) = (false, null);
-        }
-
-        EndWaits();
-        (bool hasDrained, _hasRefused) = (_hasRefused, false);
-        return (length, hasDrained);
-    }
-
-    /// <summary>Drops what waits, and all that is added later.</summary>
-    public void End()
-    {
-        (_hasEnded, _unsent, Bytes) = (true, default, 0);
-        _messages.Clear();
-        EndWaits();
-    }
-
-    private int Write(Span<byte> frame)
+    /// <returns>The number of bytes.</returns>
+    public int Take(Span<byte> frame)
     {
         int length = WriteUnsent(frame);
 
         // Only the first message of a frame is divided, so the receiver copies no short ones.
-        while (_messages.TryPeek(out (ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented) next)
+        while (_messages.TryPeek(out Entry next)
+            && MayBegin(next)
             && (length == 0 || HeaderLength + next.Message.Length <= frame.Length - length))
         {
             _unsent = _messages.Dequeue().Message;
@@ -141,6 +72,17 @@ internal sealed class SendQueue(long maximumBytes, TimeProvider time)
         return length;
     }
 
+    /// <summary>Drops what waits, and all that is added later.</summary>
+    public void End()
+    {
+        _hasEnded = true;
+        Bytes = 0;
+        _unsent = default;
+        _messages.Clear();
+    }
+
+    private bool MayBegin(in Entry entry) => leader is null || leader.Finished >= entry.After;
+
     private int WriteUnsent(Span<byte> frame)
     {
         int count = Math.Min(_unsent.Length, frame.Length);
@@ -150,9 +92,6 @@ internal sealed class SendQueue(long maximumBytes, TimeProvider time)
         return count;
     }
 
-    private void EndWaits()
-    {
-        _waiting.ForEach(waiting => waiting.TrySetResult());
-        _waiting.Clear();
-    }
+    /// <summary>A message. It comes after this many messages of the leader.</summary>
+    private readonly record struct Entry(ExchangeKind Kind, ReadOnlyMemory<byte> Message, RentedBytes? Rented, long After);
 }

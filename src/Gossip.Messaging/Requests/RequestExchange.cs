@@ -31,16 +31,9 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
     public static ulong TypeOf(string name) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name));
 
     /// <summary>Sends a request or an answer. An idle link writes it on the caller's thread, which saves waking another.</summary>
-    public static ValueTask SendAsync(Connection connection, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken)
-    {
-        if (!connection.TrySend(ExchangeKind.Requests, message, rented: null, trace))
-        {
-            return connection.SendAsync(ExchangeKind.Requests, message, trace, cancellationToken);
-        }
-
-        connection.Flush(onThisThread: true);
-        return default;
-    }
+    public static ValueTask SendAsync(
+        Connection connection, ReadOnlyMemory<byte> message, byte[]? trace, CancellationToken cancellationToken) =>
+        connection.SendAsync(ExchangeKind.Requests, message, trace, cancellationToken);
 
     /// <summary>Whether a member that asks is this node, or is live and has shown a key that is still valid.</summary>
     public bool IsTrusted(Member asker) => asker.Name == context.Name

@@ -99,6 +99,15 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
         }
     }
 
+    /// <summary>Reports how long a reliable message has waited for its turn, if that is beyond a limit.</summary>
+    public void MessageGotTurn(NodeAddress destination, TimeSpan waited, TimeSpan limit)
+    {
+        if (waited > limit && throttle.Allows(LogCause.SendBacklog, out LeftOut leftOut))
+        {
+            SendBacklog(destination, waited, leftOut);
+        }
+    }
+
     [LoggerMessage(65, LogLevel.Warning, "This node shut down with {Count} of its broadcasts still queued, so members may miss them. "
         + "Await BroadcastAsync or LeaveAsync first")]
     public partial void BroadcastsUnsent(int count);
@@ -138,4 +147,8 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     [LoggerMessage(83, LogLevel.Warning, "{Receiver} has been slowing this node's reliable messages for {Wait}, because its inbox is full. "
         + "Its application reads messages more slowly than they are sent{LeftOut}")]
     private partial void SlowedByReceiver(NodeAddress receiver, RoundedTime wait, LeftOut leftOut);
+
+    [LoggerMessage(85, LogLevel.Warning, "Reliable messages to {Destination} have waited {Wait} for their turn, because they are sent "
+        + "faster than the network or the receiver takes them. Send less, or limit the number of open calls{LeftOut}")]
+    private partial void SendBacklog(NodeAddress destination, RoundedTime wait, LeftOut leftOut);
 }

@@ -173,6 +173,7 @@ internal enum LogCause
     ReaderSlowsSenders,
     ReaderIsBehind,
     SlowedByReceiver,
+    SendBacklog,
 }
 
 /// <summary>What the log does with the repetitions of a message.</summary>
@@ -209,6 +210,7 @@ internal sealed record LogKind(LogCause Cause, string Name, LogLevel Level, Repe
         LogCause.SlowedByMember or LogCause.ReaderSlowsSenders => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.ReaderIsBehind or LogCause.SlowedByReceiver => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.BroadcastBacklog or LogCause.StateNearsLimit => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
+        LogCause.SendBacklog => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.PolicyFailed or LogCause.PartFailed => [new(cause, $"{cause}", LogLevel.Error)],
         _ => [new(cause, $"{cause}", LogLevel.Warning)],
     };

@@ -15,14 +15,14 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
     /// <summary>In bytes. Fits into a frame, also if that is encrypted.</summary>
     public const int LongestPayload = LongestFrame - HeaderLength - LinkCipher.TagLength;
 
-    private const int LongestFrame = 64 << 10;
-    private const int HeaderLength = sizeof(ushort) + 1;
-
     /// <summary>
     /// After this many bytes, reading or writing lets other work run. A busy stream never has to wait, and would keep its thread from the code
     /// that consumes what it reads, and from other links.
     /// </summary>
-    private const int Turn = 256 << 10;
+    public const int Turn = 256 << 10;
+
+    private const int LongestFrame = 64 << 10;
+    private const int HeaderLength = sizeof(ushort) + 1;
 
     private readonly int _tagLength = cipher is null ? 0 : LinkCipher.TagLength;
 
@@ -31,7 +31,6 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
     private int _start;
     private int _end;
     private int _readInTurn;
-    private int _writtenInTurn;
 
     /// <summary>The frame after a batch. Its kind is known only once it is decrypted.</summary>
     private Frame? _afterBatch;
@@ -47,6 +46,14 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
 
     /// <summary>Counts the bytes that were written, except packets. Starts again at 0 when it overflows.</summary>
     public uint Written { get; private set; }
+
+    /// <summary>Returns the stream of a protocol that a frame of data belongs to.</summary>
+    public static Traffic StreamOf(FrameKind kind) => kind switch
+    {
+        FrameKind.MostUrgentData => Traffic.Leases,
+        FrameKind.UrgentData => Traffic.Confirmed,
+        _ => Traffic.Ordinary,
+    };
 
     /// <summary>Reads the next frame. Its payload is valid until the next call.</summary>
     /// <returns>The frame; <see langword="null"/> if the stream has ended.</returns>
@@ -93,13 +100,15 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
     }
 
     /// <summary>Writes frames with one call to the stream, for as long as a source has more and they fit.</summary>
+    /// <param name="first">The first frame.</param>
     /// <param name="take">Returns the next frame that <see cref="Frame.IsBatched"/>, if there is one.</param>
     /// <param name="cancellationToken">Cancels the write.</param>
-    public async ValueTask WriteBatchAsync(Func<Frame?> take, CancellationToken cancellationToken)
+    /// <returns>The number of bytes written.</returns>
+    public async ValueTask<int> WriteBatchAsync(Frame first, Func<Frame?> take, CancellationToken cancellationToken)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(LongestFrame);
         int length = 0;
-        while (length + LinkedMessages.Longest <= LongestPayload && take() is { } frame)
+        for (Frame? next = first; next is { } frame; next = length + LinkedMessages.Longest <= LongestPayload ? take() : null)
         {
             frame.Payload.CopyTo(buffer.AsMemory(length + HeaderLength));
             length += Finish(buffer.AsMemory(length), frame.Kind, frame.Payload.Length).Length;
@@ -109,6 +118,7 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
 
         // Not after a failed write: a transport may still use the buffer then.
         ArrayPool<byte>.Shared.Return(buffer);
+        return length;
     }
 
     /// <summary>Writes a frame. One that changes the key is given with the offer as its payload, and left out if this node cannot accept that.</summary>
@@ -138,27 +148,20 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         }
     }
 
-    /// <summary>Writes one frame with the next bytes of a protocol.</summary>
-    /// <returns>Whether the protocol had any.</returns>
-    public async ValueTask<bool> WriteAsync(FrameKind kind, ILinkProtocol protocol, CancellationToken cancellationToken)
+    /// <summary>Writes one frame with the next bytes of a protocol's stream, if it has any.</summary>
+    /// <returns>The number of those bytes.</returns>
+    public async ValueTask<int> WriteAsync(ILinkProtocol protocol, Traffic kind, CancellationToken cancellationToken)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(LongestFrame);
-        int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)), out int urgency);
+        int length = protocol.Fill(buffer.AsSpan(HeaderLength..(LongestFrame - _tagLength)), kind);
         if (length > 0)
         {
-            await stream.WriteAsync(Finish(buffer, urgency == 0 ? kind : FrameKind.UrgentData + (byte)(urgency - 1), length), cancellationToken);
+            await stream.WriteAsync(Finish(buffer, FrameOf(kind), length), cancellationToken);
         }
 
         // Not after a failed write: a transport may still use the buffer then.
         ArrayPool<byte>.Shared.Return(buffer);
-        _writtenInTurn = length == 0 && kind == FrameKind.Data ? 0 : _writtenInTurn + length;
-        if (_writtenInTurn >= Turn)
-        {
-            _writtenInTurn = 0;
-            await SocketLoop.YieldTo(Loop);
-        }
-
-        return length > 0;
+        return length;
     }
 
     public ValueTask DisposeAsync()
@@ -172,6 +175,14 @@ internal sealed class FrameStream(Stream stream, (LinkCipher Sealing, LinkCipher
         stream.Dispose();
         ForgetKeys();
     }
+
+    private static FrameKind FrameOf(Traffic kind) => kind switch
+    {
+        Traffic.Leases => FrameKind.MostUrgentData,
+        Traffic.Confirmed => FrameKind.UrgentData,
+        Traffic.Packets => FrameKind.Packets,
+        _ => FrameKind.Data,
+    };
 
     private void ForgetKeys()
     {
@@ -281,10 +292,10 @@ internal enum FrameKind : byte
     /// <summary>One packet, as it would be sent in a datagram.</summary>
     Datagram = 16,
 
-    /// <summary>The next bytes of the protocol's second stream, which overtakes <see cref="Data"/>.</summary>
+    /// <summary>The next bytes of the protocol's second stream, <see cref="Traffic.Confirmed"/>.</summary>
     UrgentData = 17,
 
-    /// <summary>The same for its third stream, which overtakes both.</summary>
+    /// <summary>The same for its third stream, <see cref="Traffic.Leases"/>.</summary>
     MostUrgentData = 18,
 
     /// <summary>Only on a <see cref="MemberStream"/>, in place of the greeting: what the dialler wants, or the listener's empty consent.</summary>

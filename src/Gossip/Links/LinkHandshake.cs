@@ -68,7 +68,8 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     public Frame NewGreeting(FrameStream frames, StreamRole role)
     {
         byte[] payload = new byte[RunOffset + sizeof(uint)];
-        payload[2 * sizeof(ulong)] = node.Options.Rules.DetourPackets ? Greeting.TakesDatagramsBit : default;
+        int datagrams = node.Options.Rules.DetourPackets ? Greeting.TakesDatagramsBit : 0;
+        payload[2 * sizeof(ulong)] = (byte)(datagrams | Greeting.TakesBurstsBit);
         BinaryPrimitives.WriteUInt16BigEndian(payload.AsSpan(PortOffset), (ushort)SourcePort(frames, role));
         BinaryPrimitives.WriteUInt32BigEndian(payload.AsSpan(RunOffset), node.Local.Run.Id);
         BinaryPrimitives.WriteUInt64BigEndian(payload, instances.Own);
@@ -93,7 +94,8 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
                 { Kind: FrameKind.Greeting, Payload.Span: { Length: >= 2 * sizeof(ulong) } bytes } =>
                     new Greeting(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..]))
                     {
-                        TakesDatagrams = bytes[(2 * sizeof(ulong))..] is [var abilities, ..] && (abilities & Greeting.TakesDatagramsBit) != 0,
+                        TakesDatagrams = HasAbility(bytes, Greeting.TakesDatagramsBit),
+                        TakesBursts = HasAbility(bytes, Greeting.TakesBurstsBit),
                         CanDecline = bytes.Length > 2 * sizeof(ulong),
                         Route = Routes.Between(port, ReadPort(bytes)),
                         RunId = ReadRun(bytes),
@@ -116,6 +118,9 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
 
     private static int SourcePort(FrameStream frames, StreamRole role) =>
         role == StreamRole.Dialler ? frames.Stream.Ports().Local : frames.Stream.Ports().Remote;
+
+    private static bool HasAbility(ReadOnlySpan<byte> greeting, byte bit) =>
+        greeting[(2 * sizeof(ulong))..] is [var abilities, ..] && (abilities & bit) != 0;
 
     private static int ReadPort(ReadOnlySpan<byte> greeting) =>
         greeting.Length < PortOffset + sizeof(ushort) ? 0 : BinaryPrimitives.ReadUInt16BigEndian(greeting[PortOffset..]);
@@ -141,6 +146,12 @@ internal readonly record struct Greeting(ulong Instance, ulong Number)
 {
     /// <summary>In the byte of abilities that follows the number.</summary>
     public const byte TakesDatagramsBit = 1;
+
+    /// <inheritdoc cref="TakesDatagramsBit"/>
+    public const byte TakesBurstsBit = 2;
+
+    /// <summary>Whether the node can owe <see cref="LinkedMessages.MostUnanswered"/> receipts.</summary>
+    public bool TakesBursts { get; init; }
 
     /// <summary>Whether the node knows <see cref="FrameKind.Detour"/> and <see cref="FrameKind.Datagram"/>.</summary>
     public bool TakesDatagrams { get; init; }

@@ -7,15 +7,21 @@ namespace Gossip.Links;
 /// Sends short reliable messages over one link, which saves a connection for each. The other side answers each with a receipt, in order. An empty
 /// message only asks whether the link still works. Only for the loops of the node.
 /// </summary>
-internal sealed class LinkedMessages(NodeContext node, Link link)
+internal sealed class LinkedMessages(NodeContext node, MemberLink link)
 {
     /// <summary>The maximum length of a message, in bytes. Longer ones count against the memory for streams.</summary>
     public const int Longest = StreamMemoryBudget.Free;
 
-    private const int MostUnanswered = 256;
+    /// <summary>The receipts that a member may owe, if its greeting <see cref="Greeting.TakesBursts"/>.</summary>
+    public const int MostUnanswered = 16_384;
 
-    /// <summary>The other half is for checks, and for the messages of cancelled calls.</summary>
-    private readonly LinkWindow _window = new(MostUnanswered / 2, node.Options.ProbeTimeout, node.Time);
+    /// <summary>Another member ends its link at 1,024 waiting frames. Its own messages and datagrams can be half of those.</summary>
+    public const int MostUnansweredOfOlder = 384;
+
+    /// <summary>What the window leaves of those limits for checks, and for the messages of cancelled calls.</summary>
+    private const int Spare = 128;
+
+    private readonly LinkWindow _window = new(LimitOf(link) - Spare, () => link.QueuedMessageBytes, node.Options.ProbeTimeout, node.Time);
     private readonly Queue<(long Sent, TaskCompletionSource<bool?> IsTaken)> _unanswered = [];
     private long _answered = link.Began;
     private bool _hasAnswered;
@@ -23,21 +29,34 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
     /// <summary>Ends the link when it has owed a receipt for too long.</summary>
     private ITimer? _patience;
 
-    private bool KeepsUp => link.IsOpen && _unanswered.Count < MostUnanswered && (_unanswered.Count == 0 || IsRecent(_unanswered.Peek().Sent));
+    private bool KeepsUp => link.IsOpen && _unanswered.Count < LimitOf(link) && IsAnswering;
+
+    /// <summary>While receipts arrive, an old message only waits for its turn on a busy line.</summary>
+    private bool IsAnswering => _unanswered.Count == 0 || IsRecent(Math.Max(_unanswered.Peek().Sent, _answered));
 
     /// <summary>Sends a message, if it is short and the link keeps up. Waits for its turn in a burst.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="called">When the application began the call.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>Whether the member has taken the message. If not, it never will, and the message can be sent in another way.</returns>
     /// <exception cref="IOException">It is not certain whether the member has taken the message.</exception>
-    public async Task<bool> TrySendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    public async Task<bool> TrySendAsync(ReadOnlyMemory<byte> message, long called, CancellationToken cancellationToken)
     {
-        if (message.Length > Longest || !KeepsUp || !await _window.TryEnterAsync(cancellationToken))
+        if (message.Length > Longest || !KeepsUp || !await _window.TryEnterAsync(message.Length, cancellationToken))
         {
             return false;
         }
 
         try
         {
-            return !link.IsOutdated && await TrySendNowAsync(message, cancellationToken);
+            TimeSpan waited = node.Time.GetElapsedTime(called);
+            node.Diagnostics.Broadcasts.MessageGotTurn(link.Member.ListedAddress, waited, node.Options.StreamTimeout);
+            if (await TryQueueAsync(message, cancellationToken) is not { } isTaken)
+            {
+                return false;
+            }
+
+            return await isTaken.AwaitAsync(cancellationToken) ?? throw new IOException("the link ended without an acknowledgement.");
         }
         finally
         {
@@ -45,20 +64,33 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
         }
     }
 
-    private async Task<bool> TrySendNowAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    /// <returns>The receipt of the message; <see langword="null"/> if it was not queued.</returns>
+    private async ValueTask<TaskCompletionSource<bool?>?> TryQueueAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {
-        // The other side may still decline a link that this one has just accepted.
-        if ((_hasAnswered || !KeepsUp ? Check() : Send(default)) is { } answer)
+        try
         {
-            using var deadline = new Deadline(node.Options.ProbeTimeout, node.Time, CancellationToken.None, () => answer.TrySetResult(null));
-            if (await answer.AwaitAsync(cancellationToken) is null)
+            if (link.IsOutdated)
             {
-                return false;
+                return null;
             }
-        }
 
-        return KeepsUp
-            && (await Send(message.ToArray()).AwaitAsync(cancellationToken) ?? throw new IOException("the link ended without an acknowledgement."));
+            // The other side may still decline a link that this one has just accepted.
+            if ((_hasAnswered || !KeepsUp ? Check() : Send(default)) is { } answer)
+            {
+                using var deadline = new Deadline(
+                    node.Options.ProbeTimeout, node.Time, CancellationToken.None, () => answer.TrySetResult(null));
+                if (await answer.AwaitAsync(cancellationToken) is null)
+                {
+                    return null;
+                }
+            }
+
+            return KeepsUp ? Send(message.ToArray()) : null;
+        }
+        finally
+        {
+            _window.EndReservation(message.Length);
+        }
     }
 
     /// <summary>Asks a link that has been silent whether it still works. A firewall or the other machine may have forgotten it.</summary>
@@ -76,6 +108,11 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
         }
 
         _unanswered.Dequeue().IsTaken.TrySetResult(receipt[0] == 1);
+        if (_unanswered.Count == 0 && _unanswered.Capacity > 4 * MostUnansweredOfOlder)
+        {
+            _unanswered.TrimExcess();
+        }
+
         (_answered, _hasAnswered) = (node.Time.GetTimestamp(), true);
         RestartPatience();
     }
@@ -89,6 +126,8 @@ internal sealed class LinkedMessages(NodeContext node, Link link)
             _unanswered.Dequeue().IsTaken.TrySetResult(hasMemberClosed ? false : null);
         }
     }
+
+    private static int LimitOf(MemberLink link) => link.Greeting.TakesBursts ? MostUnanswered : MostUnansweredOfOlder;
 
     private TaskCompletionSource<bool?> Send(ReadOnlyMemory<byte> message)
     {

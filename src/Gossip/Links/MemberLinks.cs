@@ -26,6 +26,9 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>A link that has lasted this long is replaced without a pause.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
+    private static readonly byte[] s_refused = [0];
+    private static readonly byte[] s_taken = [1];
+
     private readonly Dictionary<string, Partner> _partners = new(StringComparer.Ordinal);
     private readonly TaskSet _running = new();
     private readonly List<MemberLink> _toldGoodbye = [];
@@ -351,7 +354,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             case FrameKind.Message when link.IsOpen:
                 bool isTaken = frame.Payload.Length is > 0 and <= LinkedMessages.Longest && !link.IsOutdated && Live(link.Member.Name) is not null
                     && TryReceive(frame.Payload, link.Member.ListedEndPoint);
-                link.Send(new Frame(FrameKind.Receipt, new[] { Convert.ToByte(isTaken) }));
+                link.Send(new Frame(FrameKind.Receipt, isTaken ? s_taken : s_refused));
                 break;
             case FrameKind.Attached when !Volatile.Read(ref _hasMessenger):
                 link.Send(new Frame(FrameKind.Declined));

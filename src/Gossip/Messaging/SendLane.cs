@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Links;
 using Gossip.Scheduling;
 using Gossip.Wire;
 
@@ -9,22 +10,24 @@ namespace Gossip.Messaging;
 /// After a failure they go on waiting, until a message in flight is accepted or all have ended. If the destination accepts nothing by
 /// then, they fail together. Only for the loops of the node.
 /// </summary>
-internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
+/// <param name="streamTimeout">The node's timeout for streams.</param>
+/// <param name="mostBytes">The lane is not widened beyond this many bytes in flight.</param>
+/// <param name="time">The clock.</param>
+internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvider time)
 {
-    /// <summary>By default, a receiver serves 128 times as many connections.</summary>
-    public const int Places = 16;
-
     /// <summary>A longer message takes several places, so that one destination cannot use up the memory for sending.</summary>
-    private const int BytesOfPlace = 256 << 10;
+    public const int BytesOfPlace = 256 << 10;
 
     /// <summary>More than one fault can cause, such as a reset of all open connections.</summary>
-    private const int MostFailures = 2 * Places;
+    private const int MostFailures = 2 * LaneWidth.Least;
 
     /// <summary>In stream timeouts. A little less than the half for which a full inbox keeps a message waiting.</summary>
     private const double Patience = 0.4;
 
-    private readonly LinkedList<(int Places, TaskCompletionSource<Exception?> Turn)> _waiting = [];
-    private int _free = Places;
+    private readonly LinkedList<(int Length, TaskCompletionSource<Exception?> Turn)> _waiting = [];
+    private readonly LaneWidth _width = new(longest: streamTimeout / 3);
+    private int _taken;
+    private long _bytes;
     private long _lastProgress = time.GetTimestamp();
     private long _lastAcceptedInAnyLane = long.MinValue;
     private int _failuresInRow;
@@ -35,22 +38,29 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
     /// <summary>Whether the destination has accepted a message lately, or the lane is too new to tell.</summary>
     public bool IsMoving => _failuresInRow < MostFailures && time.GetElapsedTime(_lastProgress) < streamTimeout * Patience;
 
-    private bool IsIdle => _free == Places;
+    /// <summary>Whether calls wait for places, or would in the narrowest lane.</summary>
+    public bool IsInDemand => _waiting.Count > 0 || _taken > LaneWidth.Least;
+
+    private bool IsIdle => _taken == 0;
+
+    /// <summary>Short messages have a lane of their own, so that they never wait behind long ones.</summary>
+    public static bool IsLong(int length) => length > LinkedMessages.Longest;
+
+    public static int PlacesOf(int length) => Math.Clamp(length / BytesOfPlace, 1, LaneWidth.Least);
 
     /// <summary>Waits for a message's turn, which <see cref="Accepted"/>, <see cref="Failed"/> or <see cref="Cancelled"/> ends.</summary>
     /// <returns>Whether the message had to wait.</returns>
     /// <exception cref="IOException">The destination accepts nothing.</exception>
     public async ValueTask<bool> EnterAsync(int length, CancellationToken cancellationToken)
     {
-        int places = PlacesOf(length);
-        if (_waiting.Count == 0 && places <= _free)
+        if (_waiting.Count == 0 && Fits(length))
         {
-            _free -= places;
+            Take(length);
             return false;
         }
 
         TaskCompletionSource<Exception?> turn = Completions.New<Exception?>();
-        LinkedListNode<(int, TaskCompletionSource<Exception?>)> entry = _waiting.AddLast((places, turn));
+        LinkedListNode<(int, TaskCompletionSource<Exception?>)> entry = _waiting.AddLast((length, turn));
         try
         {
             return await turn.AwaitAsync(cancellationToken) is { } failure
@@ -67,8 +77,16 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
         }
     }
 
-    public void Accepted(int length)
+    /// <param name="length">The length of the message.</param>
+    /// <param name="connection">What its connection has shown; <see langword="null"/> if it went over the link.</param>
+    public void Accepted(int length, (TimeSpan Took, int Allowed)? connection)
     {
+        if (connection is var (took, allowed))
+        {
+            bool needsPlaces = _waiting.First is { } next && _bytes + next.Value.Length <= mostBytes;
+            _width.Accepted(length, took, needsPlaces, allowed);
+        }
+
         _lastProgress = time.GetTimestamp();
         _failuresInRow = 0;
         Free(length);
@@ -87,7 +105,13 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
             _failuresInRow = 0;
         }
 
-        _failuresInRow++;
+        // A wider lane has more messages that one fault can hit.
+        if (_taken <= LaneWidth.Least)
+        {
+            _failuresInRow++;
+        }
+
+        _width.Failed();
         Free(length);
         if (IsIdle && !IsMoving)
         {
@@ -108,12 +132,23 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
         Admit();
     }
 
-    private static int PlacesOf(int length) => Math.Clamp(length / BytesOfPlace, 1, Places);
+    private bool Fits(int length)
+    {
+        int places = _taken + PlacesOf(length);
+        return places <= LaneWidth.Least || (places <= _width.Places && _bytes + length <= mostBytes);
+    }
+
+    private void Take(int length)
+    {
+        _taken += PlacesOf(length);
+        _bytes += length;
+    }
 
     private void Free(int length)
     {
-        _free += PlacesOf(length);
-        Debug.Assert(_free <= Places, "Each turn ends once.");
+        _taken -= PlacesOf(length);
+        _bytes -= length;
+        Debug.Assert(_taken >= 0, "Each turn ends once.");
     }
 
     private void Admit()
@@ -123,14 +158,14 @@ internal sealed class SendLane(TimeSpan streamTimeout, TimeProvider time)
             return;
         }
 
-        while (_waiting.First is { } next && next.Value.Places <= _free)
+        while (_waiting.First is { } next && Fits(next.Value.Length))
         {
             _waiting.RemoveFirst();
 
             // A call that was cancelled takes nothing.
             if (next.Value.Turn.TrySetResult(null))
             {
-                _free -= next.Value.Places;
+                Take(next.Value.Length);
             }
         }
     }

@@ -14,6 +14,8 @@ namespace Gossip.Reception;
 internal sealed class StreamConversation(
     NodeContext node, PushPullExchange pushPull, Allowance pushPulls, MessageReceiver messages, Instances instances, StreamCodec codec)
 {
+    private readonly StreamShares _shares = new(node.Options);
+
     public required MemberLinks Links { get; init; }
 
     public required MemberPull Pull { get; init; }
@@ -124,15 +126,16 @@ internal sealed class StreamConversation(
         return false;
     }
 
-    /// <summary>Receives a message as memberlist sends it. Only a sender that has asked is told of a wait.</summary>
+    /// <summary>Receives a message as memberlist sends it. Only a sender that has asked is told of a wait, or of its share.</summary>
     private async Task TakePlainMessageAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(cancellationToken);
         IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, reader.UserHeader.Sender);
         TimeSpan? waited = await messages.ReceiveAsync(payload, sender, header: null, cancellationToken);
-        if (waited is not null && reader.UserHeader.AsksWait)
+        uint? share = reader.UserHeader is { AsksShare: true, Sender: { } hash } ? _shares.Grant(hash, payload.Length) : null;
+        if (share is not null || (waited is not null && reader.UserHeader.AsksWait))
         {
-            await AcknowledgeAsync(connection.Stream, header: null, Instances.None, waited, cancellationToken);
+            await AcknowledgeAsync(connection.Stream, header: null, Instances.None, waited, share, cancellationToken);
         }
     }
 
@@ -155,10 +158,11 @@ internal sealed class StreamConversation(
             case DirectVerdict.Accepted:
                 ReadOnlyMemory<byte> payload = await reader.ReadDirectMessageAsync(header, cancellationToken);
                 TimeSpan? waited = await messages.ReceiveAsync(payload, sender, header, cancellationToken);
-                await AcknowledgeAsync(connection.Stream, header, Instances.None, waited, cancellationToken);
+                uint share = _shares.Grant((uint)header.From, payload.Length);
+                await AcknowledgeAsync(connection.Stream, header, Instances.None, waited, share, cancellationToken);
                 break;
             case DirectVerdict.ForAnother:
-                await AcknowledgeAsync(connection.Stream, header, instances.Own, waited: null, cancellationToken);
+                await AcknowledgeAsync(connection.Stream, header, instances.Own, waited: null, share: null, cancellationToken);
                 await codec.DrainAsync(connection.Stream, cancellationToken);
                 break;
             default:
@@ -167,12 +171,12 @@ internal sealed class StreamConversation(
     }
 
     private async Task AcknowledgeAsync(
-        Stream stream, DirectHeader? header, ulong instance, TimeSpan? waited, CancellationToken cancellationToken)
+        Stream stream, DirectHeader? header, ulong instance, TimeSpan? waited, uint? share, CancellationToken cancellationToken)
     {
         byte[] receipt = header is null ? [] : new byte[DirectHeader.Length];
         header?.Write(receipt);
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
-        AckMessage.Write(writer.Message, sequenceNumber: 0, receipt, instance, waited: waited);
+        AckMessage.Write(writer.Message, sequenceNumber: 0, receipt, instance, waited: waited, share: share);
         await writer.SendAsync(stream, compress: false, cancellationToken);
     }
 

@@ -63,22 +63,31 @@ internal record struct UserMessageHeader(int Length) : IFields
     /// <summary>Whether the sender takes an ack with <see cref="AckMessage.WaitedMilliseconds"/>. An extension of this library.</summary>
     public bool AsksWait;
 
+    /// <summary>Whether the sender takes an ack with <see cref="AckMessage.Share"/>. An extension of this library.</summary>
+    public bool AsksShare;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out UserMessageHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("UserMsgLen"u8) ? reader.TryReadCount(WireLimits.MaximumUserMessage, out Length)
         : key.SequenceEqual("Sender"u8) ? reader.TryReadOptional(out Sender)
         : key.SequenceEqual("Wait"u8) ? reader.TryReadBoolean(out AsksWait)
+        : key.SequenceEqual("Share"u8) ? reader.TryReadBoolean(out AsksShare)
         : reader.TrySkip();
 
     /// <summary>Encodes a header. The message must follow.</summary>
-    public static void Write(IBufferWriter<byte> output, int length, uint? sender = null, bool asksWait = false)
+    public static void Write(IBufferWriter<byte> output, int length, uint? sender = null, bool asksWait = false, bool asksShare = false)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(length, WireLimits.MaximumUserMessage);
-        var writer = FieldWriter.Start(output, MessageType.User, (sender is null ? 1 : 2) + (asksWait ? 1 : 0));
+        var writer = FieldWriter.Start(output, MessageType.User, (sender is null ? 1 : 2) + (asksWait ? 1 : 0) + (asksShare ? 1 : 0));
         if (sender is { } hash)
         {
             writer.Write("Sender"u8, hash);
+        }
+
+        if (asksShare)
+        {
+            writer.Write("Share"u8, true);
         }
 
         writer.WriteCount("UserMsgLen"u8, length);

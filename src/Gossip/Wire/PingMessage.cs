@@ -193,6 +193,9 @@ internal ref struct AckMessage : IFields
     /// <summary>How long a reliable message has waited for room in the inbox, if it had to. An extension of this library.</summary>
     public uint? WaitedMilliseconds;
 
+    /// <summary>The places that the sender of a reliable message may use for connections. An extension of this library.</summary>
+    public uint? Share;
+
     /// <summary>The instance of the answering node if the ping asked for it, otherwise 0. An extension of this library; others ignore it.</summary>
     public readonly ulong Instance => _instance.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(_instance) : 0;
 
@@ -212,15 +215,21 @@ internal ref struct AckMessage : IFields
         : key.SequenceEqual("Offer"u8) ? reader.TryReadName(out OfferedBy)
         : key.SequenceEqual("Witness"u8) ? reader.TryReadBoolean(out IsWitness)
         : key.SequenceEqual("Wait"u8) ? reader.TryReadOptional(out WaitedMilliseconds)
+        : key.SequenceEqual("Share"u8) ? reader.TryReadOptional(out Share)
         : reader.TrySkip();
 
     /// <summary>Encodes an ack. A <see langword="default"/> payload is written as nil. An instance of 0 is omitted.</summary>
     public static void Write(
         IBufferWriter<byte> output, uint sequenceNumber, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null,
-        MaskedDigest? masked = null, int seenPort = 0, TimeSpan? waited = null)
+        MaskedDigest? masked = null, int seenPort = 0, TimeSpan? waited = null, uint? share = null)
     {
         int fields = (instance == 0 ? 2 : 3) + (digest is null ? 0 : 1) + (masked is null ? 0 : 2) + (seenPort == 0 ? 0 : 1);
-        var writer = FieldWriter.Start(output, MessageType.Ack, waited is null ? fields : fields + 1);
+        var writer = FieldWriter.Start(output, MessageType.Ack, fields + (waited is null ? 0 : 1) + (share is null ? 0 : 1));
+        if (share is { } places)
+        {
+            writer.Write("Share"u8, places);
+        }
+
         if (waited is { } time)
         {
             writer.Write("Wait"u8, (uint)time.TotalMilliseconds);

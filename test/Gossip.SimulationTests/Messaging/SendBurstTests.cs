@@ -19,7 +19,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
     [Test]
     public void Each_message_of_a_burst_arrives_once([Values(4, 2000, 17_000)] int length)
     {
-        using VirtualCluster cluster = Start(new() { MaximumStreams = 4 * SendLane.Places });
+        using VirtualCluster cluster = Start(new() { MaximumStreams = 4 * LaneWidth.Least });
         List<UserMessage> received = cluster.Read(cluster.Nodes[1]);
         long before = cluster.Network.Statistics.Connections;
 
@@ -119,7 +119,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
 
         AssertAllSucceed(cluster, Burst(cluster, 1));
 
-        Assert.That(longOnes.Count(send => send.IsCompleted), Is.LessThanOrEqualTo(SendLane.Places));
+        Assert.That(longOnes.Count(send => send.IsCompleted), Is.LessThanOrEqualTo(LaneWidth.Least));
     }
 
     [Test]

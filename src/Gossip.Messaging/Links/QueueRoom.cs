@@ -1,0 +1,162 @@
+using Gossip.Scheduling;
+
+namespace Gossip.Messaging.Links;
+
+/// <summary>
+/// Gives the room in a member's queue of ordinary data to the callers that wait for it, in order. Requests and answers wait while the queue
+/// is full. Publishers wait while it is more than half full, but not for a slow member. Guarded by <see cref="PeerLink"/>.
+/// </summary>
+internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider time)
+{
+    private readonly ReaderPace _pace = new(maximumBytes / 4, time);
+    private readonly LinkedList<WaitingCall> _line = [];
+
+    /// <summary>The publishers that were admitted, and found the room taken. They come before the line.</summary>
+    private readonly List<TaskCompletionSource> _passedOver = [];
+
+    /// <summary>The bytes that were taken of the current quarter of the queue.</summary>
+    private long _taken;
+    private int _waitingMessages;
+    private bool _hasRefused;
+
+    private bool IsFull => queue.Bytes > maximumBytes;
+
+    private bool IsHalfFull => queue.Bytes > maximumBytes / 2;
+
+    /// <inheritdoc cref="Connection.TrySend"/>
+    public bool TryAdd(ExchangeKind kind, ReadOnlyMemory<byte> message, RentedBytes? rented, byte[]? trace)
+    {
+        _hasRefused |= IsFull;
+        if (!_hasRefused)
+        {
+            queue.Add(kind, message, rented, trace);
+        }
+
+        return !_hasRefused;
+    }
+
+    /// <summary>Adds a message now, or when its turn comes.</summary>
+    /// <returns>Its place in the line; <see langword="null"/> if it was added now.</returns>
+    public LinkedListNode<WaitingCall>? AddInTurn(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace)
+    {
+        if (_waitingMessages == 0 && !IsFull)
+        {
+            queue.Add(kind, message, trace: trace);
+            return null;
+        }
+
+        _waitingMessages++;
+        return _line.AddLast(new WaitingCall(Completions.New(), kind, message, trace));
+    }
+
+    /// <summary>Takes a call out of the line, if it is still there.</summary>
+    public void Withdraw(LinkedListNode<WaitingCall> place)
+    {
+        if (place.List is not null)
+        {
+            _line.Remove(place);
+            _waitingMessages -= place.Value.Kind is null ? 0 : 1;
+        }
+    }
+
+    /// <summary>Returns how long a publisher should wait for room at most; zero if it should go on.</summary>
+    /// <param name="hasTurn">Whether it has waited before. Then it may use the second half, so that new publishers cannot keep it out.</param>
+    public TimeSpan TimeToWait(bool hasTurn) => (hasTurn ? IsFull : IsHalfFull) ? _pace.TimeToWait() : TimeSpan.Zero;
+
+    /// <summary>Returns what is completed when a publisher should ask again.</summary>
+    /// <param name="hasTurn">As for <see cref="TimeToWait"/>.</param>
+    public TaskCompletionSource AddPublisher(bool hasTurn)
+    {
+        TaskCompletionSource turn = Completions.New();
+        if (hasTurn)
+        {
+            _passedOver.Add(turn);
+        }
+        else
+        {
+            _line.AddLast(new WaitingCall(turn));
+        }
+
+        return turn;
+    }
+
+    /// <summary>Moves the next messages into a frame, and admits callers after each quarter, or if the queue is at most half full.</summary>
+    /// <returns>The number of bytes, and whether there is more room now after a message was refused.</returns>
+    public (int Length, bool HasDrained) Take(Span<byte> frame)
+    {
+        long before = queue.Bytes;
+        int length = queue.Take(frame);
+        _pace.Carried(before - queue.Bytes);
+        _taken += before - queue.Bytes;
+        if (_taken >= maximumBytes / 4)
+        {
+            _taken = 0;
+        }
+        else if (IsHalfFull)
+        {
+            return (length, false);
+        }
+
+        Admit();
+        bool hasDrained = _hasRefused;
+        _hasRefused = false;
+        return (length, hasDrained);
+    }
+
+    /// <summary>The link has carried bytes of another kind.</summary>
+    public void Yielded(int bytes)
+    {
+        if (queue.Bytes > 0)
+        {
+            _pace.Carried(bytes);
+        }
+    }
+
+    /// <summary>The link is ready for its next frame.</summary>
+    public void NoteWritable()
+    {
+        if (queue.Bytes == 0)
+        {
+            _pace.CaughtUp();
+        }
+    }
+
+    /// <summary>Ends the queue, and all waits.</summary>
+    public void End()
+    {
+        queue.End();
+        Admit();
+    }
+
+    private void Admit()
+    {
+        bool wasAnyPassedOver = _passedOver.Count > 0;
+        _passedOver.ForEach(static turn => turn.TrySetResult());
+        _passedOver.Clear();
+        if (wasAnyPassedOver && IsHalfFull)
+        {
+            return;
+        }
+
+        // The last eighth is left for the publishers, which add their messages later.
+        while (_line.First is { } next && queue.Bytes <= maximumBytes - (maximumBytes / 8))
+        {
+            Withdraw(next);
+            WaitingCall call = next.Value;
+
+            // A call that was cancelled adds nothing.
+            if (call.Turn.TrySetResult() && call.Kind is { } kind)
+            {
+                queue.Add(kind, call.Message, trace: call.Trace);
+            }
+        }
+    }
+}
+
+/// <summary>A call that waits for room.</summary>
+/// <param name="Turn">Completed when it is admitted.</param>
+/// <param name="Kind">The exchange of its message; <see langword="null"/> for a publisher, which adds its message itself.</param>
+/// <param name="Message">What is added when it is admitted.</param>
+/// <param name="Trace">The trace context of that message.</param>
+internal readonly record struct WaitingCall(
+    TaskCompletionSource Turn, ExchangeKind? Kind = null, ReadOnlyMemory<byte> Message = default, byte[]? Trace = null);

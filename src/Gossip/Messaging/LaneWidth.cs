@@ -1,0 +1,58 @@
+namespace Gossip.Messaging;
+
+/// <summary>
+/// The rule for the number of places of a <see cref="SendLane"/>. It widens while calls wait and messages get no slower, which is until
+/// the line or the receiver is busy. TCP Vegas judges a path in the same way. Has no I/O or clock.
+/// </summary>
+/// <param name="longest">A message that takes longer never widens the lane, because more of them would come near their timeouts.</param>
+internal sealed class LaneWidth(TimeSpan longest)
+{
+    /// <summary>At first, after a failure, and towards a receiver with unknown limits. By default, it serves 128 times as many.</summary>
+    public const int Least = 16;
+
+    /// <summary>For messages of 20 KB, this fills 300 Mbit/s at a round trip of 80 ms.</summary>
+    public const int Most = 512;
+
+    /// <summary>memberlist has no limit of its own. Ten such senders stay below the default limit of this library.</summary>
+    public const int MostOfMemberlist = 192;
+
+    /// <summary>A message that takes this many times as long as the fastest of its size has waited in a queue.</summary>
+    private const double Queued = 1.5;
+
+    /// <summary>By the logarithm of the length.</summary>
+    private readonly Dictionary<int, TimeSpan> _fastest = [];
+
+    public int Places { get; private set; } = Least;
+
+    /// <summary>Takes note of a message that was accepted over a connection.</summary>
+    /// <param name="length">Its length.</param>
+    /// <param name="took">The time since it got its turn.</param>
+    /// <param name="isInDemand">Whether further calls wait for places.</param>
+    /// <param name="allowed">The places that the receiver allows.</param>
+    public void Accepted(int length, TimeSpan took, bool isInDemand, int allowed)
+    {
+        int size = int.Log2(length);
+        TimeSpan fastest = _fastest.GetValueOrDefault(size, took);
+        bool hasQueued = took > Queued * fastest;
+
+        // If even the narrowest lane is slow, the path itself has become slower.
+        if (took <= fastest || (hasQueued && Places == Least))
+        {
+            _fastest[size] = took;
+        }
+
+        int places = Places;
+        if (hasQueued || took > longest)
+        {
+            places -= SendLane.PlacesOf(length);
+        }
+        else if (isInDemand)
+        {
+            places += SendLane.PlacesOf(length);
+        }
+
+        Places = Math.Clamp(places, Least, Math.Clamp(allowed, Least, Most));
+    }
+
+    public void Failed() => Places = Least;
+}
