@@ -26,6 +26,11 @@ internal sealed class PacketRouter(InMemoryNetwork network, Random random)
             return;
         }
 
+        if (network.Line is { } line)
+        {
+            departure = Math.Max(departure, line.Pass(sender, receiver, payload.Length));
+        }
+
         LinkConditions conditions = network.ConditionsOf(sender, receiver);
         if (payload.Length > conditions.LargestPacket || Happens(conditions.PacketLoss))
         {

@@ -137,6 +137,11 @@ internal sealed class StreamConnector(InMemoryNetwork network, Random random)
     private StreamPipe Open(InMemoryTransport writer, InMemoryTransport reader)
     {
         var pipe = new StreamPipe(network, random, writer, reader);
+        if (network.Line is { } line)
+        {
+            pipe.Use(line);
+        }
+
         writer.Open(pipe);
         reader.Open(pipe);
         return pipe;

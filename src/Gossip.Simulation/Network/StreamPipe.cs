@@ -11,7 +11,7 @@ namespace Gossip.Simulation.Network;
 internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemoryTransport writer, InMemoryTransport reader)
     : ScheduledEvent
 {
-    /// <summary>The number of unread bytes above which the writer must wait.</summary>
+    /// <summary>The number of unread bytes above which the writer must wait, unless the network has a line.</summary>
     internal const int WindowBytes = 65_536;
 
     private const int SegmentBytes = 16_384;
@@ -23,6 +23,7 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
     private readonly Queue<Segment> _arrived = new();
     private readonly PendingOperation _read = new(network.Clock);
     private readonly PendingOperation _write = new(network.Clock);
+    private LineSender? _sender;
     private Memory<byte> _readBuffer;
     private ReadOnlyMemory<byte> _unsent;
     private int _outstanding;
@@ -42,6 +43,15 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
     private string? _abortReason;
     private SocketError? _readError;
     private SocketError? _writeError;
+
+    /// <summary>Whether no segment is unsent or on its way.</summary>
+    private bool IsDrained => _onTheWay.Count == 0 && _sender is not { Unsent.Count: > 0 };
+
+    /// <summary>How long the next segment may be, or zero if the writer must wait.</summary>
+    private int Room => _sender?.Room(_outstanding) ?? Math.Min(SegmentBytes, WindowBytes - _outstanding);
+
+    /// <summary>Sends over a line, with a window like TCP's in place of the fixed one. Call it before the first write.</summary>
+    internal void Use(Line line) => _sender = new LineSender(network.Clock, line, this, writer, reader);
 
     /// <summary>Reads bytes that have arrived, or waits for them. Returns zero at the end.</summary>
     internal ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
@@ -95,7 +105,7 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
         _readerClosed = true;
         _read.Fail(new ObjectDisposedException(nameof(InMemoryStream)));
         Free(_arrived);
-        if (_abortReason is null && !_finished && _onTheWay.Count == 0)
+        if (_abortReason is null && !_finished && IsDrained)
         {
             Launch(default);
         }
@@ -270,7 +280,8 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
 
     private void Arrive(Segment segment)
     {
-        _ended |= _finished && _onTheWay.Count == 0;
+        _sender?.Arrived(segment.Length);
+        _ended |= _finished && IsDrained;
         _writerKnows |= _readerClosed;
         if (_readerClosed || segment.Buffer is null)
         {
@@ -323,9 +334,9 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
             return false;
         }
 
-        while (!_unsent.IsEmpty && _outstanding < WindowBytes)
+        while (!_unsent.IsEmpty && Room > 0)
         {
-            int count = Math.Min(_unsent.Length, Math.Min(SegmentBytes, WindowBytes - _outstanding));
+            int count = Math.Min(_unsent.Length, Room);
             byte[] buffer = ArrayPool<byte>.Shared.Rent(count);
             _unsent.Span[..count].CopyTo(buffer);
             _unsent = _unsent[count..];
@@ -341,8 +352,21 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
 
     private void Launch(Segment segment)
     {
+        if (_sender is null)
+        {
+            Depart(segment, network.Clock.Now);
+        }
+        else
+        {
+            _sender.Add(segment);
+        }
+    }
+
+    /// <summary>Puts a segment on its way, not before a time in ticks of the clock.</summary>
+    internal void Depart(Segment segment, long earliest)
+    {
         LinkConditions conditions = network.ConditionsOf(writer, reader);
-        long arrival = writer.Egress.Pass(segment.Length) + conditions.Latency.Sample(random);
+        long arrival = Math.Max(earliest, writer.Egress.Pass(segment.Length)) + conditions.Latency.Sample(random);
         for (long delay = FirstRetransmission; conditions.StreamLoss > 0 && random.NextDouble() < conditions.StreamLoss; delay *= 2)
         {
             arrival += Math.Min(delay, LongestRetransmission);
@@ -365,6 +389,11 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
         network.Clock.Unschedule(this);
         Free(_onTheWay);
         Free(_arrived);
+        if (_sender is not null)
+        {
+            network.Clock.Unschedule(_sender);
+            Free(_sender.Unsent);
+        }
     }
 
     private void Free(Queue<Segment> segments)
@@ -398,5 +427,6 @@ internal sealed class StreamPipe(InMemoryNetwork network, Random random, InMemor
         reader.Close(this);
     }
 
-    private readonly record struct Segment(byte[]? Buffer, int Length, long Arrival);
+    /// <summary>Bytes in a rented buffer. One without a buffer tells the other side that this one has closed.</summary>
+    internal readonly record struct Segment(byte[]? Buffer, int Length, long Arrival);
 }
