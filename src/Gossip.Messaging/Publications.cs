@@ -16,8 +16,13 @@ internal sealed class Publications(MessengerContext context, LifeCycle life, Top
     /// <summary>The bytes that are left of the turn of each topic whose calls wait.</summary>
     private readonly ConcurrentDictionary<string, long> _turns = new(StringComparer.Ordinal);
 
-    /// <summary>Half of the room that a full queue makes before it admits callers again.</summary>
-    private long BytesOfTurn => context.Options.MaximumQueuedBytes / 8;
+    /// <summary>The length of the longest message that has waited, since no call did.</summary>
+    private volatile int _longest;
+
+    /// <summary>
+    /// As in deficit round robin, a turn holds the longest message, so that topics get equal bytes. A longer turn would only add delay.
+    /// </summary>
+    private long BytesOfTurn => Math.Clamp(_longest, context.Options.MaximumQueuedBytes / 128, context.Options.MaximumQueuedBytes / 8);
 
     /// <summary>Publishes a message. The token cancels that while it waits.</summary>
     public ValueTask PublishAsync(in Publication publication, CancellationToken cancellationToken)
@@ -45,7 +50,7 @@ internal sealed class Publications(MessengerContext context, LifeCycle life, Top
         {
             if (!_order.HasWaiting(publication.Topic))
             {
-                _turns.TryRemove(publication.Topic, out _);
+                EndTurns(publication.Topic);
             }
         }
 
@@ -56,6 +61,7 @@ internal sealed class Publications(MessengerContext context, LifeCycle life, Top
                 return false;
             }
 
+            _longest = Math.Max(_longest, publication.Message.Length);
             long left = hasWaited ? BytesOfTurn : _turns.GetValueOrDefault(publication.Topic);
             List<Task>? waits = PublishOrWait(publication, hasWaited: left > 0, cancellationToken);
             _turns[publication.Topic] = waits is null ? left - publication.Message.Length : 0;
@@ -80,6 +86,14 @@ internal sealed class Publications(MessengerContext context, LifeCycle life, Top
 
             hasWaited = true;
             Volatile.Write(ref room, null);
+        }
+    }
+
+    private void EndTurns(string topic)
+    {
+        if (_turns.TryRemove(topic, out _) && _turns.IsEmpty)
+        {
+            _longest = 0;
         }
     }
 

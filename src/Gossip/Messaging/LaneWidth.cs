@@ -22,6 +22,9 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <summary>By the logarithm of the length.</summary>
     private readonly Dictionary<int, TimeSpan> _fastest = [];
 
+    /// <summary>The places of the messages in a row that were slow although the lane was at its narrowest.</summary>
+    private int _slowWhileNarrow;
+
     public int Places { get; private set; } = Least;
 
     /// <summary>Takes note of a message that was accepted over a connection.</summary>
@@ -34,9 +37,11 @@ internal sealed class LaneWidth(TimeSpan longest)
         int size = int.Log2(length);
         TimeSpan fastest = _fastest.GetValueOrDefault(size, took);
         bool hasQueued = took > Queued * fastest;
+        _slowWhileNarrow = hasQueued && Places == Least ? _slowWhileNarrow + SendLane.PlacesOf(length) : 0;
 
-        // If even the narrowest lane is slow, the path itself has become slower.
-        if (took <= fastest || (hasQueued && Places == Least))
+        // These are more than can have begun in a wider lane, so the path itself has become slower.
+        bool hasPathChanged = _slowWhileNarrow > 2 * Least;
+        if (took <= fastest || hasPathChanged)
         {
             _fastest[size] = took;
         }

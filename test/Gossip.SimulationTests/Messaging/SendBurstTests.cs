@@ -16,6 +16,9 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
 {
     private const int Count = 400;
 
+    /// <summary>With messages of this length, a burst does not fit into the window of a link.</summary>
+    private const int BeyondWindow = 4000;
+
     [Test]
     public void Each_message_of_a_burst_arrives_once([Values(4, 2000, 17_000)] int length)
     {
@@ -55,7 +58,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
     {
         using VirtualCluster cluster = Start();
         List<UserMessage> received = cluster.Read(cluster.Nodes[1]);
-        Task[] sends = Burst(cluster, Count);
+        Task[] sends = Burst(cluster, Count, BeyondWindow);
         Assert.That(cluster.RunUntil(() => received.Count > 0, Enough));
 
         cluster.Nodes[1].Pause();
@@ -85,7 +88,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
     public void All_calls_fail_together_when_the_receiver_ends(CrashKind kind, int seconds)
     {
         using VirtualCluster cluster = Start();
-        Task[] sends = Burst(cluster, Count);
+        Task[] sends = Burst(cluster, Count, BeyondWindow);
         Assert.That(cluster.RunUntil(() => sends[0].IsCompleted, Enough));
 
         cluster.Nodes[1].Crash(kind);

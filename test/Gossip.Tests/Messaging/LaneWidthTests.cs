@@ -1,0 +1,62 @@
+using Gossip.Messaging;
+
+namespace Gossip.Tests.Messaging;
+
+internal sealed class LaneWidthTests
+{
+    [TestCase(240, true, 100_000, LaneWidth.Most)]
+    [TestCase(240, true, 100, 100)]
+    [TestCase(240, true, 0, LaneWidth.Least)]
+    [TestCase(240, false, 100, LaneWidth.Least)]
+    [TestCase(4000, true, 100, LaneWidth.Least)]
+    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_take_long(int milliseconds, bool isInDemand, int allowed, int places)
+    {
+        LaneWidth width = New();
+
+        Accept(width, 1000, _ => milliseconds, isInDemand, allowed);
+
+        Assert.That(width.Places, Is.EqualTo(places));
+    }
+
+    [Test]
+    public void A_lane_stops_widening_when_the_line_is_full()
+    {
+        LaneWidth width = New();
+
+        Accept(width, 5000, places => Math.Max(100, places));
+
+        Assert.That(width.Places, Is.InRange(100, 152));
+    }
+
+    [Test]
+    public void A_lane_widens_again_on_a_path_that_has_become_longer()
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 10);
+
+        Accept(width, 1000, _ => 240);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Most));
+    }
+
+    [Test]
+    public void A_failure_narrows_the_lane()
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 240);
+
+        width.Failed();
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    private static LaneWidth New() => new(longest: TimeSpan.FromSeconds(3));
+
+    private static void Accept(LaneWidth width, int count, Func<int, int> milliseconds, bool isInDemand = true, int allowed = LaneWidth.Most)
+    {
+        for (int message = 0; message < count; message++)
+        {
+            width.Accepted(20_000, TimeSpan.FromMilliseconds(milliseconds(width.Places)), isInDemand, allowed);
+        }
+    }
+}
