@@ -1,0 +1,50 @@
+namespace Gossip.Messaging.Tests.Lines;
+
+/// <summary>One topic fills the line, and its publisher always waits for room.</summary>
+[Category("Medium")]
+internal sealed class TopicBesideBulkTests
+{
+    /// <summary>They take eight seconds.</summary>
+    private const int Files = 400;
+
+    [Test]
+    public void Large_messages_on_one_topic_do_not_hold_up_another()
+    {
+        using var cluster = new LineCluster(megabits: 200, roundTripMilliseconds: 1);
+        var traffic = Traffic.WithNewMembers(cluster);
+        Call publishPrice = traffic.Open(Way.Topic, "prices");
+        Func<int> arrivedFiles = CountFiles(cluster, traffic.Receiver);
+
+        var prices = Callers.AtRate(cluster, publishPrice, bytes: 8, perSecond: 200);
+        cluster.Run(async () =>
+        {
+            byte[] file = new byte[500_000];
+            for (int n = 0; n < Files; n++)
+            {
+                await traffic.Sender.PublishAsync("files", file);
+            }
+        });
+        prices.Finish();
+        cluster.Advance(3);
+
+        TestContext.Out.WriteLine($"The slowest of {prices.Succeeded} prices arrived after {prices.Longest:0.00} s.");
+        Assert.That(prices.Failures, Is.Empty);
+        Assert.That(prices.Longest, Is.LessThan(2.5), "seconds until a price arrives");
+        Assert.That(arrivedFiles(), Is.EqualTo(Files));
+    }
+
+    private static Func<int> CountFiles(LineCluster cluster, Messenger receiver)
+    {
+        int count = 0;
+        Subscription<byte[]> subscription = receiver.Subscribe<byte[]>();
+        cluster.Run(async () => await subscription.AddAsync("files"));
+        cluster.Start(async () =>
+        {
+            await foreach (Received<byte[]> file in subscription.ReadAsync())
+            {
+                count += file.Missed == 0 ? 1 : 0;
+            }
+        });
+        return () => count;
+    }
+}
