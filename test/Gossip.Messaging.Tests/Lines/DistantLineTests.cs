@@ -19,7 +19,7 @@ internal sealed class DistantLineTests
     public void Steady_reliable_messages_to_a_distant_member_do_not_pile_up(int bytes, int perSecond)
     {
         using var cluster = new LineCluster(megabits: 200, roundTripMilliseconds: 80);
-        Call send = Traffic.WithNewMembers(cluster).Open(Way.Reliable, "steady");
+        Call send = MemberPair.Add(cluster).Open(Way.Reliable, "steady");
 
         var callers = Callers.AtRate(cluster, send, bytes, perSecond);
         cluster.Advance(15);

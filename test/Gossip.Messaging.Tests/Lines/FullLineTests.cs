@@ -39,11 +39,11 @@ internal sealed class FullLineTests
     public void Small_calls_of_each_way_get_their_turn_beside_bulk(Way way, int bytes)
     {
         using var cluster = new LineCluster(Megabits, roundTripMilliseconds: 10, new MessengerOptions { MaximumQueuedBytes = QueueBytes });
-        var traffic = Traffic.WithNewMembers(cluster);
-        Dictionary<Way, Call> small = Enum.GetValues<Way>().ToDictionary(each => each, each => traffic.Open(each, "small"));
-        Call bulk = traffic.Open(way, "bulk");
-        Func<bool> hasLostLease = WatchLeases(cluster, traffic);
-        Link? link = LinkOf(traffic);
+        var pair = MemberPair.Add(cluster);
+        Dictionary<Way, Call> small = Enum.GetValues<Way>().ToDictionary(each => each, each => pair.Open(each, "small"));
+        Call bulk = pair.Open(way, "bulk");
+        Func<bool> hasLostLease = WatchLeases(cluster, pair);
+        Link? link = LinkOf(pair);
 
         int open = Math.Min(Backlog / bytes, MostOpenCalls);
         Outcome brief = RunBeside(cluster, small, Callers.InLoops(cluster, bulk, bytes, open), ShortBulk);
@@ -55,7 +55,7 @@ internal sealed class FullLineTests
         {
             Assert.That(share, Is.GreaterThan(way == Way.Broadcast ? 0.6 : 0.9), "The bulk fills the line, or its window.");
             Assert.That(Outcome.FailuresOf(brief.Bulk, lasting.Bulk), Is.Empty, "No call of the bulk fails.");
-            Assert.That(LinkOf(traffic), Is.Not.Null.And.SameAs(link), "The link does not end.");
+            Assert.That(LinkOf(pair), Is.Not.Null.And.SameAs(link), "The link does not end.");
             Assert.That(hasLostLease(), Is.False, "No lease runs out.");
             foreach (Way each in small.Keys)
             {
@@ -73,7 +73,7 @@ internal sealed class FullLineTests
 
     private static bool IsOrdinary(Way way) => way is Way.Topic or Way.Request or Way.Map;
 
-    private static Link? LinkOf(Traffic traffic) => traffic.Sender.Cluster.Links.Find(traffic.Receiver.Cluster.LocalMember.Address);
+    private static Link? LinkOf(MemberPair pair) => pair.Sender.Cluster.Links.Find(pair.Receiver.Cluster.LocalMember.Address);
 
     private static Outcome RunBeside(LineCluster cluster, Dictionary<Way, Call> calls, Callers bulk, double seconds)
     {
@@ -88,10 +88,10 @@ internal sealed class FullLineTests
     }
 
     /// <summary>A copy of a confirmed map is behind while its member lacks the leases that it needs.</summary>
-    private static Func<bool> WatchLeases(LineCluster cluster, Traffic traffic)
+    private static Func<bool> WatchLeases(LineCluster cluster, MemberPair pair)
     {
         var options = new ReplicatedMapOptions { ConfirmWrites = true };
-        ReplicatedMap<int>[] copies = [traffic.Sender.Map<int>("leases", options), traffic.Receiver.Map<int>("leases", options)];
+        ReplicatedMap<int>[] copies = [pair.Sender.Map<int>("leases", options), pair.Receiver.Map<int>("leases", options)];
         cluster.Advance(2);
         Task watch = cluster.Start(async () =>
         {

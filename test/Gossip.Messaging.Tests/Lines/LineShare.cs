@@ -19,7 +19,7 @@ internal static class LineShare
     public static double Measure(Way way, int bytes, int roundTripMilliseconds, int rounds = 3)
     {
         using var cluster = new LineCluster(Megabits, roundTripMilliseconds);
-        Call call = Traffic.WithNewMembers(cluster).Open(way, "bulk");
+        Call call = MemberPair.Add(cluster).Open(way, "bulk");
         double bytesInRoundTrip = cluster.BytesPerSecond * Math.Max(cluster.RoundTrip, 0.01);
         int open = Math.Clamp((int)(4 * bytesInRoundTrip / bytes), 16, 8000);
         var callers = Callers.InLoops(cluster, call, bytes, open);

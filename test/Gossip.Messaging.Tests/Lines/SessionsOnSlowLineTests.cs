@@ -34,11 +34,11 @@ internal sealed class SessionsOnSlowLineTests
     public void A_newcomer_loads_the_sessions_beside_bulk_on_a_topic()
     {
         using LineCluster cluster = SlowLine();
-        var traffic = Traffic.WithNewMembers(cluster);
-        Fill(cluster, traffic.Sender, megabytes: 60);
-        Callers bulk = StartBulk(cluster, traffic);
+        var pair = MemberPair.Add(cluster);
+        Fill(cluster, pair.Sender, megabytes: 60);
+        Callers bulk = StartBulk(cluster, pair);
 
-        (ReplicatedMap<byte[]> copy, double seconds) = Load(cluster, traffic.Receiver);
+        (ReplicatedMap<byte[]> copy, double seconds) = Load(cluster, pair.Receiver);
 
         TestContext.Out.WriteLine($"Beside a topic: loaded in {seconds:0.00} s; the longest publication took {bulk.Longest:0.00} s");
         Assert.That(copy, Has.Count.EqualTo(60 * SessionsInMegabyte));
@@ -46,28 +46,45 @@ internal sealed class SessionsOnSlowLineTests
         Assert.That(bulk.Failures, Is.Empty);
     }
 
-    /// <summary>The stop waits for five seconds, in which the line carries 12.5 MB.</summary>
+    /// <summary>A stop has seven seconds, in which the line carries 17.5 MB. That is too little for the sessions and the topic.</summary>
     [Test]
-    public void A_stopping_instance_hands_the_sessions_over_beside_bulk_on_a_topic([Values(4, 8, 10, 12, 13, 14, 16, 20)] int megabytes)
+    public void A_stopping_instance_hands_the_sessions_over_before_bulk_on_a_topic()
     {
         using LineCluster cluster = SlowLine();
-        var traffic = Traffic.WithNewMembers(cluster);
-        Fill(cluster, traffic.Sender, megabytes);
-        Callers bulk = StartBulk(cluster, traffic);
-        ReplicatedMap<byte[]> copy = Open(traffic.Receiver);
+
+        ReplicatedMap<byte[]> copy = StopWhileNewcomerLoads(cluster, megabytes: 16);
+
+        Assert.That(copy, Has.Count.EqualTo(16 * SessionsInMegabyte));
+    }
+
+    [Test]
+    public void A_newcomer_serves_the_sessions_that_it_got_from_a_busy_stopping_instance()
+    {
+        using LineCluster cluster = SlowLine();
+
+        ReplicatedMap<byte[]> copy = StopWhileNewcomerLoads(cluster, megabytes: 10);
+        cluster.Advance(1);
+
+        Assert.That(copy, Has.Count.EqualTo(10 * SessionsInMegabyte));
+        Assert.That(copy.IsBehind, Is.False);
+    }
+
+    /// <summary>Returns the newcomer's copy when the only other instance has stopped.</summary>
+    private static ReplicatedMap<byte[]> StopWhileNewcomerLoads(LineCluster cluster, int megabytes)
+    {
+        var pair = MemberPair.Add(cluster);
+        int count = Fill(cluster, pair.Sender, megabytes).Count;
+        Callers bulk = StartBulk(cluster, pair);
+        ReplicatedMap<byte[]> copy = Open(pair.Receiver);
         cluster.WaitUntil(() => copy.Count > 0, "the newcomer has begun to load");
 
-        int count = megabytes * SessionsInMegabyte;
         bulk.Stop();
-        double began = cluster.Now;
-        Task stop = cluster.Start(async () => await traffic.Sender.DisposeAsync());
-        double seconds = cluster.WaitUntil(() => copy.Count == count || stop.IsCompleted, "the newcomer has loaded the sessions");
-        cluster.WaitUntil(() => stop.IsCompleted, "the instance has stopped");
+        Task stop = cluster.Start(async () => await pair.Sender.DisposeAsync());
+        double seconds = cluster.WaitUntil(() => copy.Count == count || stop.IsCompleted, "the newcomer has the sessions");
+        double rest = cluster.WaitUntil(() => stop.IsCompleted, "the instance has stopped");
 
-        TestContext.Out.WriteLine($"{copy.Count} handed over in {seconds:0.00} s; stopped after {cluster.Now - began:0.00} s");
-        Assert.That(copy, Has.Count.EqualTo(count));
-        cluster.Advance(1);
-        Assert.That(copy.IsBehind, Is.False);
+        TestContext.Out.WriteLine($"{copy.Count} sessions were handed over in {seconds:0.00} s; the stop took {seconds + rest:0.00} s.");
+        return copy;
     }
 
     private static LineCluster SlowLine() => new(megabits: 20, roundTripMilliseconds: 10);
@@ -95,9 +112,9 @@ internal sealed class SessionsOnSlowLineTests
     }
 
     /// <summary>Keeps two seconds of the line queued on a topic.</summary>
-    private static Callers StartBulk(LineCluster cluster, Traffic traffic)
+    private static Callers StartBulk(LineCluster cluster, MemberPair pair)
     {
-        var bulk = Callers.InLoops(cluster, traffic.Open(Way.Topic, "bulk"), bytes: 100_000, count: 50);
+        var bulk = Callers.InLoops(cluster, pair.Open(Way.Topic, "bulk"), bytes: 100_000, count: 50);
         cluster.Advance(1);
         return bulk;
     }

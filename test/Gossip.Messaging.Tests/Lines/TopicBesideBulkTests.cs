@@ -11,9 +11,9 @@ internal sealed class TopicBesideBulkTests
     public void Large_messages_on_one_topic_do_not_hold_up_another()
     {
         using var cluster = new LineCluster(megabits: 200, roundTripMilliseconds: 1);
-        var traffic = Traffic.WithNewMembers(cluster);
-        Call publishPrice = traffic.Open(Way.Topic, "prices");
-        Func<int> arrivedFiles = CountFiles(cluster, traffic.Receiver);
+        var pair = MemberPair.Add(cluster);
+        Call publishPrice = pair.Open(Way.Topic, "prices");
+        Func<int> arrivedFiles = CountFiles(cluster, pair.Receiver);
 
         var prices = Callers.AtRate(cluster, publishPrice, bytes: 8, perSecond: 200);
         cluster.Run(async () =>
@@ -21,7 +21,7 @@ internal sealed class TopicBesideBulkTests
             byte[] file = new byte[500_000];
             for (int n = 0; n < Files; n++)
             {
-                await traffic.Sender.PublishAsync("files", file);
+                await pair.Sender.PublishAsync("files", file);
             }
         });
         prices.Finish();

@@ -6,13 +6,13 @@ namespace Gossip.Messaging.Tests.Lines;
 internal delegate Task Call(int caller, byte[] message);
 
 /// <summary>Makes calls of each <see cref="Way"/> from one member to another.</summary>
-internal sealed class Traffic
+internal sealed class MemberPair
 {
     private readonly Dictionary<long, TaskCompletionSource> _underWay = [];
     private readonly LineCluster _cluster;
     private long _lastId;
 
-    public Traffic(LineCluster cluster, Messenger sender, Messenger receiver)
+    public MemberPair(LineCluster cluster, Messenger sender, Messenger receiver)
     {
         _cluster = cluster;
         Sender = sender;
@@ -25,7 +25,7 @@ internal sealed class Traffic
     public Messenger Receiver { get; }
 
     /// <summary>Adds two members, of which the older one sends.</summary>
-    public static Traffic WithNewMembers(LineCluster cluster) => new(cluster, cluster.AddMember(), cluster.AddMember());
+    public static MemberPair Add(LineCluster cluster) => new(cluster, cluster.AddMember(), cluster.AddMember());
 
     /// <summary>Opens a topic, request or map with a name of its own, and waits until both members know of it.</summary>
     public Call Open(Way way, string name)
