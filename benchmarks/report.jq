@@ -266,6 +266,22 @@ def reliable: ["memberlist"] as $peers |
   spread_row($peers; "processor time of both members for each, µs"; .window == 64; .cpu_us; "less"),
   source(cluster_versions);
 
+def share_of_line: [each(.round_trip_ms)] as $trips |
+  def ways: {Reliable: "reliable messages", Topic: "a topic", Request: "requests", Map: "a map", ConfirmedMap: "a map with confirmed writes",
+    Broadcast: "broadcasts"};
+  def size: if . >= 1e6 then "\(. / 1e6) MB" elif . >= 1000 then "\(. / 1000) KB" else "\(.) bytes" end;
+  "## Share of a line (simulated)", "",
+  "One member sends to another, with a key and without compression. The figures are the application's bytes, in percent of a line of \(each(.mbit)) Mbit/s.",
+  "**They are simulated:** nothing is lost, computing takes no time, and the headers of TCP and IP are not counted. Each connection has TCP's slow start, and a window of up to 4 MiB.",
+  "Calls for four times the bytes of a round trip are open, at least 16 and at most 8,000. A call is open until it has returned and the receiving application has its message.",
+  "Messages of 1 MB end in clumps, so their figures can be a few points off. At a distance, [maps](../cluster/replicated-maps.md#limits) and [broadcasts](../cluster/broadcasts.md#broadcasts-between-regions) are limited by their windows.",
+  heading(["way", "size"] + ($trips | map("round trip of \(.) ms"))),
+  (ways | to_entries[] as $way | each(select(.way == $way.key) | .bytes) as $bytes
+    | [$way.value, ($bytes | size),
+      ($trips[] as $trip | figure(.way == $way.key and .bytes == $bytes and .round_trip_ms == $trip; "gossip"; .percent)
+        | if . == null then "–" else digits(2) end)] | line),
+  source(empty);
+
 def joins: (["memberlist"] + with_akka) as $peers |
   "## Joins", "",
   "All nodes join through the first at the same time. A join that fails is tried again after 100 ms.",
@@ -338,6 +354,7 @@ elif $part == "pause" then pause
 elif $part == "machines" then machines
 elif $part == "broadcasts" then broadcasts
 elif $part == "reliable" then reliable
+elif $part == "line" then share_of_line
 elif $part == "joins" then joins
 elif $part == "rest" then rest
 elif $part == "pings" then pings

@@ -11,4 +11,13 @@ crashes.SetAction(parsed => CrashTimes.Print(parsed.GetValue(largest)));
 var waves = new Command("waves", "What it costs each node when a cluster forms in four waves. 5,000 nodes need 12 GB of memory.") { largest };
 waves.SetAction(parsed => WaveCosts.Print(parsed.GetValue(largest)));
 
-return new RootCommand("Measurements in the simulator.") { kernel, crashes, waves }.Parse(args).Invoke();
+var roundTrips = new Option<int[]>("--round-trips")
+{
+    Description = "In milliseconds.",
+    DefaultValueFactory = _ => [1, 10, 80],
+    AllowMultipleArgumentsPerToken = true,
+};
+var line = new Command("line", "How much of a line each way to send can use, by size and round trip.") { roundTrips };
+line.SetAction(parsed => LineShares.Print(parsed.GetRequiredValue(roundTrips)));
+
+return new RootCommand("Measurements in the simulator.") { kernel, crashes, waves, line }.Parse(args).Invoke();

@@ -53,7 +53,7 @@ internal sealed class FullLineTests
         TestContext.Out.WriteLine($"{way} {bytes}: {share:P0} of the line. The longest small calls: {lasting}");
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(share, Is.GreaterThan(way == Way.Broadcast ? 0.6 : 0.9), "The bulk fills the line, or its window.");
+            Assert.That(share, Is.GreaterThan(LeastShareOf(way)), "The bulk fills the line.");
             Assert.That(Outcome.FailuresOf(brief.Bulk, lasting.Bulk), Is.Empty, "No call of the bulk fails.");
             Assert.That(LinkOf(pair), Is.Not.Null.And.SameAs(link), "The link does not end.");
             Assert.That(hasLostLease(), Is.False, "No lease runs out.");
@@ -66,6 +66,9 @@ internal sealed class FullLineTests
             }
         }
     }
+
+    /// <summary>Even at a short distance, the application's bytes in broadcasts reach only about 70 % of a line.</summary>
+    private static double LeastShareOf(Way way) => way == Way.Broadcast ? 0.6 : 0.9;
 
     /// <summary>Calls of one way share a queue. So does all ordinary data, which also never passes an earlier confirmed write.</summary>
     private static bool MayWaitBehind(Way small, Way bulk) =>

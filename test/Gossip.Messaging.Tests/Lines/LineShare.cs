@@ -27,9 +27,13 @@ internal static class LineShare
         RunRounds(cluster, callers, open, WarmUpRounds);
         (int calls, double seconds) = RunRounds(cluster, callers, open, rounds);
 
-        return callers.Failures is [var first, ..]
-            ? throw new InvalidOperationException($"{callers.Failures.Count} calls have failed. The first: {first}")
-            : (double)calls * bytes / seconds / cluster.BytesPerSecond;
+        if (callers.Failures is [var first, ..])
+        {
+            throw new InvalidOperationException($"{callers.Failures.Count} calls have failed. The first: {first}");
+        }
+
+        // A call that was partly sent at the start counts whole, which can add a few percent.
+        return Math.Min(1, (double)calls * bytes / seconds / cluster.BytesPerSecond);
     }
 
     /// <summary>Calls can end in clumps, so this measures whole rounds, in each of which as many calls end as are open.</summary>
