@@ -187,6 +187,7 @@ internal sealed class MessengerParts
     {
         Context.Supervisor.ExpectDisposal();
         _isClosing = true;
+        Peers.IsStopping = true;
         Life.MoveTo(MessengerState.Draining);
         Maps.ApplyDueWrites();
         Maps.Close();

@@ -217,7 +217,10 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         lock (_gate)
         {
             _queues.Room.NoteWritable();
-            return _queues.Ready;
+            Traffic ready = _queues.Ready;
+
+            // A stop has limited time and takes no new writes. The sessions that it hands over may have no other copy.
+            return peers.IsStopping && ready.HasFlag(Traffic.Confirmed) ? Traffic.Confirmed : ready;
         }
     }
 

@@ -20,6 +20,7 @@ internal sealed class Peers(TimeProvider time, string application)
     private readonly Lock _gate = new();
     private readonly Signal _due = new();
     private long _started = time.GetTimestamp();
+    private volatile bool _isStopping;
 
     /// <summary>Replaced, never changed, so it can be read without the lock.</summary>
     private volatile Peer[] _all = [];
@@ -32,6 +33,9 @@ internal sealed class Peers(TimeProvider time, string application)
 
     /// <summary>Announces every change of a peer, of a connection, of the members, and of what <see cref="HasSentAll"/> says.</summary>
     public Changes Changes { get; } = new();
+
+    /// <summary>Whether this messenger sends its last messages.</summary>
+    public bool IsStopping { get => _isStopping; set => _isStopping = value; }
 
     public IReadOnlyList<Peer> All => _all;
 

@@ -16,7 +16,10 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <summary>memberlist has no limit of its own. Ten such senders stay below the default limit of this library.</summary>
     public const int MostOfMemberlist = 192;
 
-    /// <summary>A message that takes this many times as long as the fastest of its size has waited in a queue.</summary>
+    /// <summary>A message that takes this many times as long as the fastest of its size shows that the line is full.</summary>
+    private const double Full = 1.2;
+
+    /// <summary>At this many times, the lane itself causes a needless queue.</summary>
     private const double Queued = 1.5;
 
     /// <summary>By the logarithm of the length.</summary>
@@ -51,13 +54,20 @@ internal sealed class LaneWidth(TimeSpan longest)
         {
             places -= SendLane.PlacesOf(length);
         }
-        else if (isInDemand)
+        else if (isInDemand && took <= Full * fastest)
         {
             places += SendLane.PlacesOf(length);
         }
 
         Places = Math.Clamp(places, Least, Math.Clamp(allowed, Least, Most));
     }
+
+    /// <summary>
+    /// Returns the time from the start of a message to that of the next. Messages that start together would use the line together, and
+    /// leave it idle during their handshakes.
+    /// </summary>
+    public TimeSpan GapAfter(int length) =>
+        Places == Least ? TimeSpan.Zero : _fastest.GetValueOrDefault(int.Log2(length)) * SendLane.PlacesOf(length) / Places;
 
     public void Failed() => Places = Least;
 }

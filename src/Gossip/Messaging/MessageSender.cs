@@ -96,6 +96,11 @@ internal sealed class MessageSender(
             // The link may have been opened, or have caught up, meanwhile.
             if (!hasWaited || !await TrySendOverLinkAsync(call, cancellationToken))
             {
+                if (hasWaited)
+                {
+                    await lane.PaceAsync(payload.Length, cancellationToken);
+                }
+
                 long began = node.Time.GetTimestamp();
                 uint? share = await _connections.SendAsync(destination, payload, asksShare: lane.IsInDemand, cancellationToken);
                 connection = (node.Time.GetElapsedTime(began), AllowedPlaces(destination, share));

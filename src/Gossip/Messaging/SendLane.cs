@@ -24,10 +24,14 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     /// <summary>In stream timeouts. A little less than the half for which a full inbox keeps a message waiting.</summary>
     private const double Patience = 0.4;
 
+    /// <summary>A message waits for its start only if that is this far ahead. Timers are not exact enough for less.</summary>
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(5);
+
     private readonly LinkedList<(int Length, TaskCompletionSource<Exception?> Turn)> _waiting = [];
     private readonly LaneWidth _width = new(longest: streamTimeout / 3);
     private int _taken;
     private long _bytes;
+    private long _nextStart = long.MinValue;
     private long _lastProgress = time.GetTimestamp();
     private long _lastAcceptedInAnyLane = long.MinValue;
     private int _failuresInRow;
@@ -74,6 +78,18 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
                 _waiting.Remove(entry);
                 Admit();
             }
+        }
+    }
+
+    /// <summary>Spreads the connections of a backlog evenly over time.</summary>
+    public async ValueTask PaceAsync(int length, CancellationToken cancellationToken)
+    {
+        long now = time.GetTimestamp();
+        long start = Math.Max(now, _nextStart);
+        _nextStart = time.After(start, _width.GapAfter(length));
+        if (time.GetElapsedTime(now, start) >= s_shortestPause)
+        {
+            await time.DelayUntilAsync(start, cancellationToken);
         }
     }
 

@@ -25,7 +25,7 @@ internal sealed class LaneWidthTests
 
         Accept(width, 5000, places => Math.Max(100, places));
 
-        Assert.That(width.Places, Is.InRange(100, 152));
+        Assert.That(width.Places, Is.InRange(100, 125));
     }
 
     [Test]
@@ -37,6 +37,30 @@ internal sealed class LaneWidthTests
         Accept(width, 1000, _ => 240);
 
         Assert.That(width.Places, Is.EqualTo(LaneWidth.Most));
+    }
+
+    [Test]
+    public void The_queue_of_a_wide_lane_is_not_taken_for_a_longer_path()
+    {
+        LaneWidth width = New();
+        Accept(width, LaneWidth.Least, _ => 250);
+
+        Accept(width, 2 * LaneWidth.Least, _ => 500);
+        Accept(width, 1, _ => 500);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    [Test]
+    public void Only_a_wide_lane_spaces_the_starts_of_its_messages()
+    {
+        LaneWidth width = New();
+        Accept(width, 1, _ => 240, isInDemand: false);
+        Assert.That(width.GapAfter(20_000), Is.EqualTo(TimeSpan.Zero));
+
+        Accept(width, 1000, _ => 240, allowed: 120);
+
+        Assert.That(width.GapAfter(20_000), Is.EqualTo(TimeSpan.FromMilliseconds(2)));
     }
 
     [Test]
