@@ -4,8 +4,8 @@ namespace Gossip.Messaging.Links;
 
 /// <summary>
 /// The three streams that wait for one member, and the orders between them. The greeting comes first. Nothing passes an earlier lease
-/// message. Ordinary data never passes an earlier message of a map with confirmed writes, because flushes, applications and earlier versions
-/// rely on that. Within those orders, the link decides whose turn it is. Guarded by <see cref="PeerLink"/>.
+/// message. Ordinary data never passes an earlier message of a map with confirmed writes, because flushes, applications and earlier
+/// versions rely on that. Within those orders, the link decides whose turn it is. Guarded by <see cref="PeerLink"/>.
 /// </summary>
 internal sealed class PeerQueues
 {

@@ -60,7 +60,7 @@ internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider
     }
 
     /// <summary>Returns how long a publisher should wait for room at most; zero if it should go on.</summary>
-    /// <param name="hasTurn">Whether it has waited before. Then it may use the second half, so that new publishers cannot keep it out.</param>
+    /// <param name="hasTurn">Whether it has waited before. Then it may use the second half, so new ones cannot keep it out.</param>
     public TimeSpan TimeToWait(bool hasTurn) => (hasTurn ? IsFull : IsHalfFull) ? _pace.TimeToWait() : TimeSpan.Zero;
 
     /// <summary>Returns what is completed when a publisher should ask again.</summary>
@@ -80,7 +80,7 @@ internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider
         return turn;
     }
 
-    /// <summary>Moves the next messages into a frame, and admits callers after each quarter, or if the queue is at most half full.</summary>
+    /// <summary>Moves the next messages into a frame. Admits callers after each quarter, or if the queue is at most half full.</summary>
     /// <returns>The number of bytes, and whether there is more room now after a message was refused.</returns>
     public (int Length, bool HasDrained) Take(Span<byte> frame)
     {

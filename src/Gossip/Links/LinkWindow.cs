@@ -29,7 +29,7 @@ internal sealed class LinkWindow(int most, Func<int> queuedBytes, TimeSpan patie
 
     private bool HasRoom => _inFlight < Least || (_inFlight < most && _reservedBytes + queuedBytes() < MostUnwritten);
 
-    /// <returns>Whether the call has got its turn. If so, it must call <see cref="EndReservation"/>, and then <see cref="Leave"/>.</returns>
+    /// <returns>Whether the call has its turn. If so, it must call <see cref="EndReservation"/>, and then <see cref="Leave"/>.</returns>
     public async ValueTask<bool> TryEnterAsync(int length, CancellationToken cancellationToken)
     {
         Admit();

@@ -7,7 +7,7 @@ using static Gossip.SimulationTests.Messaging.MessagingFixture;
 
 namespace Gossip.SimulationTests.Messaging;
 
-/// <summary>Bursts of long reliable messages on a distant line, where the number of their connections grows. The first node receives.</summary>
+/// <summary>Bursts of long reliable messages on a distant line, where their lanes widen. The first node receives.</summary>
 [Category("Medium")]
 [TestFixture(true)]
 [TestFixture(false)]
@@ -103,7 +103,8 @@ public sealed class DistantBurstTests(bool hasKey)
     private Task[] Burst(VirtualCluster cluster, VirtualNode sender, int count, int length = Length)
     {
         Member receiver = cluster.Nodes[0].Cluster.LocalMember;
-        return [.. Enumerable.Range(0, count).Select(_ => sender.Cluster.SendAsync(receiver, _message.AsMemory(0, length), Delivery.Reliable))];
+        ReadOnlyMemory<byte> message = _message.AsMemory(0, length);
+        return [.. Enumerable.Range(0, count).Select(_ => sender.Cluster.SendAsync(receiver, message, Delivery.Reliable))];
     }
 
     private VirtualCluster Start(int senders, GossipLimits limits, int megabits = 1000, RecordedLog? log = null)

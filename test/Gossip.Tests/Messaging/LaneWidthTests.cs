@@ -9,7 +9,8 @@ internal sealed class LaneWidthTests
     [TestCase(240, true, 0, LaneWidth.Least)]
     [TestCase(240, false, 100, LaneWidth.Least)]
     [TestCase(4000, true, 100, LaneWidth.Least)]
-    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_take_long(int milliseconds, bool isInDemand, int allowed, int places)
+    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_take_long(
+        int milliseconds, bool isInDemand, int allowed, int places)
     {
         LaneWidth width = New();
 
@@ -76,7 +77,8 @@ internal sealed class LaneWidthTests
 
     private static LaneWidth New() => new(longest: TimeSpan.FromSeconds(3));
 
-    private static void Accept(LaneWidth width, int count, Func<int, int> milliseconds, bool isInDemand = true, int allowed = LaneWidth.Most)
+    private static void Accept(
+        LaneWidth width, int count, Func<int, int> milliseconds, bool isInDemand = true, int allowed = LaneWidth.Most)
     {
         for (int message = 0; message < count; message++)
         {

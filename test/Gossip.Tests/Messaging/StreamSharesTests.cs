@@ -13,7 +13,12 @@ internal sealed class StreamSharesTests
     [TestCase(2048, 1024, 96, 192u)]
     public void The_share_of_one_sender_follows_the_lowest_limit(int streams, int ofOneSource, long mebibytes, uint share)
     {
-        GossipLimits limits = new() { MaximumStreams = streams, MaximumStreamsOfOneSource = ofOneSource, MaximumStreamMemory = mebibytes << 20 };
+        GossipLimits limits = new()
+        {
+            MaximumStreams = streams,
+            MaximumStreamsOfOneSource = ofOneSource,
+            MaximumStreamMemory = mebibytes << 20,
+        };
 
         Assert.That(New(limits).Grant(sender: 1, 20_000), Is.EqualTo(share));
     }
