@@ -19,9 +19,22 @@ internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownS
     public async Task<JoinResult> JoinAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
         known.Remember(seeds);
-        JoinResult result = await TryAsync(seeds, static _ => true, cancellationToken);
+        var addresses = new List<NodeAddress>();
+        JoinResult result = await TryAsync(seeds, Note, cancellationToken);
         known.Identify();
-        return result.Contacted == 0 && result.Failures.Count > 0 ? throw new JoinFailedException(result.Failures) : result;
+        if (result.Contacted == 0 && result.Failures.Count > 0)
+        {
+            throw new JoinFailedException(result.Failures);
+        }
+
+        known.RememberSuccess(seeds, addresses);
+        return result;
+
+        bool Note(NodeAddress address)
+        {
+            addresses.Add(address);
+            return true;
+        }
     }
 
     /// <summary>Joins through the wanted addresses of seeds. It is not an error if none of them answers.</summary>

@@ -25,6 +25,10 @@ internal sealed class KnownSeeds(NodeContext node)
     /// <summary>The seeds of joins, with the timestamp at which they were last known to be right.</summary>
     private IReadOnlyList<(string Text, long Seen)> _ofJoins = [];
     private IReadOnlyList<(Member Member, long Seen)> _joinedThrough = [];
+
+    /// <summary>The members at any address of a successful join, also at those that a host name led to.</summary>
+    private IReadOnlyList<(Member Member, long Seen)> _reached = [];
+    private IReadOnlyList<string> _ofSuccessfulJoins = [];
     private HashSet<string> _watched = [];
 
     /// <summary>The port of seeds without one: this node's own port when it started, or the one for which it took a spare port.</summary>
@@ -41,12 +45,32 @@ internal sealed class KnownSeeds(NodeContext node)
     /// <summary>Whether there are providers that may be asked while this node waits.</summary>
     public bool AreWatched => _providers.Any(static asked => asked.Provider.IsWatched);
 
+    /// <summary>Whether a label or a key keeps other clusters away, so that any node at the address of a seed may be joined.</summary>
+    private bool IsAnyNodeWelcome => node.Options.Label.Length > 0 || node.Options.Keyring is not null;
+
+    private IEnumerable<string> OfJoins => _ofJoins.Where(seed => IsRemembered(seed.Text, seed.Seen)).Select(seed => seed.Text);
+
     /// <summary>Remembers the seeds of a join: names for good, addresses as long as lost members after a member was last seen there.</summary>
     public void Remember(IReadOnlyList<string> seeds)
     {
         long now = node.Time.GetTimestamp();
         _ofJoins = [.. _ofJoins.Where(seed => IsRemembered(seed.Text, seed.Seen)).ExceptBy(seeds, seed => seed.Text)
             .Concat(seeds.Distinct(StringComparer.Ordinal).Where(IsUsable).Select(seed => (seed, now))).TakeLast(MaximumOfJoins)];
+    }
+
+    /// <summary>Remembers what to look for after a loss: the seeds of a join that has succeeded, or the members at their addresses.</summary>
+    public void RememberSuccess(IReadOnlyList<string> seeds, IEnumerable<NodeAddress> addresses)
+    {
+        if (IsAnyNodeWelcome)
+        {
+            _ofSuccessfulJoins = [.. OfJoins.Intersect(_ofSuccessfulJoins.Concat(seeds), StringComparer.Ordinal)];
+            return;
+        }
+
+        long now = node.Time.GetTimestamp();
+        IEnumerable<Member> members = addresses.Select(address => FindLiveAt(address.EndPoint)).OfType<Member>();
+        _reached = [.. members.Select(member => (Member: member, Seen: now)).Concat(_reached)
+            .DistinctBy(reached => reached.Member.ListedEndPoint).Take(MaximumOfJoins)];
     }
 
     /// <summary>
@@ -56,7 +80,7 @@ internal sealed class KnownSeeds(NodeContext node)
     /// </summary>
     public void Identify()
     {
-        bool isAnyNode = node.Options.Label.Length > 0 || node.Options.Keyring is not null;
+        bool isAnyNode = IsAnyNodeWelcome;
         long now = node.Time.GetTimestamp();
         MemberSnapshot members = node.Table.Snapshot;
         foreach ((string seed, _) in _ofJoins)
@@ -70,12 +94,17 @@ internal sealed class KnownSeeds(NodeContext node)
             }
         }
 
-        _joinedThrough =
-        [
-            .. _joinedThrough.Where(joined => IsRemembered(joined.Seen))
-                .Select(joined => node.Table.TryFind(joined.Member.Name, out MemberRecord? record) && record.Current.IsLive ? (joined.Member, now) : joined),
-        ];
+        _joinedThrough = Refresh(_joinedThrough, now);
+        _reached = Refresh(_reached, now);
     }
+
+    /// <summary>Returns the members that this node joined through and that have failed or left, unless another has their address.</summary>
+    public IEnumerable<Member> FindMissingMembers() => JoinedThrough.Concat(_reached.Select(reached => reached.Member))
+        .Where(member => !IsLive(member.Name) && FindLiveAt(member.ListedEndPoint) is null)
+        .DistinctBy(member => member.ListedAddress);
+
+    /// <summary>Returns the seeds of successful joins, without the addresses of live members. Empty without a label or a key.</summary>
+    public IEnumerable<string> FindUnknownOfJoins() => OfJoins.Intersect(_ofSuccessfulJoins, StringComparer.Ordinal).Where(IsUnknown);
 
     /// <summary>Returns whether a text is a seed, and has the node name that may be required.</summary>
     public bool IsUsable(string text) => SeedAddress.TryParse(text, DefaultPort, out SeedAddress? seed) && (seed.NodeName.Length > 0 || !node.Options.RequireNodeNames);
@@ -93,9 +122,8 @@ internal sealed class KnownSeeds(NodeContext node)
             }
         }
 
-        string[] ofJoins = [.. _ofJoins.Where(seed => IsRemembered(seed.Text, seed.Seen)).Select(seed => seed.Text)];
         return (
-            [.. _configured.Union(ofJoins, StringComparer.Ordinal).Union(provided.Take(Maximum), StringComparer.Ordinal)],
+            [.. _configured.Union(OfJoins, StringComparer.Ordinal).Union(provided.Take(Maximum), StringComparer.Ordinal)],
             [.. failures.Select(failure => new JoinFailure(nameof(GossipOptions.SeedProvider), failure))]);
     }
 
@@ -103,11 +131,7 @@ internal sealed class KnownSeeds(NodeContext node)
     public async ValueTask<string[]> FindUnknownAsync(CancellationToken cancellationToken)
     {
         (string[] watched, _) = await AskAsync(static provider => provider.IsWatched, cancellationToken);
-        return
-        [
-            .. _configured.Union(watched.Take(Maximum), StringComparer.Ordinal)
-                .Where(seed => IsUsable(seed) && (AddressOf(seed) is not { } address || !node.Table.Snapshot.TryFind(address, out _))),
-        ];
+        return [.. _configured.Union(watched.Take(Maximum), StringComparer.Ordinal).Where(IsUnknown)];
     }
 
     /// <summary>
@@ -133,6 +157,16 @@ internal sealed class KnownSeeds(NodeContext node)
             : null;
         return reason is null ? null : new JoinFailure(address.ToString(), new TransportException(reason) { IsRefusal = !isAllowed });
     }
+
+    private bool IsUnknown(string seed) => IsUsable(seed) && (AddressOf(seed) is not { } address || FindLiveAt(address) is null);
+
+    private bool IsLive(string name) => node.Table.TryFind(name, out MemberRecord? record) && record.Current.IsLive;
+
+    private Member? FindLiveAt(IPEndPoint endPoint) => node.Table.Snapshot.TryFind(endPoint, out Member? member) ? member : null;
+
+    /// <summary>Forgets the members that have been gone for long, and notes that the live ones were seen now.</summary>
+    private (Member Member, long Seen)[] Refresh(IReadOnlyList<(Member Member, long Seen)> members, long now) =>
+        [.. members.Where(known => IsRemembered(known.Seen)).Select(known => IsLive(known.Member.Name) ? (known.Member, now) : known)];
 
     private bool IsRemembered(string seed, long seen) => AddressOf(seed) is null || IsRemembered(seen);
 

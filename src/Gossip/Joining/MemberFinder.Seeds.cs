@@ -1,3 +1,4 @@
+using Gossip.Members;
 using Gossip.Scheduling;
 
 namespace Gossip.Joining;
@@ -5,6 +6,8 @@ namespace Gossip.Joining;
 /// <content>
 /// Looks for seeds that are no members, for some minutes after a member was lost. A restarted seed may know no address but its own, so the others have to
 /// find it. The same goes for the start of an instance with sessions: those that start together can form separate groups before a name lists them all.
+/// The seeds of joins count only after a loss. Without a label or a key, their members are asked by name, because a node of another
+/// cluster may have the address by now.
 /// Looks overlap, because a silent address must not delay the next one.
 /// </content>
 internal sealed partial class MemberFinder
@@ -30,9 +33,15 @@ internal sealed partial class MemberFinder
     /// <summary>When the last reason to look arose.</summary>
     private long LastReason => Math.Max(status.LastLoss ?? Never, Volatile.Read(ref _asked));
 
-    private bool IsHurried => !status.IsJoined && IsWithin(s_lookingAtStart, Volatile.Read(ref _asked));
+    private bool IsHurried => IsSearching && IsWithin(s_lookingAtStart, Volatile.Read(ref _asked));
 
-    private bool MayMissSeed => node.Options.HealInterval > s_lookInterval && LastReason != _settledReason && IsWithin(s_lookingForLost, LastReason);
+    private bool MayMissSeed => node.Options.HealInterval > s_lookInterval && HasOpenReason && (seeds.IsSearchWanted || MissesSeedOfJoin);
+
+    private bool HasOpenReason => LastReason != _settledReason && IsWithin(s_lookingForLost, LastReason);
+
+    private bool HasLostMember => IsWithin(s_lookingForLost, status.LastLoss ?? Never);
+
+    private bool MissesSeedOfJoin => HasLostMember && (seeds.FindMissingMembers().Any() || seeds.FindUnknownOfJoins().Any());
 
     /// <inheritdoc cref="IMessengerNode.LookForSeeds"/>
     public void LookForSeeds()
@@ -48,7 +57,7 @@ internal sealed partial class MemberFinder
         var looks = new TaskSet();
         try
         {
-            while (seeds.IsSearchWanted && !node.Local.IsLeaving)
+            while (!node.Local.IsLeaving)
             {
                 if (!IsHurried && !MayMissSeed)
                 {
@@ -80,12 +89,36 @@ internal sealed partial class MemberFinder
     {
         (long reason, bool wasHurried) = (LastReason, IsHurried);
         string[] unknown = await seeds.FindUnknownAsync(cancellationToken);
+        Member[] missing = [];
+        if (HasLostMember)
+        {
+            unknown = [.. unknown.Union(seeds.FindUnknownOfJoins(), StringComparer.Ordinal)];
+            missing = [.. seeds.FindMissingMembers()];
+        }
+
         _random.Shuffle(unknown);
-        bool[] areMissing = await Task.WhenAll(unknown.Take(AskedConcurrently).Select(seed => LookAtAsync(seed, cancellationToken)));
+        _random.Shuffle(missing);
+        bool[] areMissing = await Task.WhenAll(
+        [
+            .. unknown.Take(AskedConcurrently).Select(seed => LookAtAsync(seed, cancellationToken)),
+            .. missing.Take(AskedConcurrently).Select(member => LookForAsync(member, cancellationToken)),
+        ]);
         if (!wasHurried && unknown.Length <= AskedConcurrently && !areMissing.Contains(true))
         {
             _settledReason = reason;
         }
+    }
+
+    /// <summary>Joins through a member again if it answers to its name. A failure is expected, and is left to healing to report.</summary>
+    /// <returns>Whether the member is still missing.</returns>
+    private async Task<bool> LookForAsync(Member member, CancellationToken cancellationToken)
+    {
+        if (await joiner.AnswersAsync(AbsentMember.Of(member), cancellationToken))
+        {
+            await joiner.TryMemberAsync(member.ListedAddress, join: true, cancellationToken);
+        }
+
+        return seeds.FindMissingMembers().Contains(member);
     }
 
     /// <summary>Tries one address of a seed. A failure is expected, and is left to the search and to healing to report.</summary>
