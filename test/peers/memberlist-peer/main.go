@@ -24,6 +24,10 @@ func run() error {
 	}
 
 	out := newOutput(os.Stdout)
+	if options.scripted {
+		return runScript(out)
+	}
+
 	app := newApplication(options, out)
 	config, err := options.config(app)
 	if err != nil {

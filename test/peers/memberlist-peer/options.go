@@ -35,6 +35,7 @@ type options struct {
 	refuseMerge      string
 	refuseMember     string
 	patient          bool
+	scripted         bool
 }
 
 func parseOptions(arguments []string) (*options, error) {
@@ -60,6 +61,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.StringVar(&o.refuseMerge, "refuse-merge", "", "refuse every other cluster in a join, for this `REASON`")
 	flags.StringVar(&o.refuseMember, "refuse-member", "", "never list the node with this `NAME`")
 	flags.BoolVar(&o.patient, "patient", false, "gossip quickly, and time out only after many seconds")
+	flags.BoolVar(&o.scripted, "scripted", false, "run without a network, and take messages from standard input")
 	if err := flags.Parse(arguments); err != nil {
 		return nil, err
 	}
