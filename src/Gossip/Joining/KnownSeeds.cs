@@ -58,7 +58,7 @@ internal sealed class KnownSeeds(NodeContext node)
             .Concat(seeds.Distinct(StringComparer.Ordinal).Where(IsUsable).Select(seed => (seed, now))).TakeLast(MaximumOfJoins)];
     }
 
-    /// <summary>Remembers what to look for after a loss: the seeds of a join that has succeeded, or the members at their addresses.</summary>
+    /// <summary>Remembers what to look for after a loss: the seeds of a successful join, or the members at their addresses.</summary>
     public void RememberSuccess(IReadOnlyList<string> seeds, IEnumerable<NodeAddress> addresses)
     {
         if (IsAnyNodeWelcome)

@@ -79,7 +79,7 @@ internal sealed record Difference(string Name, Func<Situation, bool> Applies, Fu
         return isNews ? suspected with { Gossip = [Outcome.Suspect(known.Name, step.Told.Incarnation, accuser)] } : step.Unchanged;
     }
 
-    /// <summary>All members here are new, so an alive message and an update about the node itself may leap to any but the last numbers.</summary>
+    /// <summary>All members here are new, so their alive messages, and all updates about the node itself, may leap far.</summary>
     private static bool IsImplausible(Situation step)
     {
         bool isAmongLast = step.Told.Incarnation > uint.MaxValue - LargestLeap;

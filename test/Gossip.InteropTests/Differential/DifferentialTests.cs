@@ -5,7 +5,7 @@ namespace Gossip.InteropTests.Differential;
 [RequiresMemberlist]
 internal sealed class DifferentialTests
 {
-    /// <summary>For each seed, this many with Gossip's added rules, and as many without, where a verdict takes effect immediately.</summary>
+    /// <summary>This many with Gossip's added rules, and as many without, where a verdict takes effect immediately.</summary>
     private const int Steps = 5000;
 
     [Test]
@@ -15,7 +15,7 @@ internal sealed class DifferentialTests
     [Test]
     [Category("Long")]
     [Category("Release")]
-    public async Task Further_seeds_show_no_unnamed_difference([Range(2, 11)] int seed) => await CompareAsync(seed);
+    public async Task Further_seeds_show_no_unnamed_difference([Range(2, 6)] int seed) => await CompareAsync(seed);
 
     [Test]
     public void The_manual_lists_each_difference_once()

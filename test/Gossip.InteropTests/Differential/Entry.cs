@@ -4,7 +4,8 @@ using System.Security.Cryptography;
 namespace Gossip.InteropTests.Differential;
 
 /// <summary>What a node knows of one member, or is told of it.</summary>
-internal sealed record Entry(string Name, MemberState State, uint Incarnation, IPEndPoint Address, byte[] Metadata, MemberVersions? Versions)
+internal sealed record Entry(
+    string Name, MemberState State, uint Incarnation, IPEndPoint Address, byte[] Metadata, MemberVersions? Versions)
 {
     public bool IsLive => State is MemberState.Alive or MemberState.Suspect;
 

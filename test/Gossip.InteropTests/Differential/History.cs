@@ -16,8 +16,11 @@ internal sealed class History
     public bool ExpectsNoConfirmation(string suspect) => _suspicions[suspect].LiveMembers - 2 < ExpectedConfirmations;
 
     /// <summary>Whether an accuser confirms the suspicion of a member.</summary>
-    public bool IsConfirmation(string suspect, string accuser) =>
-        !ExpectsNoConfirmation(suspect) && _suspicions[suspect].Accusers is { Count: <= ExpectedConfirmations } accusers && !accusers.Contains(accuser);
+    public bool IsConfirmation(string suspect, string accuser)
+    {
+        HashSet<string> accusers = _suspicions[suspect].Accusers;
+        return !ExpectsNoConfirmation(suspect) && accusers.Count <= ExpectedConfirmations && !accusers.Contains(accuser);
+    }
 
     /// <summary>Records a step after which both nodes have the same state.</summary>
     public void Add(Situation situation, Outcome after)

@@ -38,7 +38,9 @@ internal sealed record Situation(Update Update, Outcome Before, History History,
     private bool HasImpossibleVersions => SaysAlive && Told.Versions is { } versions && !IsPossible(versions);
 
     private Entry[] AliveWithVersions =>
-        [.. Before.Members.Append(Told).Where(entry => entry is { State: MemberState.Alive, Versions: { } versions } && IsPossible(versions))];
+    [
+        .. Before.Members.Append(Told).Where(entry => entry.State == MemberState.Alive && IsPossible(entry.Versions ?? default)),
+    ];
 
     private static bool IsPossible(MemberVersions versions) =>
         versions.ProtocolMinimum > 0 && versions.ProtocolMinimum <= versions.ProtocolMaximum;

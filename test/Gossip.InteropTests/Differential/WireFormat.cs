@@ -84,8 +84,9 @@ internal static class WireFormat
             {
                 Assert.That(AliveMessage.TryRead(body, out AliveMessage alive));
                 var address = new IPEndPoint(new IPAddress(alive.Address), alive.Port);
-                Updates.Add(Outcome.Alive(
-                    new Entry(Decoded.Text(alive.Node), MemberState.Alive, alive.Incarnation, address, alive.Metadata.ToArray(), alive.Versions)));
+                var member = new Entry(
+                    Decoded.Text(alive.Node), MemberState.Alive, alive.Incarnation, address, alive.Metadata.ToArray(), alive.Versions);
+                Updates.Add(Outcome.Alive(member));
             }
             else if (type is MessageType.Suspect or MessageType.Dead)
             {

@@ -16,7 +16,8 @@ public sealed class RestartedSeedTests
     private static readonly GossipOptions s_rareHealing = GossipOptions.Lan() with { HealInterval = TimeSpan.FromHours(1) };
 
     [Test]
-    public void A_restarted_seed_is_found_within_seconds([Values(1, 7)] int others, [Values] bool hasLeft, [Values(10, 120)] int secondsDown)
+    public void A_restarted_seed_is_found_within_seconds(
+        [Values(1, 7)] int others, [Values] bool hasLeft, [Values(10, 120)] int secondsDown)
     {
         using var cluster = VirtualCluster.Start(1 + others, seed: 1, s_rareHealing);
         VirtualNode first = cluster.Nodes[0];
@@ -101,7 +102,8 @@ public sealed class RestartedSeedTests
         using var cluster = new VirtualCluster(seed: 1, s_rareHealing);
         CountingTransport? transport = null;
         VirtualNode first = cluster.AddNode("first");
-        VirtualNode other = cluster.AddNode("other", options => options with { Transport = transport = new CountingTransport(options.Transport!) });
+        VirtualNode other = cluster.AddNode(
+            "other", options => options with { Transport = transport = new CountingTransport(options.Transport!) });
         cluster.Run(() => other.JoinAsync(first));
         first.Leave();
         int before = transport!.Dials;

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Gossip.Tests.Documentation.Samples;
 
-/// <summary>The relay of the page on porting, with messages as a Go program sends them: without a number, and not marked as direct.</summary>
+/// <summary>The relay of the page on porting, with messages as Go sends them: without a number, and not marked as direct.</summary>
 public sealed class RelayByKindTests
 {
     [TestCase(1, RelayDecision.DeliverAndRelay, RelayDecision.Discard)]
@@ -26,5 +26,6 @@ public sealed class RelayByKindTests
         Assert.That(relay.Decide(Message(kind: 1)), Is.EqualTo(RelayDecision.Discard));
     }
 
-    private static UserMessage Message(byte kind) => new(new byte[] { kind, 7 }, new IPEndPoint(IPAddress.Loopback, 7946), Delivery.BestEffort);
+    private static UserMessage Message(byte kind) =>
+        new(new byte[] { kind, 7 }, new IPEndPoint(IPAddress.Loopback, 7946), Delivery.BestEffort);
 }
