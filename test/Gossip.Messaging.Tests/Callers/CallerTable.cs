@@ -82,6 +82,7 @@ internal static class CallerTable
         Add("Cluster.ReceiveAsync", w => Next(w, w.Node.ReceiveAsync(w.Token)), w => w.Other.Cluster.BroadcastAsync(Bytes));
         Add("Cluster.LeaveAsync", w => w.Node.LeaveAsync(w.Token));
         Add("Cluster.ShutdownAsync", w => w.Node.ShutdownAsync());
+        Add("ClusterShutdownExtensions.ShutdownAsync", w => w.Node.ShutdownAsync(w.Token));
         Add("Cluster.DisposeAsync", w => w.Node.DisposeAsync().AsTask());
         Add("Cluster.Completion", w => w.Node.Completion, w => w.Node.ShutdownAsync());
 
