@@ -40,6 +40,9 @@ internal static class History
     /// <summary>Version 0.11, which marks a move in the backing store.</summary>
     public const string EleventhRelease = "4eaf9f853d16c1cab1da509d280119890c53201e";
 
+    /// <summary>Version 0.12, whose reliable sends wait for a slow reader.</summary>
+    public const string TwelfthRelease = "4169824567461747ee17f87e15fb9e225216aa59";
+
     /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
     public static IEnumerable<(Version Version, string Commit)> Releases =>
         from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")
