@@ -170,8 +170,11 @@ internal sealed class LevelRepairs : IAsyncDisposable
         bool isDone = false;
         try
         {
+            // The loop may have begun before the host's start.
+            Task repairing = Supervisor.Of(_messenger).HostContext.Run(() => RepairAsync(key, repair, stopping));
+
             // A second level need not heed the token.
-            await RepairAsync(key, repair, stopping).WaitAsync(stopping).ConfigureAwait(false);
+            await repairing.WaitAsync(stopping).ConfigureAwait(false);
             isDone = true;
         }
         catch (Exception exception)

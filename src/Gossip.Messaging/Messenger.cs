@@ -126,7 +126,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
         ArgumentException.ThrowIfNullOrEmpty(what);
         ArgumentNullException.ThrowIfNull(load);
         _parts.ThrowIfClosing();
-        _parts.Life.Load(what, timeout => _parts.Context.Host.RunAsideAsync(async () => await load(timeout)));
+        _parts.Life.Load(what, timeout => RunLoadAsync(load, timeout));
     }
 
     /// <summary>Like <see cref="LoadBeforeReady"/>, for state without which the instance must not serve. The log and the health check say what it waits for.</summary>
@@ -141,8 +141,11 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
         ArgumentException.ThrowIfNullOrEmpty(what);
         ArgumentNullException.ThrowIfNull(load);
         _parts.ThrowIfClosing();
-        _parts.Life.Load(what, stopping => _parts.Context.Host.RunAsideAsync(async () => await load(stopping)), isRequired: true);
+        _parts.Life.Load(what, stopping => RunLoadAsync(load, stopping), isRequired: true);
     }
+
+    private Task RunLoadAsync(Func<CancellationToken, Task> load, CancellationToken cancellationToken) =>
+        _parts.Context.Supervisor.HostContext.Run(() => _parts.Context.Host.RunAsideAsync(async () => await load(cancellationToken)));
 
     /// <summary>
     /// Waits until every other member has received what this messenger has published, and applied what it has written to maps. Disposing does the

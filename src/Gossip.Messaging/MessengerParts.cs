@@ -232,9 +232,11 @@ internal sealed class MessengerParts
         Topics.Close();
     }
 
+    /// <summary>Errands reach the core's callbacks, such as the seed provider and the transport, which get no context.</summary>
     private async Task RunErrandsAsync(CancellationToken stopping)
     {
-        await Context.Supervisor.RunAsync("starts the messenger's work", token => Context.Errands.DispatchAsync(stopping, token), stopping);
+        await Context.Supervisor.RunAsync(
+            "starts the messenger's work", token => CallerContext.Detach(() => Context.Errands.DispatchAsync(stopping, token)), stopping);
         await Context.Errands.WhenAllAsync();
     }
 

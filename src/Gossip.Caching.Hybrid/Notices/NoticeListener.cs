@@ -84,9 +84,11 @@ internal sealed class NoticeListener : IAsyncDisposable
             await _cache.ClearAsync().ConfigureAwait(false);
         }
 
+        // A cache calls the application's callbacks for evictions, and this loop may have begun before the host's start.
+        HostContext context = Supervisor.Of(messenger).HostContext;
         await foreach (Received<byte[]> received in _subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
         {
-            await HandleAsync(received, cancellationToken).ConfigureAwait(false);
+            await context.RunInTrace(() => HandleAsync(received, cancellationToken)).ConfigureAwait(false);
         }
     }
 

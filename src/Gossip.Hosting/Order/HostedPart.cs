@@ -102,12 +102,16 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
     Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken)
     {
         _hasBegun = true;
+        _supervisors.HostContext.Capture();
         return CallerBoundary.Default.CallAsync(() => _interruption.GuardAsync(RunAsync([HostCall.Starting], cancellationToken)));
     }
 
     Task IHostedService.StartAsync(CancellationToken cancellationToken)
     {
         _isHostOld = RunsInOldHost && !_hasBegun;
+
+        // This is the call in which a BackgroundService gets its context, and the first that the old host makes.
+        _supervisors.HostContext.Capture();
         return RunAsync(_isHostOld ? [HostCall.Starting, HostCall.Start, HostCall.Started] : [HostCall.Start], cancellationToken);
     }
 
@@ -150,9 +154,9 @@ public sealed class HostedPart : IHostedLifecycleService, IDisposable
 
     internal void CancelLoops() => _stopping.Cancel();
 
-    /// <summary>What a step starts outlives the call of the host.</summary>
+    /// <summary>What a step starts outlives the call of the host. A stop also runs in the context of the start.</summary>
     private Task RunAsync(HostCall[] calls, CancellationToken cancellationToken) =>
-        CallerBoundary.Default.CallAsync(() => CallerContext.Detach(() => RunStepsAsync(calls, cancellationToken)));
+        CallerBoundary.Default.CallAsync(() => _supervisors.HostContext.Run(() => RunStepsAsync(calls, cancellationToken)));
 
     private async Task RunStepsAsync(HostCall[] calls, CancellationToken cancellationToken)
     {

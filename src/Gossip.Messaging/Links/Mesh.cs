@@ -284,11 +284,12 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
         await context.Supervisor.RunAsync("keeps the link with a member", KeepAsync, neighbour.Gone.Token);
 
-        Task KeepAsync(CancellationToken unwanted) => context.Node.KeepLinkAsync(
+        // The link is the core's, and outlives this loop if the core needs it.
+        Task KeepAsync(CancellationToken unwanted) => CallerContext.Detach(() => context.Node.KeepLinkAsync(
             guest,
             (member, link) => context.Host.RunAsync(() => ExchangeAsync(neighbour, member, link, unwanted, stopping)),
             FoundForeign,
-            unwanted);
+            unwanted));
 
         void FoundForeign()
         {

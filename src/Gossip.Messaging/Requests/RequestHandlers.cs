@@ -152,7 +152,12 @@ internal sealed class RequestHandlers(MessengerContext context)
     }
 
     /// <returns>The answer or the reason why there is none, after <see cref="RequestExchange.AnswerHeaderLength"/> bytes, of which the last is the outcome.</returns>
-    public async ValueTask<Memory<byte>> AnswerAsync(Question request, Member member, CancellationToken cancellationToken)
+    public ValueTask<Memory<byte>> AnswerAsync(Question request, Member member, CancellationToken cancellationToken) =>
+        context.Supervisor.HostContext.Run(
+            static call => call.Handlers.CallHandlerAsync(call.Request, call.Member, call.Token),
+            (Handlers: this, Request: request, Member: member, Token: cancellationToken));
+
+    private async ValueTask<Memory<byte>> CallHandlerAsync(Question request, Member member, CancellationToken cancellationToken)
     {
         Handler? handler;
         lock (_gate)

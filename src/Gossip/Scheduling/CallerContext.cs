@@ -25,8 +25,14 @@ internal static class CallerContext
     public static T Detach<T>(Func<T> begin) => Detach(static begin => begin(), begin);
 
     /// <inheritdoc cref="Detach{T}(Func{T})"/>
-    public static T Detach<TState, T>(Func<TState, T> begin, TState state) =>
-        ExecutionContext.Capture() == Empty ? Hide(begin, state) : RunDetached(begin, state);
+    public static T Detach<TState, T>(Func<TState, T> begin, TState state) => RunIn(Empty, begin, state);
+
+    /// <summary>Begins work with another context in place of the caller's. <see langword="null"/> stands for the empty one.</summary>
+    public static T RunIn<TState, T>(ExecutionContext? context, Func<TState, T> begin, TState state)
+    {
+        context ??= Empty;
+        return ExecutionContext.Capture() == context ? Hide(begin, state) : RunSwitched(context, begin, state);
+    }
 
     private static bool HasForeignScheduler()
     {
@@ -57,10 +63,10 @@ internal static class CallerContext
     }
 
     /// <summary>To suppress the flow would not do: work without a context takes that of any thread on which it continues.</summary>
-    private static T RunDetached<TState, T>(Func<TState, T> begin, TState state)
+    private static T RunSwitched<TState, T>(ExecutionContext context, Func<TState, T> begin, TState state)
     {
         T result = default!;
-        ExecutionContext.Run(Empty, _ => result = Hide(begin, state), state: null);
+        ExecutionContext.Run(context, _ => result = Hide(begin, state), state: null);
         return result;
     }
 

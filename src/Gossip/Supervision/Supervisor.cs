@@ -6,7 +6,8 @@ namespace Gossip.Supervision;
 
 /// <summary>
 /// Runs every lasting loop above the core, for one cluster. It records a failure for the health check, logs it, and restarts the loop
-/// with a back-off. A loop begins on its caller's thread and stays on its scheduler. Its owner cancels and awaits it. It is thread-safe.
+/// with a back-off. A loop begins on its caller's thread and stays on its scheduler, but in the <see cref="HostContext"/>. Its owner
+/// cancels and awaits it. It is thread-safe.
 /// </summary>
 /// <param name="cluster">Describes the cluster in the log.</param>
 /// <param name="time">The clock.</param>
@@ -24,6 +25,9 @@ internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFacto
     private readonly LineThrottle _timerFailures = new(LogInterval, time);
     private volatile AttachedNode? _node;
     private volatile bool _expectsDisposal;
+
+    /// <summary>The context of the loops, and of the application's code that the packages call by themselves.</summary>
+    public HostContext HostContext { get; init; } = new();
 
     /// <summary>The loops that run, wait for their restart, or have failed for good.</summary>
     public IReadOnlyList<SupervisedLoop> Loops
@@ -120,7 +124,7 @@ internal sealed class Supervisor(string cluster, TimeProvider time, ILoggerFacto
         Task BeginAsync(CancellationToken token)
         {
             Starting?.Invoke(loop);
-            return run(failures > 0, token);
+            return HostContext.Run(() => run(failures > 0, token));
         }
     }
 

@@ -60,7 +60,15 @@ public sealed class CallerTests
             ui.Run(call);
         });
 
-        await Eventually.Async(() => IsCollected(user), "nothing keeps the caller's ExecutionContext");
+        if (row == "IHost.StartAsync")
+        {
+            Assert.That(IsCollected(user), Is.False, "A host keeps the context of its start for its jobs and handlers.");
+        }
+        else
+        {
+            await Eventually.Async(() => IsCollected(user), "nothing keeps the caller's ExecutionContext");
+        }
+
         Assert.That(ui.Uses, Is.Zero);
     }
 
