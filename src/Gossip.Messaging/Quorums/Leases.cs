@@ -28,7 +28,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh, A
     private volatile Quorum[] _quorums = [];
     private bool _hasLeft;
 
-    public (long Birth, ulong Instance) Self { get; private set; } = (context.Time.GetUtcNow().UtcTicks, context.Instance);
+    public Seniority Self { get; private set; } = new(Birth.At(context.Time.GetUtcNow()), context.Instance);
 
     public Admission Admission => admission;
 
@@ -43,7 +43,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh, A
     /// <summary>The connections whose peers read statuses.</summary>
     public IReadOnlyList<Connection> Connections => _connections;
 
-    private bool IsDraining => (Self.Birth & Status.Draining) != 0;
+    private bool IsDraining => Self.Birth.IsDraining;
 
     private bool GoesOnAlone => Admission.GoesOnAlone;
 
@@ -233,7 +233,7 @@ internal sealed class Leases(MessengerContext context, Peers peers, Mesh mesh, A
     {
         if (_hasLeft && !_connections.Exists(connection => connection.Peer.Contact.MayHaveLostLink(_clock)))
         {
-            Self = (Self.Birth | Status.Draining, Self.Instance);
+            Self = Self.WithDrain();
         }
     }
 

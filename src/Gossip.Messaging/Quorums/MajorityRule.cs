@@ -15,7 +15,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     private readonly Dictionary<ulong, Voter> _byInstance = [];
 
     /// <summary>The instances that others count and this one has not met, with their births.</summary>
-    private readonly Dictionary<ulong, long> _strangers = [];
+    private readonly Dictionary<ulong, Birth> _strangers = [];
 
     /// <summary>The instances that do not count for as long as a serving supporter says so.</summary>
     private readonly HashSet<ulong> _excusedByWitness = [];
@@ -27,7 +27,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     private bool _hasYielded;
 
     /// <summary>The birth and the instance of this process.</summary>
-    public (long Birth, ulong Instance) Self { get; set; }
+    public Seniority Self { get; set; }
 
     public List<Voter> Voters { get; } = [];
 
@@ -58,7 +58,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     /// The strangers in the last status of an ended instance, while this one waits. A newcomer has to wait for them too, and has no other
     /// way to learn of them. Those that only a running instance names are not passed on, or they would echo for ever.
     /// </summary>
-    public IEnumerable<KeyValuePair<ulong, long>> InheritedStrangers =>
+    public IEnumerable<KeyValuePair<ulong, Birth>> InheritedStrangers =>
         Service == ServiceState.Serving ? [] : _strangers.Where(stranger => IsNamedByEnded(stranger.Key));
 
     /// <summary>Whether others count an instance that this one has not met.</summary>
@@ -123,7 +123,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     {
         bool wasServing = Service == ServiceState.Serving && now < ServedUntil;
         ChooseBacked(now, wasServing);
-        if ((Self.Birth & Status.Draining) != 0)
+        if (Self.Birth.IsDraining)
         {
             Voters.ForEach(voter => voter.TellOfDrain(now));
         }
@@ -175,7 +175,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
         var tally = default(Tally);
         if (Vote == VoteState.Voting)
         {
-            tally.AddSelf(Self.Birth, Self.Instance);
+            tally.AddSelf(Self);
         }
 
         // An excused instance can still serve by the votes of the other half. [DrainYieldsToExcused]
@@ -187,7 +187,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
             }
         }
 
-        foreach ((ulong instance, long birth) in _strangers)
+        foreach ((ulong instance, Birth birth) in _strangers)
         {
             tally.AddMissing(birth, instance);
         }
@@ -216,7 +216,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
     /// </summary>
     private bool CanSpareUnsteady(long now)
     {
-        if (goesOnAlone || (Self.Birth & Status.Draining) != 0)
+        if (goesOnAlone || Self.Birth.IsDraining)
         {
             return false;
         }
@@ -260,7 +260,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
             }
 
             bool isServing = witness.Supports(now) && witness.Said.Is(OwnState.Serving);
-            foreach ((ulong instance, (long birth, Regard regard)) in witness.Said.Others)
+            foreach ((ulong instance, (Birth birth, Regard regard)) in witness.Said.Others)
             {
                 // [CountExcusedOfOthers]
                 if (instance == Self.Instance || (regard & (Regard.Counted | Regard.Excused)) == 0)
@@ -277,7 +277,7 @@ internal sealed class MajorityRule(bool goesOnAlone)
                 named?.CountNamed();
                 if (named is null)
                 {
-                    _strangers[instance] = birth & ~Status.Draining;
+                    _strangers[instance] = birth.WithoutDrain();
                 }
                 else if (!wasServing && witness.Supports(now))
                 {

@@ -24,7 +24,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
     private readonly ServiceRecord _service = new();
 
     /// <summary>The <see cref="Status.Others"/> of this instance. Every beat fills it again.</summary>
-    private readonly Dictionary<ulong, (long, Regard)> _others = [];
+    private readonly Dictionary<ulong, (Birth, Regard)> _others = [];
 
     /// <summary>The instances that were given up while this one was not current.</summary>
     private readonly HashSet<Peer> _givenUp = [];
@@ -396,7 +396,7 @@ internal sealed class Quorum(Leases leases, string what, MessageScope scope, boo
             }
         }
 
-        foreach ((ulong instance, long birth) in _rule.InheritedStrangers.Take(Status.MostOthers - _others.Count))
+        foreach ((ulong instance, Birth birth) in _rule.InheritedStrangers.Take(Status.MostOthers - _others.Count))
         {
             _others[instance] = (birth, Regard.Counted);
         }

@@ -5,14 +5,11 @@ namespace Gossip.Messaging.Quorums;
 
 /// <summary>What an instance tells the others of its part in a <see cref="Quorum"/>, whenever that changes.</summary>
 /// <param name="State">What it says of itself.</param>
-/// <param name="Birth">When it started, by its own time of day, which gives all members the same order.</param>
+/// <param name="Birth">When it started, and whether it drains.</param>
 /// <param name="Capacity">How many bytes it can hold; 0 if that does not matter.</param>
 /// <param name="Others">What it says of the others.</param>
-internal sealed record Status(OwnState State, long Birth, long Capacity, Dictionary<ulong, (long Birth, Regard Regard)> Others)
+internal sealed record Status(OwnState State, Birth Birth, long Capacity, Dictionary<ulong, (Birth Birth, Regard Regard)> Others)
 {
-    /// <summary>Added to the birth of an instance that has left the cluster, so that it counts as the youngest.</summary>
-    public const long Draining = 1L << 62;
-
     private const int HeaderLength = 1 + (2 * sizeof(long));
     private const int EntryLength = sizeof(ulong) + sizeof(long) + 1;
 
@@ -29,26 +26,26 @@ internal sealed record Status(OwnState State, long Birth, long Capacity, Diction
             throw new WireException("What a member says of its part in a group has a wrong length.");
         }
 
-        Dictionary<ulong, (long, Regard)> others = [];
+        Dictionary<ulong, (Birth, Regard)> others = [];
         for (ReadOnlySpan<byte> rest = bytes[HeaderLength..]; !rest.IsEmpty; rest = rest[EntryLength..])
         {
-            others[BinaryPrimitives.ReadUInt64LittleEndian(rest)] = (BinaryPrimitives.ReadInt64LittleEndian(rest[sizeof(ulong)..]), (Regard)rest[EntryLength - 1]);
+            others[BinaryPrimitives.ReadUInt64LittleEndian(rest)] = (ReadBirth(rest[sizeof(ulong)..]), (Regard)rest[EntryLength - 1]);
         }
 
         return new Status(
-            (OwnState)bytes[0], BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[(1 + sizeof(long))..]), others);
+            (OwnState)bytes[0], ReadBirth(bytes[1..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[(1 + sizeof(long))..]), others);
     }
 
     public void Write(Span<byte> bytes)
     {
         bytes[0] = (byte)State;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], Birth);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], Birth.Encoded);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[(1 + sizeof(long))..], Capacity);
         bytes = bytes[HeaderLength..];
-        foreach ((ulong instance, (long birth, Regard regard)) in Others)
+        foreach ((ulong instance, (Birth birth, Regard regard)) in Others)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(bytes, instance);
-            BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(ulong)..], birth);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(ulong)..], birth.Encoded);
             bytes[EntryLength - 1] = (byte)regard;
             bytes = bytes[EntryLength..];
         }
@@ -56,7 +53,9 @@ internal sealed record Status(OwnState State, long Birth, long Capacity, Diction
 
     public bool Is(OwnState state) => (State & state) != 0;
 
-    public bool Has(ulong instance, Regard regard) => Others.TryGetValue(instance, out (long, Regard Regard) other) && (other.Regard & regard) != 0;
+    public bool Has(ulong instance, Regard regard) => Others.TryGetValue(instance, out (Birth, Regard Regard) other) && (other.Regard & regard) != 0;
+
+    private static Birth ReadBirth(ReadOnlySpan<byte> bytes) => new(BinaryPrimitives.ReadInt64LittleEndian(bytes));
 }
 
 /// <summary>What an instance says of itself. Unknown bits are ignored.</summary>

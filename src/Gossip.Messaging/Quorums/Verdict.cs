@@ -147,7 +147,7 @@ internal readonly record struct Seat(Peer Peer, int Term, int[] Awaits)
     public bool MayKnowOfDrain { get; init; }
 
     /// <inheritdoc cref="Voter.Birth"/>
-    public long Birth { get; init; }
+    public Birth Birth { get; init; }
 
     /// <summary>Whether it has stopped, and others may still hold its leases.</summary>
     public bool HasJustStopped { get; init; }

@@ -32,8 +32,8 @@ internal sealed class Voter(ulong instance, ulong self, Status said, bool shares
 
     public ulong Instance => instance;
 
-    /// <summary>The lowest decides a tie.</summary>
-    public long Birth { get; private set; } = said.Birth & ~Status.Draining;
+    /// <summary>The earliest decides a tie.</summary>
+    public Birth Birth { get; private set; } = said.Birth.WithoutDrain();
 
     public VoterState State { get; private set; }
 

@@ -19,7 +19,12 @@ public sealed class LeaseMessageTests
         quorum.Start();
         leases.Linked(peer);
         byte[] original = LeaseMessage.Write(
-            quorum.Key, new Status((OwnState)7, 1, 2, new Dictionary<ulong, (long, Regard)> { [leases.Self.Instance] = (3, (Regard)15), [9] = (4, (Regard)15) }));
+            quorum.Key,
+            new Status((OwnState)7, new Birth(1), 2, new Dictionary<ulong, (Birth, Regard)>
+            {
+                [leases.Self.Instance] = (new Birth(3), (Regard)15),
+                [9] = (new Birth(4), (Regard)15),
+            }));
         int refused = 0;
         for (int i = 0; i < 3000; i++)
         {

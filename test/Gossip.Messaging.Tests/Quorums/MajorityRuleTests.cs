@@ -93,7 +93,7 @@ public sealed class MajorityRuleTests
     public void A_stranger_is_passed_on_only_if_its_witness_has_ended([Values] bool hasEnded)
     {
         var group = new Group(6);
-        var others = new Dictionary<ulong, (long, Regard)>(group[6].Said.Others) { [1] = (1, Regard.Counted) };
+        var others = new Dictionary<ulong, (Birth, Regard)>(group[6].Said.Others) { [1] = (new Birth(1), Regard.Counted) };
         group[6].Hear(group[6].Said with { Others = others });
         group.Cut(6);
         group.Stop(6, hasEnded ? Presence.EndedInSight : Presence.MayBeRunning);
@@ -105,7 +105,7 @@ public sealed class MajorityRuleTests
     public void A_stranger_still_counts_when_its_witness_is_cut_off([Values] bool isExcusedThere)
     {
         var group = new Group(6);
-        group[6].Hear(group[6].Said with { Others = new Dictionary<ulong, (long, Regard)>(group[6].Said.Others) { [7] = (7, isExcusedThere ? Regard.Excused : Regard.Counted) } });
+        group[6].Hear(group[6].Said with { Others = new Dictionary<ulong, (Birth, Regard)>(group[6].Said.Others) { [7] = (new Birth(7), isExcusedThere ? Regard.Excused : Regard.Counted) } });
         group.Cut(6);
 
         Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Waiting));
@@ -116,7 +116,7 @@ public sealed class MajorityRuleTests
     {
         var group = new Group(1);
         group.Cut(wasCutOff ? [1] : []);
-        group[1].Hear(group[1].Said with { Birth = 1 | Status.Draining });
+        group[1].Hear(group[1].Said with { Birth = new Birth(1).WithDrain() });
         group.Pass(0);
         group.Cut(1);
 
@@ -128,7 +128,7 @@ public sealed class MajorityRuleTests
     {
         var group = new Group(6);
         group.Cut(wasCutOff ? [6] : []);
-        group.Rule.Self = (5 | Status.Draining, 5);
+        group.Rule.Self = group.Rule.Self.WithDrain();
         group.Pass(0);
         group.Cut(6);
 
@@ -140,7 +140,7 @@ public sealed class MajorityRuleTests
     {
         var group = new Group(6, 7);
         group.Cut(6);
-        group.Rule.Self = (5 | Status.Draining, 5);
+        group.Rule.Self = group.Rule.Self.WithDrain();
         group.Pass(0);
         group.Stop(7, hasEnded ? Presence.EndedInSight : Presence.Paused);
 
@@ -199,8 +199,8 @@ public sealed class MajorityRuleTests
     [Test]
     public void A_new_instance_waits_for_another_new_one_that_it_has_met()
     {
-        var rule = new MajorityRule(goesOnAlone: false) { Self = (5, 5) };
-        rule.Add(new Voter(6, 5, new Status(OwnState.None, 6, 0, new Dictionary<ulong, (long, Regard)>()), sharesData: true));
+        var rule = new MajorityRule(goesOnAlone: false) { Self = new(new Birth(5), 5) };
+        rule.Add(new Voter(6, 5, new Status(OwnState.None, new Birth(6), 0, new Dictionary<ulong, (Birth, Regard)>()), sharesData: true));
         rule.Decide(TimeSpan.TicksPerDay, TimeSpan.TicksPerDay + Contact.Beat, isListed: true, mayServe: true);
 
         Assert.That(rule.Service, Is.EqualTo(ServiceState.Waiting));
@@ -219,9 +219,9 @@ public sealed class MajorityRuleTests
             {
                 var said = new Status(
                     OwnState.Started | OwnState.Voting | OwnState.Serving,
-                    (long)other,
+                    new Birth((long)other),
                     Capacity: 0,
-                    others.Append(Self).Except([other]).ToDictionary(named => named, named => ((long)named, Regard.Counted | Regard.Reached | Regard.Backed)));
+                    others.Append(Self).Except([other]).ToDictionary(named => named, named => (new Birth((long)named), Regard.Counted | Regard.Reached | Regard.Backed)));
                 Rule.Add(new Voter(other, Self, said, sharesData: true));
                 this[other].Hear(said);
                 Seen[other] = InTouch;
@@ -230,7 +230,7 @@ public sealed class MajorityRuleTests
             Pass(0);
         }
 
-        public MajorityRule Rule { get; } = new(goesOnAlone: false) { Self = ((long)Self, Self) };
+        public MajorityRule Rule { get; } = new(goesOnAlone: false) { Self = new(new Birth((long)Self), Self) };
 
         public Dictionary<ulong, Observation> Seen { get; } = [];
 
