@@ -34,7 +34,7 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
         return null;
     }
 
-    private static long RankOf(MapEntry entry) => Math.Max(entry.Stamp.Time, entry.Renewed);
+    private static long RankOf(MapEntry entry) => entry.WasRead ? entry.LastUse : entry.Stamp.Time;
 
     private bool Includes(MapEntry entry) => !entry.IsRemoval && kinds.Of(entry) == kind;
 

@@ -19,10 +19,10 @@ internal sealed class ExpiringEntry(string key, Stamp stamp, byte[]? value, Life
     public long Sliding { get; } = life.Sliding;
 
     /// <inheritdoc />
-    public override long Renewed => RenewedAt;
+    public override Renewal Renewed => RenewedAt;
 
     /// <summary>Changed only by <see cref="SharedEntries"/>, because it is part of the hashes.</summary>
-    public long RenewedAt { get; set; } = life.Renewed;
+    public Renewal RenewedAt { get; set; } = life.Renewed;
 
     /// <summary>The latest deadline of the versions that it has replaced here. Other members may still have those.</summary>
     public long Hides { get; set; }
@@ -60,7 +60,7 @@ internal sealed class ExpiringEntry(string key, Stamp stamp, byte[]? value, Life
 }
 
 /// <summary>How long a version lives, in ticks. See <see cref="ExpiringEntry"/>.</summary>
-internal readonly record struct Lifetime(long Deadline, long Limit, long Sliding, long Renewed)
+internal readonly record struct Lifetime(long Deadline, long Limit, long Sliding, Renewal Renewed)
 {
     /// <summary>Longer than any process runs, and short enough for sums.</summary>
     public static readonly long Never = DateTime.MaxValue.Ticks;
@@ -69,7 +69,7 @@ internal readonly record struct Lifetime(long Deadline, long Limit, long Sliding
     public static readonly long LatestStamp = Never - TimeSpan.TicksPerDay;
 
     /// <summary>For an entry without an end that needs the other fields of an <see cref="ExpiringEntry"/>.</summary>
-    public static Lifetime Endless => new(Never, Never, Sliding: 0, Renewed: 0);
+    public static Lifetime Endless => new(Never, Never, Sliding: 0, Renewal.None);
 
     /// <summary>Returns the lifetime of a write, counted from the write on; <see langword="null"/> if it has no end.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A time is not in the future.</exception>
@@ -82,7 +82,7 @@ internal readonly record struct Lifetime(long Deadline, long Limit, long Sliding
 
         long limit = Math.Min(Ticks(expiry.After, nameof(MapExpiry.After), expiry.After), Ticks(expiry.At - clock.OwnTime, nameof(MapExpiry.At), expiry.At));
         long sliding = Ticks(expiry.Sliding, nameof(MapExpiry.Sliding), expiry.Sliding);
-        return new Lifetime(Math.Min(limit, sliding), limit, expiry.Sliding is null ? 0 : sliding, Renewed: 0);
+        return new Lifetime(Math.Min(limit, sliding), limit, expiry.Sliding is null ? 0 : sliding, Renewal.None);
 
         static long Ticks<T>(TimeSpan? duration, string name, T given) => duration <= TimeSpan.Zero
             ? throw new ArgumentOutOfRangeException(nameof(expiry), given, $"{nameof(MapExpiry)}.{name} must end in the future. To end an entry now, remove it.")

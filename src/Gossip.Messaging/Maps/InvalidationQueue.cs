@@ -91,7 +91,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         }
         else if (entry.Stamp.Time <= Math.Max(_chosenUpTo, _evictedUpTo) && IsTarget(entry))
         {
-            Lifetime life = lapse.Life with { Renewed = Math.Max(entry.Renewed, now + LapseLead) };
+            Lifetime life = lapse.Life with { Renewed = Renewal.Max(entry.Renewed, Renewal.At(now + LapseLead)) };
             lapse = new ExpiringEntry(entry.Key, entry.Stamp, value: null, life) { Hides = entry.Deadline };
         }
 

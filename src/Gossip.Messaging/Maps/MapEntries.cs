@@ -33,7 +33,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         if (map.Options.IsCache)
         {
             bool isInUse = shared is ExpiringEntry { IsRemoval: false } former && (former.WasRead || former.WasReadHere);
-            life = (life ?? Lifetime.Endless) with { Renewed = isInUse ? stamp.Time : 0 };
+            life = (life ?? Lifetime.Endless) with { Renewed = isInUse ? Renewal.At(stamp.Time) : Renewal.None };
         }
 
         MapEntry entry = life is { } durations
@@ -242,7 +242,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         if (isSameWrite && !entry.IsRemoval)
         {
             // Of two renewals at the same time, the one with the earlier stamp can have the later deadline.
-            ((ExpiringEntry)present).Extend(entry.Renewed < present.Renewed ? entry.Deadline : 0);
+            ((ExpiringEntry)present).Extend(present.Renewed.Outdoes(entry.Renewed) ? entry.Deadline : 0);
         }
         else if (present.IsLapse ? !entry.IsRemoval : entry.IsLapse && entry.Stamp == present.Stamp)
         {
@@ -254,7 +254,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
     private MapRefusal? FindRefusal(MapEntry entry, MapEntry? present, MapOffer kind, long latest)
     {
-        if (entry.Stamp.Time > latest || entry.Renewed > latest)
+        if (entry.Stamp.Time > latest || entry.Renewed.Outdoes(Renewal.At(latest)))
         {
             return MapRefusal.TooFarAhead;
         }

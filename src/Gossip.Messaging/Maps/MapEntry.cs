@@ -31,25 +31,21 @@ internal class MapEntry(string key, Stamp stamp, byte[]? value)
     public bool IsLapse => Value is null && this is ExpiringEntry;
 
     /// <summary>See <see cref="ToDiscard"/>.</summary>
-    public bool IsDiscard => IsRemoval && Renewed == Lifetime.LatestStamp;
+    public bool IsDiscard => IsRemoval && Renewed == Renewal.Final;
 
     public bool IsSliding => this is ExpiringEntry { Sliding: > 0 };
 
     /// <summary>The <see cref="MapClock.Age"/> at which it expires.</summary>
     public virtual long Deadline => Lifetime.Never;
 
-    /// <summary>The time for stamps of its latest renewal; 0 if it had none. The same on every member, unlike the deadline.</summary>
-    /// <remarks>
-    /// In a cache, it counts from the write until the entry is read, and so is far below any stamp. That way every member, file and
-    /// earlier release keeps <see cref="WasRead"/>, and a read wins against a concurrent refresh.
-    /// </remarks>
-    public virtual long Renewed => 0;
+    /// <summary>Its latest renewal.</summary>
+    public virtual Renewal Renewed => Renewal.None;
 
     /// <summary>Whether any member has read this version, or one that it replaces. Only for a cache.</summary>
-    public bool WasRead => Renewed >= Stamp.Time;
+    public bool WasRead => Renewed.ShowsRead(Stamp);
 
     /// <summary>The time for stamps of its write or its latest renewal.</summary>
-    public long LastUse => WasRead ? Renewed : Stamp.Time + Renewed;
+    public long LastUse => Renewed.TimeAfter(Stamp);
 
     /// <summary>The same on every member.</summary>
     public ulong KeyHash { get; } = HashKey(key);
@@ -76,14 +72,16 @@ internal class MapEntry(string key, Stamp stamp, byte[]? value)
     public ExpiringEntry ToLapse() => new(Key, Stamp, value: null, new Lifetime(Deadline, Deadline, Sliding: 0, Renewed));
 
     /// <summary>Returns a lapse that no renewal outdoes, for a version that another copy knows to have ended.</summary>
-    public ExpiringEntry ToDiscard() => new(Key, Stamp, value: null, new Lifetime(Deadline: 0, Limit: 0, Sliding: 0, Lifetime.LatestStamp));
+    public ExpiringEntry ToDiscard() => new(Key, Stamp, value: null, new Lifetime(Deadline: 0, Limit: 0, Sliding: 0, Renewal.Final));
 
     /// <summary>The later write wins, then the later renewal, and then the lapse.</summary>
     public bool Replaces(MapEntry other) =>
-        Stamp != other.Stamp ? Stamp.CompareTo(other.Stamp) > 0 : Renewed != other.Renewed ? Renewed > other.Renewed : IsLapse && !other.IsRemoval;
+        Stamp != other.Stamp ? Stamp.CompareTo(other.Stamp) > 0
+        : Renewed != other.Renewed ? Renewed.Outdoes(other.Renewed)
+        : IsLapse && !other.IsRemoval;
 
     /// <summary>Tells apart versions with the same time, in a comparison.</summary>
-    public int Variant() => (int)Stamp.Writer ^ Renewed.GetHashCode();
+    public int Variant() => (int)Stamp.Writer ^ Renewed.Encoded.GetHashCode();
 
     /// <summary>Identifies this version.</summary>
     public ulong Hash()
@@ -91,7 +89,7 @@ internal class MapEntry(string key, Stamp stamp, byte[]? value)
         Span<byte> bytes = stackalloc byte[24];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, KeyHash);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[8..], Stamp.Time);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], Stamp.Writer ^ (ulong)Renewed);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], Stamp.Writer ^ (ulong)Renewed.Encoded);
         return XxHash3.HashToUInt64(bytes);
     }
 

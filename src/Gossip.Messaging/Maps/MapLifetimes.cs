@@ -30,7 +30,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     public bool Touch(ExpiringEntry entry, long now, bool isRead)
     {
         bool hasMoved = entry.IsSliding && entry.Extend(now + entry.Sliding);
-        bool tellsRead = isRead && map.Options.IsCache && (!entry.WasRead || map.TimeAt(now) - entry.Renewed > ReadInterval);
+        bool tellsRead = isRead && map.Options.IsCache && (!entry.WasRead || map.TimeAt(now) - entry.LastUse > ReadInterval);
         if (tellsRead)
         {
             entry.WasReadHere = true;
@@ -135,8 +135,8 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
         // A copy that is behind may renew an entry that was removed. That must not pass for a sign that the entry still lived.
         now = map.IsCurrent ? now : entry.Stamp.Time;
         bool isUnread = map.Options.IsCache && !entry.WasRead && !entry.WasReadHere;
-        long renewed = isUnread ? now - entry.Stamp.Time : Math.Max(now, entry.Stamp.Time);
-        _shared.Renew(entry, Math.Max(renewed, entry.Renewed + 1));
+        Renewal renewed = isUnread ? Renewal.Unread(entry.Stamp, now) : Renewal.At(Math.Max(now, entry.Stamp.Time));
+        _shared.Renew(entry, Renewal.Max(renewed, entry.Renewed.Next()));
         links.Offer(entry.Key, MapOffer.Renewal);
     }
 

@@ -69,12 +69,14 @@ internal ref struct MapReader(ReadOnlySpan<byte> input)
         var stamp = new Stamp(ReadTime(), ReadUInt64());
         byte[]? value = kind == MapOffer.Renewal ? [] : flags.HasFlag(MapEntryFlags.Removed) ? null : Take(ReadLength(MapEntry.MaximumValueLength)).ToArray();
         return flags.HasFlag(MapEntryFlags.Expires)
-            ? new ExpiringEntry(key, stamp, value, new Lifetime(ReadTime(), ReadTime(), ReadTime(), ReadTime()).From(toOwnAge(ReadTime())))
+            ? new ExpiringEntry(key, stamp, value, ReadLifetime().From(toOwnAge(ReadTime())))
             {
                 IsMarked = value is not null && flags.HasFlag(MapEntryFlags.Marked),
             }
             : new MapEntry(key, stamp, value);
     }
+
+    private Lifetime ReadLifetime() => new(ReadTime(), ReadTime(), ReadTime(), new Renewal(ReadTime()));
 
     private int ReadLength(int maximum) => ReadInt32() is >= 0 and var length && length <= maximum
         ? length

@@ -73,7 +73,7 @@ internal sealed class MapWriter(int capacity = 256)
             Write(left.Deadline);
             Write(left.Limit);
             Write(left.Sliding);
-            Write(left.Renewed);
+            Write(left.Renewed.Encoded);
             Write(now);
         }
     }

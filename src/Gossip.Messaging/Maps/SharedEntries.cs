@@ -79,7 +79,7 @@ internal sealed class SharedEntries(ulong seed)
     }
 
     /// <summary>Notes a later renewal of an entry that is here.</summary>
-    public void Renew(ExpiringEntry entry, long renewed)
+    public void Renew(ExpiringEntry entry, Renewal renewed)
     {
         Account(entry, -1);
         entry.RenewedAt = renewed;
