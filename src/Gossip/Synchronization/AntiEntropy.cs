@@ -106,7 +106,7 @@ internal sealed class AntiEntropy(
             await pull.AskAboutItselfAsync(partner, cancellationToken);
             _backoff.Note(IsLive(partner) ? FetchResult.Updates : FetchResult.Nothing, Now, Storm.Step);
         }
-        else if (Differences.NeedsExchange(partner) && Differences.TryGuess())
+        else if (Differences.Guesses.NeedsExchange(partner) && Differences.Guesses.TryGuess())
         {
             Syncer.ExchangeWith(partner);
         }
@@ -124,7 +124,7 @@ internal sealed class AntiEntropy(
 
         bool isFlowing = Differences.UnderWay.IsFlowing;
         bool isGuess = isFlowing && comparison.Masked is null;
-        if (!Differences.IsWorthFetching(difference) || (isGuess && !Differences.TryGuess()))
+        if (!Differences.IsWorthFetching(difference) || (isGuess && !Differences.Guesses.TryGuess()))
         {
             return false;
         }

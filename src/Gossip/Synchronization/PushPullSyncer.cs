@@ -76,7 +76,7 @@ internal sealed class PushPullSyncer(
         if (_hasReturned && FindLastPartner() is { } last)
         {
             _hasReturned = false;
-            Differences.Unsettle();
+            Differences.Guesses.Unsettle();
             repair.Ask(last.ListedAddress);
         }
     }
@@ -95,7 +95,7 @@ internal sealed class PushPullSyncer(
             await exchange.DialAsync(partner, join: false, cancellationToken);
             if (node.Table.Digest == before)
             {
-                Differences.Settle(partner);
+                Differences.Guesses.Settle(partner);
             }
         }
         catch (Exception exception)
