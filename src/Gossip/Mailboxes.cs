@@ -12,9 +12,9 @@ internal sealed class Mailboxes(GossipOptions options)
 {
     public MembershipMailbox Membership { get; } = new(options.Limits.HandoffQueueDepth);
 
-    public SyncMailbox Syncer { get; } = new();
+    public SyncMailbox Syncer { get; } = new(options.Strand);
 
-    public RepairMailbox Repair { get; } = new();
+    public RepairMailbox Repair { get; } = new(options.Strand);
 
     /// <summary>The nodes that have answered a push/pull after they had left, for a messenger. The table does not list them.</summary>
     public Channel<Member> Draining { get; } =

@@ -2,6 +2,7 @@ using System.Text;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
+using Gossip.Scheduling;
 using Gossip.Security;
 using Gossip.Transports;
 using Gossip.Wire;
@@ -14,6 +15,9 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
     private readonly Random _seeds = Options.RandomSeed is { } seed ? new Random(seed) : new Random();
 
     public TimeProvider Time => Options.TimeProvider;
+
+    /// <summary>Guards the state that only the node's loops may change.</summary>
+    public StrandGuard Strand => Options.Strand;
 
     /// <summary>The thread that can take the place of the thread pool, if the transport has sockets.</summary>
     public SocketLoop? Loop { get; init; }

@@ -57,6 +57,7 @@ internal sealed class CrashCheck(
     /// </param>
     public void Check(Member member, bool isPatient)
     {
+        node.Strand.AssertCurrent();
         if (isPatient)
         {
             RunFindings findings = node.Table.KeepFindings(member);
@@ -79,6 +80,7 @@ internal sealed class CrashCheck(
     /// <summary>Checks whether the address of a member is gone, unless the link that broke is soon replaced.</summary>
     public void CheckBroken(MemberLink link)
     {
+        node.Strand.AssertCurrent();
         if (!link.HasMemberHungUp || link.Route == Route.Proxied)
         {
             return; // only the member's own machine can tell of its end
@@ -105,6 +107,7 @@ internal sealed class CrashCheck(
 
     private void Start(Member member, TimeSpan? patience)
     {
+        node.Strand.AssertCurrent();
         if (node.DetectsCrashes && !Yields && _underWay.Count < Maximum && _underWay.Add((member.Name, patience)))
         {
             errands.Start("checking whether a process has ended", stopping => RunAsync(member, patience, stopping));
@@ -130,6 +133,7 @@ internal sealed class CrashCheck(
         }
         finally
         {
+            node.Strand.AssertCurrent();
             _underWay.Remove((member.Name, patience));
         }
     }
@@ -205,6 +209,7 @@ internal sealed class CrashCheck(
         }
         finally
         {
+            node.Strand.AssertCurrent();
             if (_broken.GetValueOrDefault(member.ListedAddress) == link)
             {
                 _broken.Remove(member.ListedAddress);

@@ -33,6 +33,7 @@ internal sealed class IndirectPinger(
     /// <summary>Handles a member's request for a ping.</summary>
     public void Ping(IndirectPingRequest request)
     {
+        node.Strand.AssertCurrent();
         // An asker that takes this address for another member's may ask this node to ping itself.
         if (node.Local.Is(request.Target.Name) && request.Target.EndPoint.Equals(node.Local.EndPoint))
         {

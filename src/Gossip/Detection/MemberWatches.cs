@@ -58,6 +58,7 @@ internal sealed class MemberWatches(
     /// </summary>
     public void LookSoon()
     {
+        node.Strand.AssertCurrent();
         if (!_isLookPlanned && node.DetectsCrashes)
         {
             (_isLookPlanned, _seen) = (true, null);
@@ -68,6 +69,7 @@ internal sealed class MemberWatches(
     /// <summary>Chooses the members to watch, unless that is planned. Costs nothing if the membership has not changed.</summary>
     public void Update()
     {
+        node.Strand.AssertCurrent();
         if (node.Time.GetTimestamp() > _exclusionsEnd)
         {
             _exclusionsEnd = null;
@@ -148,6 +150,7 @@ internal sealed class MemberWatches(
 
     private async Task WatchAsync(MemberLink link, CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         Count++;
         await link.WaitForEndAsync(cancellationToken);
         Count--;

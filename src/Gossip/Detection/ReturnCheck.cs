@@ -19,6 +19,7 @@ internal sealed class ReturnCheck(
     /// <summary>Starts to check a member. If it answers, a <see cref="MembershipCommand.Return"/> is posted.</summary>
     public void Start(in AliveNews news, in NewsOrigin origin)
     {
+        node.Strand.AssertCurrent();
         if (!node.Networks.Allows(news.EndPoint.Address))
         {
             return; // only news of live members has been admitted

@@ -25,6 +25,7 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, WorkQueue wo
     /// </summary>
     public void Schedule(string name, Suspicion suspicion)
     {
+        node.Strand.AssertCurrent();
         if (!node.Options.Rules.AskSuspects)
         {
             return;
@@ -64,6 +65,7 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, WorkQueue wo
     /// <summary>The suspect is chosen only when the budget allows a ping, because a more urgent one may come during the wait.</summary>
     private void AskNext()
     {
+        node.Strand.AssertCurrent();
         if (_queue.FindNext(Now) is { } suspect && Find(node, suspect.Name) is { Suspicion: { } suspicion } record)
         {
             _queue.NoteQuestion(suspect, suspicion, Now);

@@ -61,6 +61,7 @@ internal sealed class Announcements(
 
     public void SendDirect()
     {
+        node.Strand.AssertCurrent();
         foreach ((NodeAddress receiver, byte protocolMaximum, byte[] message) in _direct)
         {
             sender.Begin();
@@ -90,6 +91,7 @@ internal sealed class Announcements(
 
     private ReadOnlySpan<byte> Write(in Accusation accusation, bool dead)
     {
+        node.Strand.AssertCurrent();
         _message.ResetWrittenCount();
         AccusationMessage.Write(
             _message, dead ? MessageType.Dead : MessageType.Suspect, accusation.Incarnation, accusation.Name, accusation.Accuser, dead && accusation.IsWitnessed);
@@ -98,6 +100,7 @@ internal sealed class Announcements(
 
     private ReadOnlySpan<byte> Write(Member member)
     {
+        node.Strand.AssertCurrent();
         _message.ResetWrittenCount();
         Span<byte> address = stackalloc byte[16];
         int length = member.WriteAddress(address);

@@ -28,6 +28,7 @@ internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbou
     /// <param name="isUrgent">Whether it goes before the news that waits.</param>
     public void Add(string subject, ReadOnlySpan<byte> message, bool isUrgent)
     {
+        node.Strand.AssertCurrent();
         if (isUrgent)
         {
             _waiting.Remove(subject);
@@ -41,13 +42,18 @@ internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbou
         underWay.Add(subject);
     }
 
-    public void Remove(string subject) => _waiting.Remove(subject);
+    public void Remove(string subject)
+    {
+        node.Strand.AssertCurrent();
+        _waiting.Remove(subject);
+    }
 
     /// <summary>Pushes the news that waits, now or as soon as the pace allows.</summary>
     public void Flush() => Flush(isPaced: false);
 
     private void Flush(bool isPaced)
     {
+        node.Strand.AssertCurrent();
         while (!_isPlanned && _waiting.Count > 0)
         {
             if (_pace.TryTake())

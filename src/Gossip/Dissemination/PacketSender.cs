@@ -45,6 +45,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     /// <summary>Begins a packet. With all its layers it stays within <see cref="GossipLimits.PacketBufferSize"/>.</summary>
     public void Begin()
     {
+        node.Strand.AssertCurrent();
         Message.ResetWrittenCount();
         _writer.Begin(node.Options.Limits.PacketBufferSize, _fillSize);
     }
@@ -150,6 +151,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
     public bool Send(
         in NodeAddress destination, byte protocolMaximum, bool asDatagram = false, TrafficKind? kind = null, bool compresses = true)
     {
+        node.Strand.AssertCurrent();
         if (node.Local.HasTaken(destination))
         {
             return false;

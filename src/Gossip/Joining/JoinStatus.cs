@@ -82,6 +82,7 @@ internal sealed class JoinStatus
     /// </summary>
     public void ReachedNone(IReadOnlyList<JoinFailure> failures, bool hasTried)
     {
+        _node.Strand.AssertCurrent();
         _hasEndedAttempt = true;
         JoinState state = failures.Count == 0 ? JoinState.Alone : JoinState.Joining;
         if (_state == JoinState.Joined)
@@ -127,6 +128,7 @@ internal sealed class JoinStatus
 
     public async Task WaitForJoinAsync(CancellationToken cancellationToken)
     {
+        _node.Strand.AssertCurrent();
         TaskCompletionSource joined = Completions.New();
         if (_state == JoinState.Joined)
         {
@@ -145,6 +147,7 @@ internal sealed class JoinStatus
         }
         finally
         {
+            _node.Strand.AssertCurrent();
             _waiting.Remove(joined);
         }
     }
@@ -152,6 +155,7 @@ internal sealed class JoinStatus
     /// <summary>Updates the state when the membership has changed. A node that is leaving does not look for others.</summary>
     private void LookAround()
     {
+        _node.Strand.AssertCurrent();
         if (_node.Local.IsLeaving)
         {
             _searched.Cancel();

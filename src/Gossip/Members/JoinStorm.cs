@@ -77,10 +77,15 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
     }
 
     /// <summary>Notes that this node has offered all arrivals so far.</summary>
-    public void NoteOffer() => _rule.Offer(Now);
+    public void NoteOffer()
+    {
+        options.Strand.AssertCurrent();
+        _rule.Offer(Now);
+    }
 
     public void NoteFetchBegan(bool isBatch)
     {
+        options.Strand.AssertCurrent();
         _hasWithheld = false;
         _rule.BeginFetch(isBatch);
     }
@@ -88,24 +93,35 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
     /// <returns>Whether arrivals were withheld while the fetch ran.</returns>
     public bool NoteFetchEnded(TimeSpan duration)
     {
+        options.Strand.AssertCurrent();
         _rule.EndFetch(Now, Step, duration);
         return _hasWithheld;
     }
 
     /// <summary>Notes that this node has joined a large cluster through a seed, which announces it.</summary>
-    public void NoteSeed(Member seed) => _rule.BeginSeedWait(seed);
+    public void NoteSeed(Member seed)
+    {
+        options.Strand.AssertCurrent();
+        _rule.BeginSeedWait(seed);
+    }
 
     /// <summary>Notes that this node's view is that of a batch, or that its seed collects no longer.</summary>
-    public void NoteSeedDone() => _rule.EndSeedWait();
+    public void NoteSeedDone()
+    {
+        options.Strand.AssertCurrent();
+        _rule.EndSeedWait();
+    }
 
     private bool Count(int together, int weight)
     {
+        options.Strand.AssertCurrent();
         bool mayStorm = options.Rules.RepairViews && ClusterScale.IsLarge(Math.Max(table.Count, together));
         return mayStorm && _rule.Count(Now, Step, together, weight);
     }
 
     private void Collect(TimeSpan joinDuration)
     {
+        options.Strand.AssertCurrent();
         _rule.Collect(Now, Step, joinDuration);
         offerPlanned();
     }

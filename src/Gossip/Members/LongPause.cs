@@ -38,6 +38,7 @@ internal sealed class LongPause(MemberTable table, LocalNode local, Action retur
     /// </summary>
     public void Notice()
     {
+        options.Strand.AssertCurrent();
         long now = _time.GetTimestamp();
         DateTimeOffset time = _time.GetUtcNow();
         bool hasEnded = _time.GetElapsedTime(_lastTimestamp, now) > _shortest || time - _lastTime > _shortest;

@@ -53,6 +53,7 @@ internal sealed class MembershipActor(NodeContext node, MembershipMailbox mailbo
 
     private bool ApplyNext()
     {
+        node.Strand.AssertCurrent();
         MembershipCommand? command = null;
         try
         {

@@ -63,6 +63,7 @@ internal sealed class NodeLoad(GossipOptions options, MemberTable table, JoinSto
     /// <summary>Notes how long after its time a wait of the prober has ended.</summary>
     public void NoteLateness(TimeSpan lateness)
     {
+        options.Strand.AssertCurrent();
         Budget.NoteLateness(lateness);
         if (options.Rules.YieldWhenLate && lateness > options.ProbeTimeout / 2)
         {

@@ -6,7 +6,7 @@ namespace Gossip.Members;
 /// The channel of the loop that repairs the view. It holds one node to ask: a later request replaces an earlier one, because any node
 /// whose view differs will do. A node that offers a new batch comes first.
 /// </summary>
-internal sealed class RepairMailbox
+internal sealed class RepairMailbox(StrandGuard strand = default)
 {
     private const int MostRemembered = 32;
 
@@ -24,6 +24,7 @@ internal sealed class RepairMailbox
     /// <summary>Posts a node to ask, and the batch that it offers, if any.</summary>
     public void Ask(NodeAddress partner, uint? batch = null)
     {
+        strand.AssertCurrent();
         bool comesFirst = batch is { } offered ? !_batches.Contains(offered) : _next?.Batch is null;
         if (comesFirst)
         {
@@ -49,6 +50,7 @@ internal sealed class RepairMailbox
 
     public (NodeAddress Partner, uint? Batch)? Take()
     {
+        strand.AssertCurrent();
         (NodeAddress, uint?)? next = _next;
         _next = null;
         return next;
@@ -57,6 +59,7 @@ internal sealed class RepairMailbox
     /// <summary>Ignores the offers of a batch that this node has.</summary>
     public void Ignore(uint batch)
     {
+        strand.AssertCurrent();
         if (_next?.Batch == batch)
         {
             _next = null;

@@ -66,6 +66,7 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options, 
     /// <summary>Notes that a fetch has not changed a difference. One that was not answered does not count as a try.</summary>
     public void Remains(uint difference, bool isAnswered)
     {
+        options.Strand.AssertCurrent();
         _lasting.Remove(difference, out var known);
         int tries = known.Tries + (isAnswered ? 1 : 0);
         long next = tries >= MostTries ? long.MaxValue : Time.After(Time.GetTimestamp(), options.ProbeInterval * (1 << known.Tries));

@@ -34,6 +34,7 @@ internal sealed class ViewGuesses(GossipOptions options)
     /// <summary>Notes a change that gossip alone is likely to leave unknown to some nodes.</summary>
     public void Unsettle()
     {
+        options.Strand.AssertCurrent();
         _unsettledUntil = Time.After(Time.GetTimestamp(), IntervalsUnsettled * options.ProbeInterval);
         _settled.Clear();
     }
@@ -45,11 +46,16 @@ internal sealed class ViewGuesses(GossipOptions options)
     /// Counts a stream to a node that cannot tell whether news is lost: one without a digest, or one of 0.5 while news flows.
     /// </summary>
     /// <returns>Whether to open it.</returns>
-    public bool TryGuess() => _streams.TryTake();
+    public bool TryGuess()
+    {
+        options.Strand.AssertCurrent();
+        return _streams.TryTake();
+    }
 
     /// <summary>Notes an exchange of the whole state during which this node's view has not changed.</summary>
     public void Settle(NodeAddress partner)
     {
+        options.Strand.AssertCurrent();
         if (IsUnsettled)
         {
             _settled.Add(partner);

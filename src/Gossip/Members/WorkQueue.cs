@@ -53,14 +53,23 @@ internal sealed class WorkQueue(NodeContext node, NodeLoad load)
     }
 
     /// <inheritdoc cref="FairQueues.TryStart"/>
-    public bool TryStart(WorkKind kind) => _queues.TryStart(Budget.CostOf(kind));
+    public bool TryStart(WorkKind kind)
+    {
+        node.Strand.AssertCurrent();
+        return _queues.TryStart(Budget.CostOf(kind));
+    }
 
     /// <summary>Like <see cref="TryStart"/>, for a check that cannot wait.</summary>
-    public bool TryStartCheck() => _queues.TryStart(WorkBudget.CostOfCheck);
+    public bool TryStartCheck()
+    {
+        node.Strand.AssertCurrent();
+        return _queues.TryStart(WorkBudget.CostOfCheck);
+    }
 
     /// <summary>Queues work that could not start.</summary>
     public void Delay(WorkKind kind, WorkRequest request)
     {
+        node.Strand.AssertCurrent();
         node.Diagnostics.Metrics.WorkDelayed(kind);
         _queues.Add(kind, request);
         _filled.Set();

@@ -34,10 +34,13 @@ internal sealed class ActorHost
     /// <summary>Lies between these loops and the application.</summary>
     public CallerBoundary Boundary => new(_aside);
 
+    /// <summary>Guards the state that belongs to these loops.</summary>
+    public StrandGuard Strand => new(_strand as Strand);
+
     /// <summary>Cancelled when the node shuts down.</summary>
     public CancellationToken Stopping { get; }
 
-    /// <inheritdoc cref="Strand.MoveTo"/>
+    /// <inheritdoc cref="Scheduling.Strand.MoveTo"/>
     public void MoveTo(Action<IThreadPoolWorkItem> post, Func<bool> isTurnOver) => (_strand as Strand)?.MoveTo(post, isTurnOver);
 
     /// <summary>Starts a loop that runs until the node stops.</summary>

@@ -40,6 +40,9 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     /// <summary>Whether the calling thread is running the tasks of a strand.</summary>
     public static bool RunsOnThisThread => t_current is not null;
 
+    /// <summary>Whether the calling thread is running the tasks of this strand.</summary>
+    public bool IsCurrent => t_current == this;
+
     /// <inheritdoc />
     public override int MaximumConcurrencyLevel => 1;
 

@@ -24,6 +24,7 @@ internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, St
     /// <summary>Judges the answer to a join, after its merge.</summary>
     public void Answered(NodeAddress seed, PushPullState answer)
     {
+        node.Strand.AssertCurrent();
         // The answer has been merged, so this is above the incarnation of an earlier run that the seed still lists.
         uint incarnation = node.Local.Incarnation;
         if (answer.Header.IsAccepted is { } isAccepted)

@@ -28,6 +28,7 @@ internal sealed class DoubtedMembers(
     /// <param name="viewsAgree">Whether the other node lists them too. If it has not vouched for them, it has the same doubts.</param>
     public void AskRemaining(int before, bool viewsAgree)
     {
+        node.Strand.AssertCurrent();
         bool leavesToOthers = IsLargeCluster && (viewsAgree || Count < before);
         if (leavesToOthers || !pause.HasDoubts || _underWay.Count > 0)
         {

@@ -15,6 +15,7 @@ internal sealed class FirstMerge(NodeContext node)
 
     public void MembersChanged()
     {
+        node.Strand.AssertCurrent();
         bool hasOthers = node.Table.Snapshot.Count > 1;
         if (_hadOthers && !hasOthers)
         {
@@ -25,10 +26,15 @@ internal sealed class FirstMerge(NodeContext node)
         _hadOthers = hasOthers;
     }
 
-    public void BeginDial() => _dials++;
+    public void BeginDial()
+    {
+        node.Strand.AssertCurrent();
+        _dials++;
+    }
 
     public void EndDial()
     {
+        node.Strand.AssertCurrent();
         _dials--;
         Wake();
     }
@@ -36,6 +42,7 @@ internal sealed class FirstMerge(NodeContext node)
     /// <summary>Runs the merge of a received state: first its members, which ends a join, and then the application's part.</summary>
     public async Task TrackAsync(List<RemoteMember> received, Func<Task> mergeAsync)
     {
+        node.Strand.AssertCurrent();
         bool isFromAnother = received.Exists(member => !node.Local.Is(member.News.Name));
         _merges++;
         try
@@ -91,6 +98,7 @@ internal sealed class FirstMerge(NodeContext node)
 
     private async Task WaitForExchangesAsync(CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         while (!_isDone && _dials + _merges > 0)
         {
             TaskCompletionSource changed = Completions.New();

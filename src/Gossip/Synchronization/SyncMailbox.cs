@@ -8,7 +8,7 @@ namespace Gossip.Synchronization;
 internal readonly record struct SyncRequests(NodeAddress? Partner, bool HasReturned);
 
 /// <summary>The channel of the <see cref="PushPullSyncer"/>. It is never full: its messages merge, and the latest partner counts.</summary>
-internal sealed class SyncMailbox
+internal sealed class SyncMailbox(StrandGuard strand = default)
 {
     private readonly Signal _filled = new();
     private SyncRequests _requests;
@@ -16,6 +16,7 @@ internal sealed class SyncMailbox
     /// <summary>Posts a member whose view probably differs, and cannot be compared by probes.</summary>
     public void ExchangeWith(NodeAddress partner)
     {
+        strand.AssertCurrent();
         _requests = _requests with { Partner = partner };
         _filled.Set();
     }
@@ -23,6 +24,7 @@ internal sealed class SyncMailbox
     /// <summary>Posts that others remember this node from before a restart or a long pause, and have to hear that it is back.</summary>
     public void Returned()
     {
+        strand.AssertCurrent();
         _requests = _requests with { HasReturned = true };
         _filled.Set();
     }
@@ -35,6 +37,7 @@ internal sealed class SyncMailbox
 
     public SyncRequests Take()
     {
+        strand.AssertCurrent();
         SyncRequests requests = _requests;
         _requests = default;
         return requests;
