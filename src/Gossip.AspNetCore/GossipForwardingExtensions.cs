@@ -43,7 +43,7 @@ public static class GossipForwardingExtensions
         builder.Services.AddSingleton(new IdCarrier(name, isHeader));
         builder.Services.AddOptions<GossipOptions>(builder.Name).Validate<IServiceProvider>(
             (_, services) => services.GetService<ForwardingSetup>() is not null,
-            $"Forwarding by '{name}' needs the one line: call AddGossip() on the application's builder, not only on its services");
+            $"Forwarding by '{name}' needs builder.AddGossip(): call it on the application's builder, not only on its services");
         return builder;
     }
 }

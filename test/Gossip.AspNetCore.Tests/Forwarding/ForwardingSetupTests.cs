@@ -98,7 +98,7 @@ public sealed class ForwardingSetupTests
 
         await Assert.ThatAsync(
             () => apps.StartAsync(builder => builder.Services.AddGossip(options => options.BindEndPoints = [FreePort.Next()]).ForwardByQuery("upload")),
-            Throws.Exception.With.Message.Contains("needs the one line"));
+            Throws.Exception.With.Message.Contains("needs builder.AddGossip()"));
     }
 
     private sealed class InTurns(params WebApplication[] instances) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
