@@ -33,6 +33,7 @@ internal sealed class Machine : IAsyncDisposable
         })!;
     }
 
+    /// <summary>Also the name of its node.</summary>
     private string Address { get; }
 
     public static Task CreateBridgeAsync()
@@ -57,11 +58,13 @@ internal sealed class Machine : IAsyncDisposable
     /// <summary>Drops all packets from and to this machine. Nothing closes or refuses a connection.</summary>
     public Task SilenceAsync() => ChangeLinkAsync($"set {_cable} nomaster");
 
-    public async Task<int> CountMembersAsync()
-    {
-        await _process.StandardInput.WriteLineAsync();
-        return int.Parse(await ReadLineAsync(), CultureInfo.InvariantCulture);
-    }
+    public async Task<int> CountMembersAsync() => int.Parse((await AskAboutAsync(this))[0], CultureInfo.InvariantCulture);
+
+    /// <summary>Whether this node tells the state of a member. memberlist has no way to list its suspects.</summary>
+    public async Task<bool> TellsStatesAsync() => (await AskAboutAsync(this)).Length > 1;
+
+    /// <summary>Whether this node suspects the other, or has declared it failed.</summary>
+    public async Task<bool> SuspectsAsync(Machine other) => (await AskAboutAsync(other))[1] != "alive";
 
     public double ResidentMegabytes()
     {
@@ -84,6 +87,12 @@ internal sealed class Machine : IAsyncDisposable
         {
             throw new InvalidOperationException($"'ip link {arguments}' has failed.");
         }
+    }
+
+    private async Task<string[]> AskAboutAsync(Machine member)
+    {
+        await _process.StandardInput.WriteLineAsync(member.Address);
+        return (await ReadLineAsync()).Split(' ');
     }
 
     private async Task<string> ReadLineAsync() =>

@@ -2,7 +2,10 @@ using System.Net;
 
 namespace Gossip.ClusterBench.Machines;
 
-/// <summary>The node of a <see cref="Machine"/>. It answers each line with the number of live members, until its input ends.</summary>
+/// <summary>
+/// The node of one machine. It answers each line with the number of live members, and with the state of the member that the line names,
+/// until its input ends.
+/// </summary>
 internal static class MachineNode
 {
     private const int Port = 7946;
@@ -25,9 +28,10 @@ internal static class MachineNode
 
         void Answer()
         {
-            while (Console.ReadLine() is not null)
+            while (Console.ReadLine() is { } name)
             {
-                Console.WriteLine(node.AliveCount);
+                bool isAlive = node.TryGetMember(name, out Member? member) && member.State == MemberState.Alive;
+                Console.WriteLine($"{node.AliveCount} {(isAlive ? "alive" : "suspect-or-gone")}");
             }
         }
     }
