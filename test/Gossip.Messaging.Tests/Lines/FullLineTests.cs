@@ -43,7 +43,7 @@ internal sealed class FullLineTests
         Dictionary<Way, Call> small = Enum.GetValues<Way>().ToDictionary(each => each, each => pair.Open(each, "small"));
         Call bulk = pair.Open(way, "bulk");
         Func<bool> hasLostLease = WatchLeases(cluster, pair);
-        Link? link = LinkOf(pair);
+        MemberLink? link = LinkOf(pair);
 
         int open = Math.Min(Backlog / bytes, MostOpenCalls);
         Outcome brief = RunBeside(cluster, small, Callers.InLoops(cluster, bulk, bytes, open), ShortBulk);
@@ -76,7 +76,7 @@ internal sealed class FullLineTests
 
     private static bool IsOrdinary(Way way) => way is Way.Topic or Way.Request or Way.Map;
 
-    private static Link? LinkOf(MemberPair pair) => pair.Sender.Cluster.Links.Find(pair.Receiver.Cluster.LocalMember.Address);
+    private static MemberLink? LinkOf(MemberPair pair) => pair.Sender.Cluster.Links.Find(pair.Receiver.Cluster.LocalMember.Address);
 
     private static Outcome RunBeside(LineCluster cluster, Dictionary<Way, Call> calls, Callers bulk, double seconds)
     {
