@@ -352,6 +352,9 @@ public sealed partial record GossipOptions
         set;
     }
 
+    /// <summary>Tells the addresses and routes from which the node guesses its address. By default the operating system.</summary>
+    internal IMachine Machine { get; set; } = SystemMachine.Instance;
+
     /// <summary>Observes every change of the member table. None by default.</summary>
     internal IMembershipObserver? MembershipObserver { get; set; }
 

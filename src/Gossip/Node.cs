@@ -253,7 +253,8 @@ internal sealed class Node
 
     private static NodeContext ContextOf(GossipOptions options, ITransport transport)
     {
-        IPEndPoint endPoint = AdvertiseAddress.Choose((IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints, options.AddressFamilyPreference);
+        var addresses = new AddressRule(options, (IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints);
+        IPEndPoint endPoint = addresses.AtStart(addresses.Guesses ? options.Machine.ListAddresses() : []);
         var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider)
         {
             Run = options.Run ?? NodeRun.Start(Instances.Numbers(options.RandomSeed + 2)(), options.TimeProvider.GetUtcNow()),
@@ -276,7 +277,8 @@ internal sealed class Node
         }
 
         if (Context.Options is { AdvertiseEndPoint: null } and not { FollowsSeedsToIpv6: true, Seeds.Count: > 0 }
-            && AdvertiseAddress.MissesIpv6(Local.EndPoint, Network.Transport.LocalEndPoints))
+            && IPAddress.IsLoopback(Local.EndPoint.Address) && Network.AddressWatch.Rule is { Guesses: true } rule
+            && rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
         {
             diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
         }

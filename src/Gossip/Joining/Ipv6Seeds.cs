@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Gossip.Members;
 using Gossip.Transports;
 
 namespace Gossip.Joining;
@@ -17,11 +18,14 @@ internal static class Ipv6Seeds
         IPEndPoint[] targets = [.. resolved.Targets.Select(target => target.Address.EndPoint)];
         if (transport.LocalEndPoints is [{ } bound]
             && targets.All(target => target.AddressFamily == AddressFamily.InterNetworkV6)
-            && AdvertiseAddress.Towards(targets) is { } source)
+            && SourceTowards(targets) is { } source)
         {
             transport.ListenAlso(new IPEndPoint(source, bound.Port));
         }
 
         return resolved;
     };
+
+    private static IPAddress? SourceTowards(IPEndPoint[] targets) =>
+        targets.Select(SystemMachine.Instance.SourceTowards).OfType<IPAddress>().FirstOrDefault(AddressRule.IsReachableFromElsewhere);
 }

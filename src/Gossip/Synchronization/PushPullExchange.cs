@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Transports;

@@ -8,19 +8,21 @@ namespace Gossip.Tests.Transports;
 /// <summary>What differs between machines: their addresses, free ports, names and kernels.</summary>
 public sealed class MachineTests : TransportFixture
 {
-    [TestCase("0.0.0.0:7946", "10.0.1.5", ExpectedResult = "10.0.1.5:7946")]
-    [TestCase("[::]:7946", "::ffff:10.0.1.5", ExpectedResult = "10.0.1.5:7946")]
-    [TestCase("[::]:7946", "fdaa::2", ExpectedResult = "[fdaa::2]:7946")]
-    [TestCase("0.0.0.0:7946 [fdaa::2]:7947", "fdaa::2", ExpectedResult = "[fdaa::2]:7947")]
-    public string The_local_address_of_a_connection_replaces_a_guess(string bound, string local) => Adopt(bound, local);
+    [Test]
+    public void The_system_has_each_IPv4_address_that_it_lists_and_a_route_to_it()
+    {
+        SystemMachine machine = SystemMachine.Instance;
+        IPAddress[] listed =
+            [.. machine.ListAddresses().Select(own => own.Address).Where(address => address.AddressFamily == AddressFamily.InterNetwork)];
 
-    [TestCase("0.0.0.0:7946", "fdaa::2", AddressFamilyPreference.Any)]
-    [TestCase("0.0.0.0:7946", "127.0.0.1", AddressFamilyPreference.Any)]
-    [TestCase("[::]:7946", "fe80::2", AddressFamilyPreference.Any)]
-    [TestCase("[::]:7946", "fdaa::2", AddressFamilyPreference.PreferIPv4)]
-    [TestCase("172.18.0.3:7946 10.0.1.5:7946", "10.0.1.5", AddressFamilyPreference.Any)]
-    public void An_address_stays_if_it_was_bound_or_the_other_is_of_no_use(string bound, string local, AddressFamilyPreference preference) =>
-        Assert.That(Adopt(bound, local, preference), Is.EqualTo("172.18.0.3:7946"));
+        Assert.That(listed.Append(IPAddress.Loopback), Has.All.Matches<IPAddress>(machine.Has));
+        Assert.That(listed.Select(address => machine.SourceTowards(new IPEndPoint(address, 7946))), Has.None.Null);
+        Assert.That(machine.SourceTowards(new IPEndPoint(IPAddress.Loopback, 7946)), Is.EqualTo(IPAddress.Loopback));
+    }
+
+    [Test]
+    public void The_system_does_not_have_an_address_that_is_for_documentation() =>
+        Assert.That(SystemMachine.Instance.Has(IPAddress.Parse("198.51.100.77")), Is.False);
 
     [Test]
     public async Task A_node_takes_a_spare_port_and_finds_the_seed_at_the_first_one()
@@ -76,7 +78,4 @@ public sealed class MachineTests : TransportFixture
 
         return first;
     }
-
-    private static string Adopt(string bound, string local, AddressFamilyPreference preference = AddressFamilyPreference.Any) => AdvertiseAddress.Adopt(
-        IPEndPoint.Parse("172.18.0.3:7946"), IPAddress.Parse(local), [.. bound.Split(' ').Select(IPEndPoint.Parse)], preference).ToString();
 }

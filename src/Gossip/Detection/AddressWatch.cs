@@ -1,8 +1,9 @@
 using System.Net;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
 
-namespace Gossip.Members;
+namespace Gossip.Detection;
 
 /// <summary>
 /// Finds this node's address in its first connection with another node. Then notices that the address has changed while it runs: with a new lease, in another network, or on another host. It looks when a ping was
@@ -25,6 +26,9 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
     /// <summary>Whether there is no other live member. Then no ping can fail, so only a push/pull checks the address.</summary>
     public bool IsAlone => node.Table.Snapshot.Count <= 1;
 
+    /// <summary>The rule for the present settings: a name may resolve differently, and the node may listen on one more address.</summary>
+    public AddressRule Rule => new(node.Options, _configured, transport.LocalEndPoints);
+
     /// <summary>
     /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the start is a
     /// guess, and no other node knows it yet. A configured address stays.
@@ -37,8 +41,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         {
             TaskCompletionSource done = Completions.New();
             _adopting = done.Task;
-            IPEndPoint seen = AdvertiseAddress.Adopt(
-                node.Local.EndPoint, local, transport.LocalEndPoints, node.Options.AddressFamilyPreference);
+            IPEndPoint seen = Rule.AtFirstConnection(node.Local.EndPoint, local);
             mailbox.Post(new MembershipCommand.Move(seen, done, IsFormerKnown: false));
         }
 
@@ -62,13 +65,8 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
             IPEndPoint before = node.Local.EndPoint;
             bool isAccused = node.Local.Accusations != _accusations, isDoubted = !IsAlone && (isAccused || getsNoPackets);
             _accusations = node.Local.Accusations;
-            IPEndPoint present = AdvertiseAddress.Renew(
-                before,
-                _configured,
-                transport.LocalEndPoints,
-                node.Options.AddressFamilyPreference,
-                isDoubted ? [.. node.Table.Snapshot.Where(member => !node.Local.Is(member.Name)).Take(MostOthers).Select(member => member.ListedEndPoint)] : [other],
-                isDoubted);
+            IEnumerable<Member> members = node.Table.Snapshot.Where(member => !node.Local.Is(member.Name)).Take(MostOthers);
+            IPEndPoint present = Choose(isDoubted ? members.Select(member => member.ListedEndPoint) : [other], isDoubted);
             if (!present.Equals(before))
             {
                 TaskCompletionSource done = Completions.New();
@@ -86,6 +84,18 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         {
             node.Diagnostics.PartFailed("checking this node's address", exception);
         }
+    }
+
+    private IPEndPoint Choose(IEnumerable<IPEndPoint> others, bool isDoubted)
+    {
+        AddressRule rule = Rule;
+        return rule.Later(node.Local.EndPoint, rule.Guesses ? Observe(others, isDoubted) : AddressFacts.None);
+    }
+
+    private AddressFacts Observe(IEnumerable<IPEndPoint> others, bool isDoubted)
+    {
+        IMachine machine = node.Options.Machine;
+        return new AddressFacts(machine.Has(node.Local.EndPoint.Address), isDoubted, [.. others.Select(machine.SourceTowards).OfType<IPAddress>()]);
     }
 
     private async Task ResolveAsync(Func<CancellationToken, Task<IPEndPoint>> resolve, IPEndPoint other, CancellationToken cancellationToken)
