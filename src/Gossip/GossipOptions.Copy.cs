@@ -18,6 +18,7 @@ public sealed partial record GossipOptions
         }
 
         AdvertiseEndPoint = (AdvertiseEndPoint as IPEndPoint)?.Copy() ?? AdvertiseEndPoint;
+        AdvertisedName = (AdvertiseEndPoint as DnsEndPoint)?.Host;
         NameServers = [.. NameServers.Select(EndPointCopies.Copy)];
         Seeds = [.. Seeds];
         AllowedNetworks = AllowedNetworks?.ToArray();

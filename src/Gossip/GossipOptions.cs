@@ -95,6 +95,9 @@ public sealed partial record GossipOptions
     /// <summary>Resolves <see cref="AdvertiseEndPoint"/>, if it was a name. The option contains the first result.</summary>
     internal Func<CancellationToken, Task<IPEndPoint>>? ResolveAdvertised { get; set; }
 
+    /// <summary>The host in <see cref="AdvertiseEndPoint"/> when the node got its copy of the options, if that was a name.</summary>
+    internal string? AdvertisedName { get; private set; }
+
     /// <summary>
     /// Which addresses of a host name are used, and in what order. Applies to seeds, and to the address that this node advertises if it has
     /// a choice. No preference by default. IP addresses that are given directly are always used.

@@ -2,6 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Detection;
 using Gossip.Diagnostics;
+using Gossip.Joining;
 using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Scheduling;
@@ -113,6 +114,11 @@ internal sealed class Node
         host.Start("work queue", Network.Work.RunAsync);
         host.Start("member finder", Joining.Finder.RunAsync);
         host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
+        if (Joining.ProvisionalAddress.IsNeeded)
+        {
+            host.Start("provisional address", Joining.ProvisionalAddress.RunAsync);
+        }
+
         Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", Network.Transport.LocalEndPoints), Local.EndPoint);
     }
 
@@ -277,10 +283,14 @@ internal sealed class Node
         }
 
         if (Context.Options is { AdvertiseEndPoint: null } and not { FollowsSeedsToIpv6: true, Seeds.Count: > 0 }
-            && IPAddress.IsLoopback(Local.EndPoint.Address) && Network.AddressWatch.Rule is { Guesses: true } rule
-            && rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
+            && Joining.ProvisionalAddress.IsNeeded && Network.AddressWatch.Rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
         {
             diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
+        }
+
+        if (Context.Options.AdvertisedName is { } name && AdvertisedHost.IsUnexpectedLoopback(name, Local.EndPoint.Address))
+        {
+            diagnostics.Log.NameIsLoopback(name, Local.EndPoint.Address);
         }
     }
 

@@ -48,11 +48,11 @@ internal sealed class NetworkParts
         Differences = new ViewDifferences(node.Table, options, Storm);
         Pause = new LongPause(node.Table, node.Local, mailboxes.Syncer.Returned, options);
         Addresses = new LiveAddresses(node.Table, node.Time);
-        AddressWatch = new AddressWatch(node, transport, mailboxes.Membership, errands);
         Sender = new PacketSender(node, transport, Queues) { Pause = Pause };
         Codec = new StreamCodec(options.StreamTimeout, node.Time, node.Layers, memory, Addresses.Contains);
         var relays = new ProbeRelays(node, Sender, node.NewRandom());
         Pinger = new Pinger(node, Differences, pending, Sender, relays, new StreamPinger(node, transport, Codec));
+        AddressWatch = new AddressWatch(node, transport, Pinger, mailboxes.Membership, errands);
         Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time) { NameHash = StreamSenders.HashOf(options.NodeName) };
         var handshake = new LinkHandshake(node, Pinger, Codec, Instances);
         Links = new MemberLinks(node, handshake, mailboxes.Membership);
@@ -91,6 +91,7 @@ internal sealed class DetectionParts
         Claims = new ClaimVerifier(node, network.Load, network.Storm, mailboxes.Membership, network.Pinger, errands)
         {
             Work = network.Work,
+            Instances = network.Instances,
         };
         Returns = new ReturnCheck(node, mailboxes.Membership, network.Storm, network.Pinger, network.Work, errands);
         Crashes = new CrashCheck(node, mailboxes.Membership, network.Pinger, network.Links, network.Work, errands) { Load = network.Load };
@@ -157,6 +158,7 @@ internal sealed class JoiningParts
     public readonly LeaveAnnouncer LeaveAnnouncer;
     public readonly PeerRecorder PeerRecorder;
     public readonly MemberFinder Finder;
+    public readonly ProvisionalAddress ProvisionalAddress;
 
     public JoiningParts(
         NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, Mailboxes mailboxes,
@@ -194,6 +196,7 @@ internal sealed class JoiningParts
         LeaveAnnouncer = new LeaveAnnouncer(node, introductions, network.Pinger, network.Links, node.NewRandom());
         PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
         Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
+        ProvisionalAddress = new ProvisionalAddress(node, network.AddressWatch, seeds, Joiner, Finder);
         Repair = new AntiEntropy(node, mailboxes.Repair, network.Pinger, membership.Neighbours, Pull, doubted)
         {
             Syncer = mailboxes.Syncer,

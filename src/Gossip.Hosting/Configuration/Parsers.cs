@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using Gossip.Transports;
 
 namespace Gossip.Hosting.Configuration;
 
@@ -124,7 +125,7 @@ internal static class Parsers
         return true;
     }
 
-    private static IPAddress? FindOwnAddress(IPNetwork network) => NetworkInterface.GetAllNetworkInterfaces()
+    private static IPAddress? FindOwnAddress(IPNetwork network) => SystemMachine.ListInterfaces()
         .Where(adapter => adapter.OperationalStatus != OperationalStatus.Down)
         .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
         .Select(unicast => unicast.Address)

@@ -1,10 +1,11 @@
 using System.Net;
 using Gossip.Hosting.Running;
+using Gossip.Joining;
 
 namespace Gossip.Hosting.Registry;
 
 /// <summary>The latest result of the registry, as seeds for the node and as readiness for the health check. It never calls the store.</summary>
-internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider
+internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IMachineList
 {
     private const int MostInstancesNamed = 5;
 
@@ -23,6 +24,9 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider
 
     /// <inheritdoc />
     public bool IsWatched => true;
+
+    /// <inheritdoc />
+    public bool HasAnotherMachine => accessor.Current is { } cluster && Unreached(cluster).Any(other => IsOnAnotherMachine(other, cluster));
 
     /// <summary>Whether the node takes seeds from here.</summary>
     public bool IsUsed { get; set; }
@@ -188,11 +192,24 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider
     /// <summary>An entry says only with its next renewal that its instance is admitted. A predecessor can stop before that.</summary>
     private bool MayBeHeir(Sighting other) => other.Row.Entry!.IsAdmitted || _latest is { RoundsInDoubt: > 0 };
 
+    /// <summary>Cloned machines have one name. But two running processes of one machine cannot have one endpoint.</summary>
+    private static bool IsOnAnotherMachine(Sighting other, Cluster cluster) => other.Row.Entry!.Machine != Environment.MachineName
+        || (other.IsRenewed && other.Row.Entry.EndPoint.Equals(cluster.LocalMember.EndPoint));
+
+    private static bool IsBehindLoopback(Sighting other, Cluster cluster) => IsOnAnotherMachine(other, cluster)
+        && (IPAddress.IsLoopback(other.Row.Entry!.EndPoint.Address) || IPAddress.IsLoopback(cluster.LocalMember.EndPoint.Address));
+
     private string Advise(Cluster cluster, Sighting[] unreached)
     {
         if (IsDevelopment && unreached.All(other => IPAddress.IsLoopback(other.Row.Entry!.EndPoint.Address)))
         {
             return "If an instance is at a breakpoint, let it continue. Otherwise, check that all run on this machine, with the same Keys.";
+        }
+
+        if (unreached.All(other => IsBehindLoopback(other, cluster)))
+        {
+            return $"They run on other machines, which cannot reach a loopback address, and this instance has {cluster.LocalMember.EndPoint}. "
+                + "An instance replaces loopback by itself once its machine has a network, unless BindEndPoints or AdvertiseEndPoint sets it.";
         }
 
         return $"Open these ports and this instance's, {cluster.LocalMember.EndPoint}, between the instances, for TCP and if possible UDP. "

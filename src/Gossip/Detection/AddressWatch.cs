@@ -6,20 +6,20 @@ using Gossip.Transports;
 namespace Gossip.Detection;
 
 /// <summary>
-/// Finds this node's address in its first connection with another node. Then notices that the address has changed while it runs: with a new lease, in another network, or on another host. It looks when a ping was
-/// not answered, before it starts a push/pull, and before a lone node answers one.
-/// That costs a node in a healthy cluster almost nothing. If other members suspect this node,
-/// or answer it only over streams, its address is compared with the one from which this machine reaches them: of several addresses, the one chosen
-/// first may be unreachable. After a suspicion, a name that this node advertises is also resolved again.
+/// Collects the facts for the <see cref="AddressRule"/> while the node runs, and announces the address that it chooses. It looks at the
+/// first connection, when a ping was not answered, before it starts a push/pull, and before a lone node answers one. That costs a node in
+/// a healthy cluster almost nothing. Members that suspect this node, or answer it only over streams, put its address in doubt. After a
+/// suspicion, a name that this node advertises is also resolved again.
 /// </summary>
-internal sealed class AddressWatch(NodeContext node, ITransport transport, MembershipMailbox mailbox, Errands errands)
+internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinger pinger, MembershipMailbox mailbox, Errands errands)
 {
-    /// <summary>The maximum number of members that are used to find the address from which this machine reaches them.</summary>
-    private const int MostOthers = 8;
+    /// <summary>The maximum number of other nodes by which an address is judged.</summary>
+    public const int MostOthers = 8;
 
     private IPEndPoint? _configured = (IPEndPoint?)node.Options.AdvertiseEndPoint;
     private int _accusations;
     private bool _isResolving;
+    private bool _isTesting;
     private Task? _adopting;
     private Task _moving = Task.CompletedTask;
 
@@ -29,9 +29,12 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
     /// <summary>The rule for the present settings: a name may resolve differently, and the node may listen on one more address.</summary>
     public AddressRule Rule => new(node.Options, _configured, transport.LocalEndPoints);
 
+    /// <summary>The live members other than this node.</summary>
+    public IEnumerable<Member> Others => node.Table.Snapshot.Where(member => !node.Local.Is(member.Name));
+
     /// <summary>
-    /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the start is a
-    /// guess, and no other node knows it yet. A configured address stays.
+    /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the
+    /// start is a guess, and no other node knows it yet. A configured address stays.
     /// </summary>
     /// <returns>A task that completes when the member table has the address.</returns>
     public Task MeetAsync(Stream connection)
@@ -39,39 +42,40 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         if (_adopting is null && _configured is null && node.Table.Snapshot.KnownCount == 1
             && connection.LocalAddress() is { } local && !IPAddress.IsLoopback(NetworkAddresses.Canonical(local)))
         {
-            TaskCompletionSource done = Completions.New();
-            _adopting = done.Task;
-            IPEndPoint seen = Rule.AtFirstConnection(node.Local.EndPoint, local);
-            mailbox.Post(new MembershipCommand.Move(seen, done, IsFormerKnown: false));
+            _adopting = MoveAsync(Rule.AtFirstConnection(node.Local.EndPoint, local), isFormerKnown: false);
         }
 
         return _adopting ?? Task.CompletedTask;
     }
 
-    /// <summary>Like <see cref="Look"/>, and waits until the member table has the address.</summary>
+    /// <summary>Like <see cref="Look"/>, and waits until the member table has the address. It does not wait for a test.</summary>
     public Task LookAsync(IPEndPoint other)
     {
         Look(other);
         return _moving;
     }
 
-    /// <summary>Advertises the current address if the advertised one is no longer this node's. A configured address stays.</summary>
+    /// <summary>Advertises another address if the advertised one is no longer this node's, or is doubted and does not work.</summary>
     /// <param name="other">A node that this node wants to reach.</param>
     /// <param name="getsNoPackets">Whether members answer only over streams. Their suspicions do not arrive either then.</param>
     public void Look(IPEndPoint other, bool getsNoPackets = false)
     {
+        if (_isTesting)
+        {
+            return; // a suspicion from now on is left to a later look, whose pings are sent after it
+        }
+
         try
         {
-            IPEndPoint before = node.Local.EndPoint;
-            bool isAccused = node.Local.Accusations != _accusations, isDoubted = !IsAlone && (isAccused || getsNoPackets);
+            bool isAccused = node.Local.Accusations != _accusations;
             _accusations = node.Local.Accusations;
-            IEnumerable<Member> members = node.Table.Snapshot.Where(member => !node.Local.Is(member.Name)).Take(MostOthers);
-            IPEndPoint present = Choose(isDoubted ? members.Select(member => member.ListedEndPoint) : [other], isDoubted);
-            if (!present.Equals(before))
+            if (!IsAlone && (isAccused || getsNoPackets))
             {
-                TaskCompletionSource done = Completions.New();
-                _moving = done.Task;
-                mailbox.Post(new MembershipCommand.Move(present, done));
+                Doubt();
+            }
+            else
+            {
+                Follow(Observe([other], isDoubted: false));
             }
 
             if (isAccused && !_isResolving && node.Options.ResolveAdvertised is { } resolve)
@@ -86,16 +90,72 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Membe
         }
     }
 
-    private IPEndPoint Choose(IEnumerable<IPEndPoint> others, bool isDoubted)
+    /// <summary>Finds out whether members reach the advertised address: they send their acks there, wherever a ping came from.</summary>
+    public async Task<bool> WorksAsync(IEnumerable<Member> members, CancellationToken cancellationToken)
     {
-        AddressRule rule = Rule;
-        return rule.Later(node.Local.EndPoint, rule.Guesses ? Observe(others, isDoubted) : AddressFacts.None);
+        bool[] answers = await Task.WhenAll(members.Select(member => pinger.AnswersDatagramsAsync(member.ListedAddress, cancellationToken)));
+        cancellationToken.ThrowIfCancellationRequested();
+        return AddressRule.Works(answers);
     }
 
-    private AddressFacts Observe(IEnumerable<IPEndPoint> others, bool isDoubted)
+    /// <summary>Returns the addresses that packets to other nodes leave from, for those that there is a route to.</summary>
+    public IPAddress[] SourcesTowards(IEnumerable<IPEndPoint> others) =>
+        [.. others.Select(node.Options.Machine.SourceTowards).OfType<IPAddress>()];
+
+    /// <inheritdoc cref="MembershipCommand.Move"/>
+    /// <returns>A task that completes when the member table has the address.</returns>
+    public Task MoveAsync(IPEndPoint endPoint, bool isFormerKnown)
     {
-        IMachine machine = node.Options.Machine;
-        return new AddressFacts(machine.Has(node.Local.EndPoint.Address), isDoubted, [.. others.Select(machine.SourceTowards).OfType<IPAddress>()]);
+        TaskCompletionSource done = Completions.New();
+        mailbox.Post(new MembershipCommand.Move(endPoint, done, isFormerKnown));
+        return done.Task;
+    }
+
+    /// <summary>An address that may work is tested before it is given up. The test is needless if the rule has no other.</summary>
+    private void Doubt()
+    {
+        Member[] members = [.. Others.Take(MostOthers)];
+        IPEndPoint before = node.Local.EndPoint;
+        AddressFacts facts = Observe(members.Select(member => member.ListedEndPoint), isDoubted: true);
+        if (AddressRule.MayWork(before, facts) && !Rule.Later(before, facts).Equals(before))
+        {
+            _isTesting = true;
+            errands.Start("testing this node's address", stopping => TestAsync(members, stopping));
+        }
+        else
+        {
+            Follow(facts);
+        }
+    }
+
+    private async Task TestAsync(Member[] members, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IPEndPoint tested = node.Local.EndPoint;
+            bool works = await WorksAsync(members, cancellationToken);
+            if (tested.Equals(node.Local.EndPoint))
+            {
+                Follow(Observe(members.Select(member => member.ListedEndPoint), isDoubted: !works));
+            }
+        }
+        finally
+        {
+            _isTesting = false;
+        }
+    }
+
+    private AddressFacts Observe(IEnumerable<IPEndPoint> others, bool isDoubted) => Rule.Guesses
+        ? new AddressFacts(node.Options.Machine.Has(node.Local.EndPoint.Address), isDoubted, SourcesTowards(others))
+        : AddressFacts.None;
+
+    private void Follow(AddressFacts facts)
+    {
+        IPEndPoint present = Rule.Later(node.Local.EndPoint, facts);
+        if (!present.Equals(node.Local.EndPoint))
+        {
+            _moving = MoveAsync(present, isFormerKnown: true);
+        }
     }
 
     private async Task ResolveAsync(Func<CancellationToken, Task<IPEndPoint>> resolve, IPEndPoint other, CancellationToken cancellationToken)

@@ -1,11 +1,13 @@
 using Gossip.Members;
+using Gossip.Messaging;
 using Gossip.Scheduling;
 
 namespace Gossip.Detection;
 
 /// <summary>
 /// Finds out which node has a name that two addresses claim. The membership loop does not wait for the result. The address that holds the name is
-/// asked first, as thoroughly as in a probe: with a ping that names the member, then through other members and over a stream.
+/// asked first, as thoroughly as in a probe: with a ping that names the member, then through other members and over a stream. If both
+/// addresses answer, their instance numbers show whether that is one process or two.
 /// </summary>
 internal sealed class ClaimVerifier(
     NodeContext node, NodeLoad load, JoinStorm storm, MembershipMailbox mailbox, Pinger pinger, Errands errands)
@@ -18,6 +20,8 @@ internal sealed class ClaimVerifier(
     private int _open;
 
     public required WorkQueue Work { get; init; }
+
+    public required Instances Instances { get; init; }
 
     /// <summary>Starts to verify a claim. The result is posted as a <see cref="MembershipCommand.SettleClaim"/>.</summary>
     /// <param name="holder">The member that has the name.</param>
@@ -54,7 +58,7 @@ internal sealed class ClaimVerifier(
             _open--;
             if (!cancellationToken.IsCancellationRequested)
             {
-                mailbox.Post(new MembershipCommand.SettleClaim(holder.Name, holder.ListedEndPoint, outcome));
+                mailbox.Post(new MembershipCommand.SettleClaim(holder.Name, holder.ListedEndPoint, claimant.ListedEndPoint, outcome));
             }
         }
     }
@@ -63,17 +67,26 @@ internal sealed class ClaimVerifier(
     {
         // This node does not have to ask whether it is there itself.
         bool isLocal = node.Local.Is(holder.Name);
-        if (!isLocal && !await AnswersAsync(holder, thoroughly, cancellationToken))
+        ulong? held = isLocal ? Instances.Own : await IdentifyAsync(holder, thoroughly, cancellationToken);
+        if (held is null)
         {
             // A late node may have missed the answer, and stale news is no reason to suspect the holder.
             bool isStale = claimant.Incarnation <= holder.Incarnation;
             return isStale && load.Requires(LoadResponse.IgnoreOlderClaims) ? ClaimOutcome.ClaimantSilent : ClaimOutcome.HolderSilent;
         }
 
-        return await AnswersAsync(claimant, thoroughly: isLocal, cancellationToken) ? ClaimOutcome.BothAnswer : ClaimOutcome.ClaimantSilent;
+        // A member that gets no datagrams may have moved too.
+        bool saysItMoved = claimant.Run.IsKnown && claimant.Run.Id == holder.Run.Id && claimant.Incarnation > holder.Incarnation;
+        ulong? claimed = await IdentifyAsync(claimant, thoroughly: isLocal || (thoroughly && saysItMoved), cancellationToken);
+        if (claimed is null)
+        {
+            return ClaimOutcome.ClaimantSilent;
+        }
+
+        return claimed != Instances.None && claimed == held ? ClaimOutcome.SameProcess : ClaimOutcome.BothAnswer;
     }
 
-    /// <summary>Whether a node answers. One with this node's address cannot: the ping would come back to this node, which has another name.</summary>
-    private async Task<bool> AnswersAsync(Member target, bool thoroughly, CancellationToken cancellationToken) =>
-        !target.ListedEndPoint.Equals(node.Local.EndPoint) && await pinger.AnswersAsync(target, thoroughly, cancellationToken);
+    /// <summary>A node with this node's address cannot answer: the ping would come back to this node, which has another name.</summary>
+    private async Task<ulong?> IdentifyAsync(Member target, bool thoroughly, CancellationToken cancellationToken) =>
+        target.ListedEndPoint.Equals(node.Local.EndPoint) ? null : await pinger.IdentifyAsync(target, thoroughly, cancellationToken);
 }

@@ -75,7 +75,23 @@ internal sealed class Pinger(
     public Task<bool> AnswersAsync(Member target, bool thoroughly, CancellationToken cancellationToken) => ExpectAsync(
         target.ListedAddress,
         async probe => (Send(target.ListedAddress, probe) && await probe.WaitAsync(node.Options.ProbeTimeout))
-            || (thoroughly && !cancellationToken.IsCancellationRequested && await AnswersOthersAsync(target, probe)),
+            || (thoroughly && !cancellationToken.IsCancellationRequested && await AskOthersAsync(target, probe) is not null),
+        cancellationToken);
+
+    /// <summary>Like <see cref="AnswersAsync"/>, and finds out which instance of this library answers.</summary>
+    /// <returns>The instance; 0 if the answer names none; <see langword="null"/> if there is no answer.</returns>
+    public Task<ulong?> IdentifyAsync(Member target, bool thoroughly, CancellationToken cancellationToken) => ExpectAsync(
+        target.ListedAddress,
+        async probe =>
+        {
+            if (Send(target.ListedAddress, probe, asksInstance: true) && await probe.WaitAsync(node.Options.ProbeTimeout))
+            {
+                return probe.Instance;
+            }
+
+            bool asksOthers = thoroughly && !cancellationToken.IsCancellationRequested;
+            return asksOthers ? await AskOthersAsync(target, probe, asksInstance: true) : null;
+        },
         cancellationToken);
 
     /// <summary>Whether a suspect answers a ping that tells it of the suspicion. The ping has no news, which would be lost on a dead member.</summary>
@@ -214,16 +230,18 @@ internal sealed class Pinger(
         }
     }
 
-    private async Task<bool> AnswersOthersAsync(Member target, PendingProbe probe)
+    /// <summary>Pings through other members and over a stream.</summary>
+    /// <returns>The instance; 0 if the answer names none; <see langword="null"/> if there is no answer.</returns>
+    private async Task<ulong?> AskOthersAsync(Member target, PendingProbe probe, bool asksInstance = false)
     {
         relays.Ask(target, probe);
         using var streamPing = new CancellationTokenSource();
         Task<StreamAnswer> streamAnswer = await streams.MayPingAsync(target)
-            ? streams.PingAsync(target.ListedAddress, probe.SequenceNumber, node.Options.ProbeTimeout, streamPing.Token)
+            ? streams.PingAsync(target.ListedAddress, probe.SequenceNumber, node.Options.ProbeTimeout, streamPing.Token, asksInstance)
             : Task.FromResult(StreamAnswer.None);
         bool acknowledged = await probe.WaitAsync(node.Options.ProbeTimeout);
         streamPing.Cancel();
-        return (await streamAnswer).IsAnswered || acknowledged;
+        return (await streamAnswer).Instance ?? (acknowledged ? probe.Instance : null);
     }
 
     private bool Send(

@@ -126,6 +126,13 @@ internal sealed partial class GossipLog(ILogger logger)
     [LoggerMessage(36, LogLevel.Warning, "This node listens on IPv4 only, but other machines reach this one only over IPv6. It advertises {EndPoint}, where they do not find it. Set BindEndPoints to [::]:{Port}")]
     public partial void MissesIpv6(IPEndPoint endPoint, int port);
 
+    [LoggerMessage(
+        49,
+        LogLevel.Warning,
+        "The advertised name '{Name}' resolves to the loopback address {Address}, where other machines do not reach this node. Correct "
+            + "the name's line in the hosts file, or set AdvertiseEndPoint to an address")]
+    public partial void NameIsLoopback(string name, IPAddress address);
+
     [LoggerMessage(33, LogLevel.Information, "Reconnected to {Address} and exchanged state")]
     public partial void Healed(string address);
 

@@ -30,6 +30,13 @@ internal static class AdvertisedHost
         }
     }
 
+    /// <summary>Returns whether a host has led to loopback without saying so, as a machine's own name does on Debian.</summary>
+    public static bool IsUnexpectedLoopback(string host, IPAddress resolved)
+    {
+        bool isLocalhost = host.TrimEnd('.').Split('.')[^1].Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        return IPAddress.IsLoopback(resolved) && !isLocalhost && !IPAddress.TryParse(host, out _);
+    }
+
     /// <summary>
     /// Returns the first address of a family that this node listens on. Loopback comes last: many machines resolve their own name to it,
     /// but it does not lead other nodes here.

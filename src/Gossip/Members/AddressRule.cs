@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Gossip.Security;
 using Gossip.Transports;
 
 namespace Gossip.Members;
@@ -20,6 +21,7 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
     private static readonly IPNetwork[] s_unreachableNetworks = [IPNetwork.Parse("169.254.0.0/16"), IPNetwork.Parse("224.0.0.0/3")];
 
     private readonly IPEndPoint[] _bound = [.. bound.Select(NetworkAddresses.Canonical)];
+    private readonly NetworkPolicy _networks = new(options.AllowedNetworks);
 
     /// <summary>Whether the address is the node's own guess. Otherwise the rule needs no facts about the machine.</summary>
     public bool Guesses => IsAny(Wanted);
@@ -31,6 +33,10 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
     public static bool IsReachableFromElsewhere(IPAddress address) =>
         !IPAddress.IsLoopback(address) && !IsAny(address) && !address.IsIPv6LinkLocal && !address.IsIPv6Multicast
         && !IsIn(s_unreachableNetworks, address);
+
+    /// <summary>Returns whether the address of a node shows that it is on another machine.</summary>
+    public static bool IsElsewhere(IPEndPoint other, IReadOnlyList<MachineAddress> machine) =>
+        IsReachableFromElsewhere(other.Address) && !machine.Any(own => own.Address.Equals(other.Address));
 
     /// <summary>Returns the endpoint of a node that starts. The guess is loopback if the machine has nothing better.</summary>
     public IPEndPoint AtStart(IReadOnlyList<MachineAddress> machine)
@@ -52,7 +58,7 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
     public IPEndPoint AtFirstConnection(IPEndPoint before, IPAddress local)
     {
         IPAddress address = NetworkAddresses.Canonical(local);
-        bool isGuess = configured is null && !_bound.Any(endPoint => endPoint.Address.Equals(before.Address));
+        bool isGuess = configured is null && !IsBound(before.Address);
         bool isWanted = IPAddress.IsLoopback(before.Address) || Rank(address) <= Rank(before.Address);
         return isGuess && isWanted && ListensOn(address) && IsReachableFromElsewhere(address) ? At(address) : before;
     }
@@ -76,16 +82,52 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
         return MostUsedFirst(facts.Sources, before).FirstOrDefault() is { } source && IsUsable(source) ? At(source) : before;
     }
 
+    /// <summary>
+    /// Returns the endpoint of a node that began on loopback, and knows of another machine. That is the address from which most of the
+    /// other nodes are reached, or else the one that it would start with now. It never leaves the allowed networks.
+    /// </summary>
+    /// <param name="before">The endpoint so far.</param>
+    /// <param name="machine">The addresses of the machine.</param>
+    /// <param name="sources">The addresses that packets to the nodes on other machines leave from.</param>
+    public IPEndPoint WhileProvisional(IPEndPoint before, IReadOnlyList<MachineAddress> machine, IReadOnlyList<IPAddress> sources)
+    {
+        if (!Guesses || IsBound(before.Address))
+        {
+            return before;
+        }
+
+        IEnumerable<IPAddress> guesses = MostUsedFirst(sources, before).Where(IsUsable).Concat(BestFirst(machine));
+        IPAddress? guess = guesses.OrderBy(address => !_networks.Allows(address)).FirstOrDefault();
+        return guess is null || (_networks.Allows(before.Address) && !_networks.Allows(guess)) ? before : At(guess);
+    }
+
+    /// <summary>Returns whether an address works: most of the members that were pinged have answered by a datagram to it.</summary>
+    public static bool Works(IReadOnlyList<bool> answers) => 2 * answers.Count(isAnswered => isAnswered) > answers.Count;
+
     /// <summary>Returns whether other machines may reach the node at its guess, as far as its own machine can tell.</summary>
     public static bool MayWork(IPEndPoint guess, AddressFacts facts) => facts.IsPresent && !IPAddress.IsLoopback(guess.Address);
 
-    /// <summary>The preferred family comes first, then private IPv4 addresses, then interfaces with a gateway.</summary>
+    /// <summary>
+    /// Allowed networks come first, then the preferred family. Of those, the bridges of containers come last. Private IPv4 addresses come
+    /// before others, and then interfaces with a gateway.
+    /// </summary>
     private IEnumerable<IPAddress> BestFirst(IReadOnlyList<MachineAddress> machine) =>
         from own in machine
         let address = NetworkAddresses.Canonical(own.Address)
         where IsUsable(address)
-        orderby Rank(address), !IsIn(s_privateNetworks, address), !own.HasGateway
+        orderby !_networks.Allows(address), Rank(address), IsContainerBridge(own), !IsIn(s_privateNetworks, address), !own.HasGateway
         select address;
+
+    /// <summary>
+    /// Such a bridge leads only to the containers of this machine, and often has the same address on every machine. Docker names that of
+    /// a further network after 12 hexadecimal digits of its id.
+    /// </summary>
+    private static bool IsContainerBridge(MachineAddress own) => !own.HasGateway && own.Interface switch
+    {
+        "docker0" or "docker_gwbridge" or "podman0" or "cni-podman0" => true,
+        ['b', 'r', '-', .. { Length: 12 } id] => id.All(char.IsAsciiHexDigitLower),
+        _ => false,
+    };
 
     /// <summary>The old address wins a tie.</summary>
     private static IEnumerable<IPAddress> MostUsedFirst(IReadOnlyList<IPAddress> sources, IPEndPoint before) =>
@@ -97,6 +139,8 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
     /// <summary>IPv6 any serves both families.</summary>
     private bool IsUsable(IPAddress guess) => IsReachableFromElsewhere(guess)
         && (Wanted.AddressFamily == AddressFamily.InterNetworkV6 || guess.AddressFamily == AddressFamily.InterNetwork);
+
+    private bool IsBound(IPAddress address) => _bound.Any(endPoint => endPoint.Address.Equals(address));
 
     private bool ListensOn(IPAddress address) => _bound.Any(endPoint => endPoint.Address.Equals(address)
         || endPoint.Address.Equals(IPAddress.IPv6Any)
@@ -122,7 +166,7 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
 
 /// <summary>What a running node knows about the address that it has guessed.</summary>
 /// <param name="IsPresent">Whether the machine still has it.</param>
-/// <param name="IsDoubted">Whether members seem not to reach it.</param>
+/// <param name="IsDoubted">Whether members seem not to reach it, and no test has shown that it works.</param>
 /// <param name="Sources">For each other node that there is a route to, the address that packets to it leave from.</param>
 internal sealed record AddressFacts(bool IsPresent, bool IsDoubted, IReadOnlyList<IPAddress> Sources)
 {

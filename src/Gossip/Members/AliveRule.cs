@@ -118,7 +118,7 @@ internal sealed class AliveRule(RuleContext node, RefuteRule refute, ClaimRule c
     public void Settle(MembershipCommand.SettleClaim settled)
     {
         if (node.Table.TryFind(settled.Name, out MemberRecord? record) && record.Claim is { Pending: not null }
-            && claims.Settle(record, settled.Asked, settled.Outcome, out AliveNews claim)
+            && claims.Settle(record, settled, out AliveNews claim)
             && claim.Overrides(record.Current))
         {
             TakeOver(record, claim, sent: null);

@@ -5,7 +5,8 @@ namespace Gossip.Members;
 
 /// <summary>
 /// Decides what happens when a known name turns up at another address. The name passes there if its holder has left or is dead. A live holder is
-/// pinged first, and only if two nodes answer to the name is there a conflict. News can be forged, so a claim alone changes nothing.
+/// pinged first, and only if two nodes answer to the name is there a conflict. One process that answers at both addresses has moved.
+/// News can be forged, so a claim alone changes nothing.
 /// </summary>
 internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule suspect)
 {
@@ -39,21 +40,26 @@ internal sealed class ClaimRule(RuleContext node, RefuteRule refute, SuspectRule
 
     /// <summary>Settles a claim once the holder, at the address that it had then, and the claimant have been asked.</summary>
     /// <returns>Whether the name passes to the claimant now, if its news is newer.</returns>
-    public bool Settle(MemberRecord record, IPEndPoint asked, ClaimOutcome outcome, out AliveNews claim)
+    public bool Settle(MemberRecord record, MembershipCommand.SettleClaim settled, out AliveNews claim)
     {
         claim = record.Claim!.Settle(node.Time.GetTimestamp());
         Member holder = record.Current;
-        if (!holder.ListedEndPoint.Equals(asked) || holder.ListedEndPoint.Equals(claim.EndPoint))
+        if (!holder.ListedEndPoint.Equals(settled.Asked) || holder.ListedEndPoint.Equals(claim.EndPoint))
         {
             // The name has passed to another address in the meantime.
             return false;
         }
 
-        switch (outcome)
+        switch (settled.Outcome)
         {
             case ClaimOutcome.BothAnswer:
                 RaiseConflict(holder, claim.EndPoint);
                 return false;
+            case ClaimOutcome.SameProcess when !claim.EndPoint.Equals(settled.Claimed):
+                return false; // a newer claim has named an address that was not pinged
+            case ClaimOutcome.SameProcess when !node.Local.Is(claim.Name) && claim.Incarnation > holder.Incarnation:
+                return true;
+            case ClaimOutcome.SameProcess:
             case ClaimOutcome.ClaimantSilent:
                 record.Claim!.FoundSilent(claim.EndPoint, claim.Incarnation);
                 SpeakUp(record, claim);
@@ -159,7 +165,7 @@ internal sealed class NameClaim
     public bool IsFresh(TimeProvider timeProvider, TimeSpan interval) =>
         _settledTimestamp != 0 && timeProvider.GetElapsedTime(_settledTimestamp) < interval;
 
-    /// <summary>Records that no node with the name answered at this address, where a node with this incarnation was.</summary>
+    /// <summary>Records that no further node with the name answered at this address, where a node with this incarnation was.</summary>
     public void FoundSilent(IPEndPoint endPoint, uint incarnation) => (_silent, _silentIncarnation) = (endPoint, incarnation);
 
     /// <summary>Whether news is about an address that did not answer, and not newer than what was known of it then.</summary>

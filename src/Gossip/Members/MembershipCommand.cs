@@ -37,7 +37,11 @@ internal abstract record MembershipCommand(Action? Abandoned = null)
     public sealed record DeclareEnded(string Name, uint Incarnation, bool IsWitnessed = false) : MembershipCommand;
 
     /// <summary>Reports which node answers to a name that two addresses claim.</summary>
-    public sealed record SettleClaim(string Name, IPEndPoint Asked, ClaimOutcome Outcome) : MembershipCommand;
+    /// <param name="Name">The name.</param>
+    /// <param name="Asked">The address at which its holder was asked.</param>
+    /// <param name="Claimed">The address of the claim that was verified.</param>
+    /// <param name="Outcome">The result.</param>
+    public sealed record SettleClaim(string Name, IPEndPoint Asked, IPEndPoint Claimed, ClaimOutcome Outcome) : MembershipCommand;
 
     /// <summary>Ends a suspicion whose time is up.</summary>
     public sealed record ExpireSuspicion(string Name, Suspicion Suspicion) : MembershipCommand;
@@ -63,4 +67,7 @@ internal enum ClaimOutcome
 
     /// <summary>Two nodes have the same name.</summary>
     BothAnswer,
+
+    /// <summary>One process answers at both addresses.</summary>
+    SameProcess,
 }

@@ -13,10 +13,24 @@ internal sealed class SystemMachine : IMachine
 
     public static SystemMachine Instance { get; } = new();
 
+    /// <summary>Lists all interfaces.</summary>
+    /// <exception cref="NetworkInformationException">The system does not tell them. The message says what to do.</exception>
+    public static NetworkInterface[] ListInterfaces()
+    {
+        try
+        {
+            return NetworkInterface.GetAllNetworkInterfaces();
+        }
+        catch (NetworkInformationException exception)
+        {
+            throw new UnlistedInterfacesException(exception);
+        }
+    }
+
     /// <inheritdoc />
     public IReadOnlyList<MachineAddress> ListAddresses() =>
     [
-        .. from network in NetworkInterface.GetAllNetworkInterfaces()
+        .. from network in ListInterfaces()
            where network.OperationalStatus == OperationalStatus.Up
            let properties = network.GetIPProperties()
            from unicast in properties.UnicastAddresses
@@ -51,5 +65,14 @@ internal sealed class SystemMachine : IMachine
         {
             return null;
         }
+    }
+
+    /// <summary>Adds advice, and keeps the type that applications may catch. Linux lists its interfaces through a netlink socket.</summary>
+    private sealed class UnlistedInterfacesException(NetworkInformationException cause) : NetworkInformationException(cause.ErrorCode)
+    {
+        public override string Message =>
+            $"Cannot list the addresses of this machine: {cause.Message.TrimEnd('.')}. If systemd runs this service with "
+            + "RestrictAddressFamilies, add AF_NETLINK to that setting. Or set AdvertiseEndPoint to the address at which the other nodes "
+            + "reach this one.";
     }
 }

@@ -29,6 +29,14 @@ app.MapGet("/system", () => OperatingSystem.IsWindows() ? "Windows" : "Linux");
 app.MapGet("/job", () => Job.IsRunning ? "here" : "elsewhere");
 app.MapGet("/limited", () => "admitted").RequireRateLimiting("ten");
 app.MapGet("/count", (HttpRequest request) => CountAsync(request.HttpContext));
+app.MapGet("/logout", async (HttpRequest request) =>
+{
+    ISession session = request.HttpContext.Session;
+    await session.LoadAsync();
+    session.Clear();
+    await session.CommitAsync();
+    return "cleared";
+});
 app.MapGet("/visit", async (HttpContext context, string? login) =>
 {
     if (login is not null)

@@ -39,6 +39,22 @@ public sealed class AdvertisedHostTests
         Assert.That(advertised.Port, Is.Not.Zero);
     }
 
+    [TestCase("node.internal", "127.0.1.1", 1)]
+    [TestCase("node.internal", "127.0.1.1 10.0.0.1", 0)]
+    [TestCase("LocalHost", "127.0.0.1", 0)]
+    [TestCase("shop.localhost", "127.0.0.1", 0)]
+    [TestCase("127.0.0.1", "127.0.0.1", 0)]
+    public async Task A_name_other_than_localhost_that_gives_only_loopback_is_warned_of(string host, string addresses, int warnings)
+    {
+        using var log = new RecordedLog();
+        GossipOptions options = Options(new KnownNames().With(host, addresses), port: 0);
+
+        await using Cluster cluster =
+            await Cluster.StartAsync(options with { AdvertiseEndPoint = new DnsEndPoint(host, 0), LoggerFactory = log });
+
+        Assert.That(log.Lines, Has.Exactly(warnings).Contains($"'{host}' resolves to the loopback address"));
+    }
+
     [Test]
     public void A_node_whose_host_has_no_address_does_not_start_and_leaves_its_port_free()
     {

@@ -82,6 +82,50 @@ public sealed class AddressRuleTests
         Assert.That(Later(Rule(bound: "10.0.0.1:7946"), "10.0.0.1", facts), Is.EqualTo("10.0.0.1:7946"));
     }
 
+    [TestCase("docker0=172.17.0.1 eth0=203.0.113.9*", "203.0.113.9:7946")]
+    [TestCase("br-0a1b2c3d4e5f=172.18.0.1 docker_gwbridge=172.19.0.1 podman0=10.88.0.1 eth0=203.0.113.9*", "203.0.113.9:7946")]
+    [TestCase("docker0=172.17.0.1 ppp0=203.0.113.9", "203.0.113.9:7946")]
+    [TestCase("docker0=172.17.0.1 eth0=203.0.113.9* eth1=10.0.0.1", "10.0.0.1:7946")]
+    [TestCase("eth0=203.0.113.9* br0=10.0.0.1", "10.0.0.1:7946")]
+    [TestCase("eth0=203.0.113.9* br-lan=10.0.0.1", "10.0.0.1:7946")]
+    [TestCase("eth1=10.0.0.1 eth0=192.168.1.5*", "192.168.1.5:7946")]
+    [TestCase("eth0=203.0.113.9 docker0=172.17.0.1*", "172.17.0.1:7946")]
+    [TestCase("lo=127.0.0.1 docker0=172.17.0.1", "172.17.0.1:7946")]
+    public void A_bridge_of_containers_is_the_last_guess(string machine, string expected) =>
+        Assert.That(Choose(null, "0.0.0.0:7946", machine), Is.EqualTo(expected));
+
+    [TestCase("172.17.0.0/16", ExpectedResult = "172.17.0.1:7946")]
+    [TestCase("203.0.113.0/24", ExpectedResult = "203.0.113.9:7946")]
+    [TestCase("192.168.0.0/16", ExpectedResult = "10.0.0.1:7946")]
+    public string An_address_in_the_allowed_networks_is_the_first_guess(string allowed) =>
+        Rule(options: Allowing(allowed)).AtStart(Machine("docker0=172.17.0.1 eth0=203.0.113.9* eth1=10.0.0.1")).ToString();
+
+    [TestCase("127.0.0.1", "127.0.0.1 169.254.3.4", "", ExpectedResult = "127.0.0.1:7946")]
+    [TestCase("127.0.0.1", "docker0=172.17.0.1", "", ExpectedResult = "172.17.0.1:7946")]
+    [TestCase("172.17.0.1", "docker0=172.17.0.1 eth0=10.0.0.1*", "", ExpectedResult = "10.0.0.1:7946")]
+    [TestCase("10.0.0.1", "eth0=10.0.0.1* eth1=10.1.0.1", "10.1.0.1", ExpectedResult = "10.1.0.1:7946")]
+    [TestCase("10.1.0.1", "eth0=10.0.0.1* eth1=10.1.0.1", "10.0.0.1 10.1.0.1", ExpectedResult = "10.1.0.1:7946")]
+    public string A_provisional_address_follows_the_routes_or_else_the_best_guess(string before, string machine, string sources) =>
+        Rule().WhileProvisional(At(before), Machine(machine), Addresses(sources)).ToString();
+
+    [TestCase("127.0.0.0/8 10.0.0.0/8", "192.168.1.5", ExpectedResult = "127.0.0.1:7946")]
+    [TestCase("127.0.0.0/8 10.0.0.0/8", "192.168.1.5 10.0.0.1", ExpectedResult = "10.0.0.1:7946")]
+    [TestCase("10.0.0.0/8", "192.168.1.5", ExpectedResult = "192.168.1.5:7946")]
+    public string A_provisional_address_does_not_leave_the_allowed_networks(string allowed, string machine) =>
+        Rule(options: Allowing(allowed)).WhileProvisional(At("127.0.0.1"), Machine(machine), Addresses("192.168.1.5")).ToString();
+
+    [TestCase("127.0.0.1:7946", null)]
+    [TestCase("0.0.0.0:7946", "127.0.0.1:7946")]
+    public void A_bound_or_configured_loopback_address_is_not_provisional(string bound, string? advertise) => Assert.That(
+        Rule(bound, advertise).WhileProvisional(At("127.0.0.1"), Machine("10.0.0.1"), Addresses("10.0.0.1")), Is.EqualTo(At("127.0.0.1")));
+
+    [TestCase(1, 1, ExpectedResult = true)]
+    [TestCase(1, 2, ExpectedResult = false)]
+    [TestCase(4, 8, ExpectedResult = false)]
+    [TestCase(5, 8, ExpectedResult = true)]
+    public bool An_address_works_if_most_members_answer(int answering, int asked) =>
+        AddressRule.Works([.. Enumerable.Range(0, asked).Select(member => member < answering)]);
+
     [TestCase(AddressFamilyPreference.PreferIPv4, "203.0.113.9:7946")]
     [TestCase(AddressFamilyPreference.IPv4Only, "203.0.113.9:7946")]
     [TestCase(AddressFamilyPreference.PreferIPv6, "[2001:db8::1]:7946")]
@@ -114,6 +158,8 @@ public sealed class AddressRuleTests
         options ?? new GossipOptions(),
         advertise is null ? null : IPEndPoint.Parse(advertise),
         [.. bound.Split(' ').Select(IPEndPoint.Parse)]);
+
+    private static GossipOptions Allowing(string networks) => new() { AllowedNetworks = [.. networks.Split(' ').Select(IPNetwork.Parse)] };
 
     /// <summary>Reads addresses such as <c>10.0.0.1</c>, <c>docker0=172.17.0.1</c> or, with a gateway, <c>eth0=10.0.0.1*</c>.</summary>
     private static MachineAddress[] Machine(string text) =>

@@ -85,8 +85,12 @@ internal sealed class RuleFixture
     public void HearAnswer() => Do(new MembershipCommand.Return(Effects.LastAsked, Together: 1, new TaskCompletionSource()));
 
     /// <summary>Reports which nodes answer to a claimed name.</summary>
-    public void Settle(string name, ClaimOutcome outcome, IPEndPoint? asked = null) =>
-        Do(new MembershipCommand.SettleClaim(name, asked ?? this[name].EndPoint, outcome));
+    public void Settle(string name, ClaimOutcome outcome, IPEndPoint? asked = null, IPEndPoint? claimed = null)
+    {
+        asked ??= this[name].EndPoint;
+        claimed ??= Knows(name) ? Record(name).Claim?.Pending?.EndPoint : null;
+        Do(new MembershipCommand.SettleClaim(name, asked, claimed ?? asked, outcome));
+    }
 
     /// <summary>Members that are there, alive and with incarnation 1; what happened so far is forgotten.</summary>
     public RuleFixture With(params string[] names)

@@ -48,7 +48,7 @@ public sealed class RuleInvariantTests
                 node.Do(new MembershipCommand.ExpireSuspicion(name, suspicion));
                 break;
             case 4 when node.Knows(name):
-                node.Settle(name, (ClaimOutcome)random.Next(3));
+                node.Settle(name, (ClaimOutcome)random.Next(4));
                 break;
             case 5:
                 node.Do(new MembershipCommand.Reap());

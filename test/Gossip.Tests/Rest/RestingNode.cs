@@ -64,7 +64,7 @@ internal sealed class RestingNode : IAsyncDisposable
             node,
             new ProbeOrder(_table, Local.Name, new Random(number)),
             pinger,
-            new ProbeFallback(node, pinger, results, new AddressWatch(node, Transport, _mailbox, errands)),
+            new ProbeFallback(node, pinger, results, new AddressWatch(node, Transport, pinger, _mailbox, errands)),
             results,
             _mailbox)
         {
