@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Gossip.AspNetCore.Platforms;
+using Gossip.AspNetCore.Settings;
 using Gossip.Messaging;
 using Gossip.Security;
 using Microsoft.AspNetCore.Builder;
@@ -255,6 +256,19 @@ public sealed class StopOfAllTests
         IReadOnlyList<string> lines = (await StartAsync(setting)).Summary().AfterStop;
 
         Assert.That(lines, Has.Count.EqualTo(2).And.One.Match(logins).And.One.Match(sessions));
+    }
+
+    [Test]
+    public async Task With_a_registry_a_temporary_key_folder_is_not_said_to_end_logins()
+    {
+        string file = Path.Combine(TemporaryFolder.Create("home"), "file");
+        await File.WriteAllTextAsync(file, "");
+
+        WebApplication app = await StartAsync("Gossip:KeyFolder=", "WEBSITE_INSTANCE_ID=1", $"HOME={file}");
+
+        Assert.That(app.Get<LocalFolder>().IsTemporary);
+        Assert.That(app.Summary().AfterStop, Has.One.StartsWith("Logins are kept, encrypted"));
+        Assert.That(app.Summary().Local, Has.None.Contains("ends logins"));
     }
 
     [TestCase(null, false)]

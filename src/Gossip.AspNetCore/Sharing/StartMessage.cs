@@ -48,6 +48,7 @@ internal sealed partial class StartMessage(IServiceProvider services, ILoggerFac
                where part.State == PartState.SwitchedOff
                select $"{char.ToUpperInvariant(part.Name[0])}{part.Name[1..]}: switched off. To share, set Gossip:Share:{part.Switch} to true.",
             .. services.GetService<LoginKeys>() is { IsInUse: true, Folder.IsTemporary: true }
+                && !StopOfAll.RegistryKeepsLogins(application, services)
                 ? ["The folder of the Data Protection keys is temporary, so a full shutdown ends logins. To keep them, set Gossip:KeyFolder."]
                 : Array.Empty<string>(),
             .. parts.Any(part => part is { Switch: nameof(GossipSharingOptions.LoginKeys), State: PartState.Chosen }) && LoginKeys.AreBoundToFolder(services)

@@ -19,9 +19,9 @@ internal static class StopOfAll
     public static IEnumerable<string> Describe(Application application, Part[] parts, IServiceProvider services)
     {
         RegistryStorage? registry = RegistryStorage.Create(services, nameof(StopOfAll));
-        if (Path.GetDirectoryName(registry?.FilePath) is { } folder && application.Place == Place.Production && Container.Owns(folder, application.Configuration))
+        if (registry is not null && EndsWithContainer(registry, application))
         {
-            yield return $"The registry, {registry!.Description}, is inside this container. It ends with it, and no other instance sees it. Set Gossip:Registry to a "
+            yield return $"The registry, {registry.Description}, is inside this container. It ends with it, and no other instance sees it. Set Gossip:Registry to a "
                 + "shared volume, or to 'database'.";
             registry = null;
         }
@@ -40,11 +40,26 @@ internal static class StopOfAll
         }
     }
 
+    /// <summary>Returns whether the registry has a copy of the Data Protection keys, so that their folder need not last.</summary>
+    public static bool RegistryKeepsLogins(Application application, IServiceProvider services) =>
+        RegistryStorage.Create(services, nameof(StopOfAll)) is { } registry && !EndsWithContainer(registry, application)
+        && HasGossipKeys(services) && !HasArchiveFailed(services);
+
+    private static bool EndsWithContainer(RegistryStorage registry, Application application) =>
+        Path.GetDirectoryName(registry.FilePath) is { } folder && application.Place == Place.Production
+        && Container.Owns(folder, application.Configuration);
+
+    private static bool HasGossipKeys(IServiceProvider services) =>
+        services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository is KeyRepository;
+
+    private static bool HasArchiveFailed(IServiceProvider services) =>
+        services.GetRequiredClusterService<KeyArchiver>(nameof(RegistryArchive)).Failure is not null;
+
     private static string Logins(Application application, RegistryStorage? registry, IServiceProvider services)
     {
-        if (registry is not null && services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository is KeyRepository)
+        if (registry is not null && HasGossipKeys(services))
         {
-            return services.GetRequiredClusterService<KeyArchiver>(nameof(RegistryArchive)).Failure is null
+            return !HasArchiveFailed(services)
                 ? $"Logins are kept, encrypted, in {registry.Description}."
                 : $"Logins may end: {registry.Description} has failed at the start. The log says why.";
         }
