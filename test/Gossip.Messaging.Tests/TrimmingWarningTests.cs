@@ -1,0 +1,49 @@
+using System.Buffers;
+
+namespace Gossip.Messaging.Tests;
+
+/// <summary>What a trimmed application is told about the default serializer.</summary>
+public sealed class TrimmingWarningTests
+{
+    [Test]
+    public void An_application_that_is_not_trimmed_uses_the_default_serializer_as_it_is()
+    {
+        using var log = new RecordedLog();
+        var serializer = new MessagePackMessages();
+
+        Assert.That(TrimmingWarning.Around(serializer, log), Is.SameAs(serializer));
+    }
+
+    [Test]
+    public void The_first_type_of_the_application_is_warned_of_and_none_is_refused()
+    {
+        using var log = new RecordedLog();
+        var serializer = new TrimmingWarning(new MessagePackMessages(), log);
+
+        Assert.That(Copy(serializer, new List<Order[]> { new[] { new Order("tea") } })[0][0].Product, Is.EqualTo("tea"));
+        Assert.That(Copy(serializer, new Order("rice")).Product, Is.EqualTo("rice"));
+
+        Assert.That(log.Lines.Single(), Does.Contain("is trimmed").And.Contain("Order[]").And.Contain(nameof(JsonMessageSerializer)));
+    }
+
+    [Test]
+    public void Enums_and_types_of_the_framework_cause_no_warning()
+    {
+        using var log = new RecordedLog();
+        var serializer = new TrimmingWarning(new MessagePackMessages(), log);
+
+        Copy(serializer, MemberState.Alive);
+        Copy(serializer, new Dictionary<string, Guid[]> { ["ids"] = [Guid.Empty] });
+
+        Assert.That(log.Lines, Is.Empty);
+    }
+
+    private static T Copy<T>(TrimmingWarning serializer, T value)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        serializer.Serialize(output, value);
+        return serializer.Deserialize<T>(output.WrittenMemory);
+    }
+
+    public sealed record Order(string Product);
+}
