@@ -76,7 +76,7 @@ spec:
 ##if (registry == "kubernetes")
 #      serviceAccountName: gossip-web-app
 #endif
-      topologySpreadConstraints: # so that a node that fails does not take all pods with it
+      topologySpreadConstraints: # prefers different nodes for new pods; after draining nodes, run kubectl rollout restart
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
