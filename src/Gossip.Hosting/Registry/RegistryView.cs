@@ -208,8 +208,9 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IM
 
         if (unreached.All(other => IsBehindLoopback(other, cluster)))
         {
-            return $"They run on other machines, which cannot reach a loopback address, and this instance has {cluster.LocalMember.EndPoint}. "
-                + "An instance replaces loopback by itself once its machine has a network, unless BindEndPoints or AdvertiseEndPoint sets it.";
+            return "They run on other machines, which cannot be reached through a loopback address. This instance advertises "
+                + $"{cluster.LocalMember.EndPoint}. An instance replaces loopback by itself once its machine has a network, unless "
+                + "BindEndPoints or AdvertiseEndPoint sets it.";
         }
 
         return $"Open these ports and this instance's, {cluster.LocalMember.EndPoint}, between the instances, for TCP and if possible UDP. "

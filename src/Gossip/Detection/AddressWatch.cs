@@ -93,7 +93,8 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
     /// <summary>Finds out whether members reach the advertised address: they send their acks there, wherever a ping came from.</summary>
     public async Task<bool> WorksAsync(IEnumerable<Member> members, CancellationToken cancellationToken)
     {
-        bool[] answers = await Task.WhenAll(members.Select(member => pinger.AnswersDatagramsAsync(member.ListedAddress, cancellationToken)));
+        bool[] answers =
+            await Task.WhenAll(members.Select(member => pinger.AnswersDatagramsAsync(member.ListedAddress, cancellationToken)));
         cancellationToken.ThrowIfCancellationRequested();
         return AddressRule.Works(answers);
     }

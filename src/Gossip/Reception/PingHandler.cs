@@ -189,8 +189,10 @@ internal sealed class PingHandler(
 
     /// <summary>
     /// Whether a member's packets do not come from its advertised address. There is NAT or a second interface in between, and other members may not
-    /// reach the member. Another port alone is normal behind NAT, unless others have trouble reaching the member.
+    /// reach the member. Another port alone is normal behind NAT, unless others have trouble reaching the member. This node's own ping
+    /// comes from elsewhere when it checks a former address.
     /// </summary>
-    private static bool IsSeenElsewhere(Member member, IPEndPoint source) =>
-        member.State == MemberState.Alive ? !member.ListedEndPoint.Address.Equals(source.Address) : !member.ListedEndPoint.Equals(source);
+    private bool IsSeenElsewhere(Member member, IPEndPoint source) => !node.Local.Is(member.Name) && (member.State == MemberState.Alive
+        ? !member.ListedEndPoint.Address.Equals(source.Address)
+        : !member.ListedEndPoint.Equals(source));
 }

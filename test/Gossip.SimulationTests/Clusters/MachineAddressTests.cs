@@ -130,8 +130,8 @@ public sealed class MachineAddressTests
     {
         using var cluster = new VirtualCluster(seed);
         var machine = new SimulatedMachine(_machines);
-        VirtualNode node = machine.Start(
-            cluster, new GossipOptions { SeedProvider = new LoopbackRegistry(true), AdvertiseEndPoint = new IPEndPoint(IPAddress.Loopback, 0) });
+        var like = new GossipOptions { SeedProvider = new LoopbackRegistry(true), AdvertiseEndPoint = IPEndPoint.Parse("127.0.0.1") };
+        VirtualNode node = machine.Start(cluster, like);
 
         machine.Connect();
         cluster.Advance(s_long);
@@ -158,7 +158,8 @@ public sealed class MachineAddressTests
         Assert.That(cluster.Nodes.SelectMany(other => other.Events).OfType<NameConflict>(), Is.Empty);
     }
 
-    private static Member? Listed(VirtualNode by, VirtualNode node) => by.Cluster.Members.FirstOrDefault(member => member.Name == node.Name);
+    private static Member? Listed(VirtualNode by, VirtualNode node) =>
+        by.Cluster.Members.FirstOrDefault(member => member.Name == node.Name);
 
     private static IPAddress AddressOf(VirtualNode node) => node.Cluster.LocalMember.EndPoint.Address;
 
