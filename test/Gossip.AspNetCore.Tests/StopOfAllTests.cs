@@ -264,7 +264,9 @@ public sealed class StopOfAllTests
         string file = Path.Combine(TemporaryFolder.Create("home"), "file");
         await File.WriteAllTextAsync(file, "");
 
-        WebApplication app = await StartAsync("Gossip:KeyFolder=", "WEBSITE_INSTANCE_ID=1", $"HOME={file}");
+        WebApplication app = await StartAsync(
+            "Gossip:KeyFolder=", $"HOME={file}",
+            "WEBSITE_INSTANCE_ID=1", "WEBSITE_PRIVATE_IP=127.0.0.1", $"WEBSITE_PRIVATE_PORTS={FreePort.Next().Port}");
 
         Assert.That(app.Get<LocalFolder>().IsTemporary);
         Assert.That(app.Summary().AfterStop, Has.One.StartsWith("Logins are kept, encrypted"));
