@@ -71,6 +71,7 @@
   - href: design/quorum.md
   - href: design/replication.md
   - href: design/snapshots.md
+  - href: design/addresses.md
   - href: design/migration.md
   - href: design/combined-faults.md
   - href: design/protocol.md
