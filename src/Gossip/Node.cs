@@ -2,6 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Detection;
 using Gossip.Diagnostics;
+using Gossip.Joining;
 using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Scheduling;
@@ -113,6 +114,11 @@ internal sealed class Node
         host.Start("work queue", Network.Work.RunAsync);
         host.Start("member finder", Joining.Finder.RunAsync);
         host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
+        if (Joining.ProvisionalAddress.IsNeeded)
+        {
+            host.Start("provisional address", Joining.ProvisionalAddress.RunAsync);
+        }
+
         Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", Network.Transport.LocalEndPoints), Local.EndPoint);
     }
 
@@ -253,7 +259,8 @@ internal sealed class Node
 
     private static NodeContext ContextOf(GossipOptions options, ITransport transport)
     {
-        IPEndPoint endPoint = AdvertiseAddress.Choose((IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints, options.AddressFamilyPreference);
+        var addresses = new AddressRule(options, (IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints);
+        IPEndPoint endPoint = addresses.AtStart(addresses.Guesses ? options.Machine.ListAddresses() : []);
         var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider)
         {
             Run = options.Run ?? NodeRun.Start(Instances.Numbers(options.RandomSeed + 2)(), options.TimeProvider.GetUtcNow()),
@@ -276,9 +283,14 @@ internal sealed class Node
         }
 
         if (Context.Options is { AdvertiseEndPoint: null } and not { FollowsSeedsToIpv6: true, Seeds.Count: > 0 }
-            && AdvertiseAddress.MissesIpv6(Local.EndPoint, Network.Transport.LocalEndPoints))
+            && Joining.ProvisionalAddress.IsNeeded && Network.AddressWatch.Rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
         {
             diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
+        }
+
+        if (Context.Options.AdvertisedName is { } name && AdvertisedHost.IsUnexpectedLoopback(name, Local.EndPoint.Address))
+        {
+            diagnostics.Log.NameIsLoopback(name, Local.EndPoint.Address);
         }
     }
 
