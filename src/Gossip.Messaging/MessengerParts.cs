@@ -34,7 +34,7 @@ internal sealed class MessengerParts
     {
         Context = context;
         _metrics = MessengerMetrics.Create(context.NodeOptions);
-        var serializer = new PlainOrSerialized(context.Options.Serializer);
+        var serializer = new PlainOrSerialized(TrimmingWarning.Around(context.Options.Serializer, context.Logger));
         Codec = new MessageCodec(serializer);
         Peers = new Peers(context.Time, context.Options.Application.Trim());
         Mesh = new Mesh(context, Peers)

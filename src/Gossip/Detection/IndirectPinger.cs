@@ -62,9 +62,9 @@ internal sealed class IndirectPinger(
     {
         try
         {
-            if (await pinger.ExpectAsync(request.Target, probe => IsAnsweredAsync(request, probe, cancellationToken), cancellationToken))
+            if (await pinger.ExpectAsync(request.Target, probe => AskAsync(request, probe, cancellationToken), cancellationToken) is { } id)
             {
-                Answer(request);
+                Answer(request, id);
             }
         }
         finally
@@ -73,33 +73,34 @@ internal sealed class IndirectPinger(
         }
     }
 
-    private async Task<bool> IsAnsweredAsync(IndirectPingRequest request, PendingProbe probe, CancellationToken cancellationToken)
+    /// <returns>The instance in the ack, or 0 if it has none; <see langword="null"/> if no ack came.</returns>
+    private async Task<ulong?> AskAsync(IndirectPingRequest request, PendingProbe probe, CancellationToken cancellationToken)
     {
         sender.Begin();
-        LocalPing.Write(sender.Message, probe.SequenceNumber, request.Target.Name, node.Local);
+        LocalPing.Write(sender.Message, probe.SequenceNumber, request.Target.Name, node.Local, request.AsksInstance);
         sender.AddMessage();
         TellSuspicion(request.Target);
         Send(request.Target);
         TimeSpan nackAfter = request.WantsNack ? NackAfter(request.Target) : node.Options.ProbeTimeout;
         if (await probe.WaitAsync(nackAfter))
         {
-            return true;
+            return probe.Instance;
         }
 
         if (!request.WantsNack || cancellationToken.IsCancellationRequested)
         {
-            return false;
+            return null;
         }
 
         // An answer that comes later is still relayed.
         SendNack(request);
-        return await probe.WaitAsync(node.Options.ProbeTimeout - nackAfter);
+        return await probe.WaitAsync(node.Options.ProbeTimeout - nackAfter) ? probe.Instance : null;
     }
 
-    private void Answer(in IndirectPingRequest request)
+    private void Answer(in IndirectPingRequest request, ulong instance = 0)
     {
         sender.Begin();
-        AckMessage.Write(sender.Message, request.SequenceNumber, default);
+        AckMessage.Write(sender.Message, request.SequenceNumber, default, instance);
         sender.AddMessage();
         Send(request.Asker);
     }
@@ -171,4 +172,6 @@ internal sealed class IndirectPinger(
 /// <param name="Asker">The member that asks.</param>
 /// <param name="SequenceNumber">The asker's sequence number for the answer.</param>
 /// <param name="WantsNack">Whether the asker wants a nack when no answer comes.</param>
-internal readonly record struct IndirectPingRequest(NodeAddress Target, NodeAddress Asker, uint SequenceNumber, bool WantsNack);
+/// <param name="AsksInstance">Whether the asker wants the target's instance in the ack.</param>
+internal readonly record struct IndirectPingRequest(
+    NodeAddress Target, NodeAddress Asker, uint SequenceNumber, bool WantsNack, bool AsksInstance);

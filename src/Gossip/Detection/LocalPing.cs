@@ -21,7 +21,8 @@ internal static class LocalPing
             asksInstance, link.Secret, link.Kind, digest, mask);
     }
 
-    public static void WriteIndirect(IBufferWriter<byte> output, uint sequenceNumber, Member target, bool wantsNack, LocalNode local)
+    public static void WriteIndirect(
+        IBufferWriter<byte> output, uint sequenceNumber, Member target, bool wantsNack, LocalNode local, bool asksInstance = false)
     {
         Span<byte> source = stackalloc byte[LongestAddress];
         int sourceLength = NetworkAddresses.Write(local.EndPoint.Address, source);
@@ -36,6 +37,7 @@ internal static class LocalPing
             wantsNack,
             source[..sourceLength],
             (ushort)local.EndPoint.Port,
-            local.Name);
+            local.Name,
+            asksInstance);
     }
 }

@@ -234,7 +234,7 @@ internal sealed class Pinger(
     /// <returns>The instance; 0 if the answer names none; <see langword="null"/> if there is no answer.</returns>
     private async Task<ulong?> AskOthersAsync(Member target, PendingProbe probe, bool asksInstance = false)
     {
-        relays.Ask(target, probe);
+        relays.Ask(target, probe, asksInstance: asksInstance);
         using var streamPing = new CancellationTokenSource();
         Task<StreamAnswer> streamAnswer = await streams.MayPingAsync(target)
             ? streams.PingAsync(target.ListedAddress, probe.SequenceNumber, node.Options.ProbeTimeout, streamPing.Token, asksInstance)

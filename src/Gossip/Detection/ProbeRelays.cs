@@ -13,8 +13,10 @@ internal sealed class ProbeRelays(NodeContext node, PacketSender sender, Random 
     /// <param name="target">The member to ping.</param>
     /// <param name="probe">The probe that waits for the answers, under its sequence number.</param>
     /// <param name="among">The names of the members that may be asked; by default all.</param>
+    /// <param name="asksInstance">Whether the ack should contain the target's instance.</param>
     /// <returns>The number of members asked, and how many of them send a nack when they get no answer.</returns>
-    public (int Relays, int ExpectedNacks) Ask(Member target, PendingProbe probe, IReadOnlySet<string>? among = null)
+    public (int Relays, int ExpectedNacks) Ask(
+        Member target, PendingProbe probe, IReadOnlySet<string>? among = null, bool asksInstance = false)
     {
         Member[] relays =
         [
@@ -30,7 +32,7 @@ internal sealed class ProbeRelays(NodeContext node, PacketSender sender, Random 
             expectedNacks += nacks ? 1 : 0;
             probe.Ask(relay.ListedEndPoint);
             sender.Begin();
-            LocalPing.WriteIndirect(sender.Message, probe.SequenceNumber, target, nacks, node.Local);
+            LocalPing.WriteIndirect(sender.Message, probe.SequenceNumber, target, nacks, node.Local, asksInstance);
             sender.AddMessage();
             sender.Piggyback();
             sender.Send(relay.ListedAddress, relay.Versions.ProtocolMaximum);

@@ -82,8 +82,9 @@ internal sealed class PingHandler(
             return DropReason.Malformed;
         }
 
+        var pinged = new NodeAddress(news.Name(request.Node), target);
         indirectPinger.Ping(new IndirectPingRequest(
-            new NodeAddress(news.Name(request.Node), target), ReplyAddress(request, source), request.SequenceNumber, request.WantsNack));
+            pinged, ReplyAddress(request, source), request.SequenceNumber, request.WantsNack, request.AsksInstance));
         return null;
     }
 

@@ -114,15 +114,21 @@ internal ref struct PingMessage : IFields
         bool wantsNack,
         ReadOnlySpan<byte> sourceAddress = default,
         ushort sourcePort = 0,
-        string? sourceNode = null)
+        string? sourceNode = null,
+        bool asksInstance = false)
     {
-        var writer = FieldWriter.Start(output, MessageType.IndirectPing, 5 + CountSource(sourceAddress, sourcePort, sourceNode));
+        int fields = 5 + CountSource(sourceAddress, sourcePort, sourceNode) + (asksInstance ? 1 : 0);
+        var writer = FieldWriter.Start(output, MessageType.IndirectPing, fields);
         writer.Write("Nack"u8, wantsNack);
         writer.Write("Node"u8, node);
         writer.Write("Port"u8, port);
         writer.Write("SeqNo"u8, sequenceNumber);
         WriteSource(ref writer, sourceAddress, sourcePort, sourceNode);
         writer.Write("Target"u8, target);
+        if (asksInstance)
+        {
+            writer.Write("Who"u8, true);
+        }
         writer.Flush();
     }
 
