@@ -227,12 +227,16 @@ def pause: $results[0] as {$n, $seconds} |
 
 def machines: ["native", "memberlist"] as $peers |
   "## Silent machines, and the memory of a node", "",
-  "Each of \($results[0].n) nodes has its own process and network namespace. Memory is read after \($run.settle) s, and includes the runtime; .NET runs without ICU.",
+  "Each of \($results[0].n) nodes has its own process and network namespace. Gossip runs from its package, with .NET's default settings. The native program has no ICU.",
+  "Memory is read after \($run.age) s, and includes the runtime. It [grows further](../operations/operating.md#memory-of-the-process).",
   "Then, \($run.turns) times, all packets of the oldest machine are dropped, as after a power failure, and a new one replaces it. The clusters run side by side.",
   table($peers),
-  spread_row($peers; "all know of a silent machine after, s"; true; .detect_all_s; "less"),
+  spread_row($peers; "all suspect a silent machine after, s"; true; .suspect_all_s; "less"),
+  spread_row($peers; "all know that it has failed after, s"; true; .detect_all_s; "less"),
   (["longest, s", (("gossip", $peers[]) as $who | [$results[] | select(.who == $who) | .detect_all_s] | max | short)] | line),
   row($peers; "resident memory of one node's process, MB"; true; .rss_mb; "less"),
+  row($peers; "that of an empty .NET program, MB"; true; .empty_rss_mb; null),
+  "", "memberlist does not tell its application of suspects.",
   source(cluster_versions);
 
 def broadcasts:
@@ -308,7 +312,6 @@ def rest: (["native", "memberlist"] + with_akka) as $peers | ([each(.n)] | max) 
   row($peers; "allocated, kB for each node and second"; .converge_after_join_s != -1; .steady_allocated_kb_per_node_s; "less"),
   row($peers; "memory of the process, MB"; .converge_after_join_s != -1; .rss_mb; "less"),
   row($peers; "all know of the crashes after, s"; .converge_after_join_s != -1; if .detect_all_s == -1 then never else .detect_all_s end; "less"; 120),
-  "", "Without Native AOT, the process takes \(figure(true; "alone"; .rss_mb) | short) MB with a single node, mostly for .NET's libraries and its compiler.",
   source(cluster_versions);
 
 def pings: ["memberlist", "tls"] as $peers |

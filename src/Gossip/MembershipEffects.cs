@@ -129,7 +129,7 @@ internal sealed class MembershipEffects(
 
         if (node.Table.LiveCount > 2 && !ClusterScale.IsLarge(node.Table.LiveCount))
         {
-            network.Differences.Unsettle(); // in a small cluster, gossip sends each message only a few times
+            network.Differences.Guesses.Unsettle(); // in a small cluster, gossip sends each message only a few times
         }
     }
 
@@ -183,7 +183,7 @@ internal sealed class MembershipEffects(
         if (_hasWithheld)
         {
             _hasWithheld = false;
-            network.Differences.Unsettle();
+            network.Differences.Guesses.Unsettle();
             mailboxes.Repair.Wake();
         }
 

@@ -33,9 +33,6 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options, 
 
     private TimeProvider Time => options.TimeProvider;
 
-    /// <inheritdoc cref="ViewGuesses.Unsettle"/>
-    public void Unsettle() => Guesses.Unsettle();
-
     /// <summary>Whether to ask a node that has sent this digest, or none.</summary>
     public bool Differs(uint? digest) =>
         digest is not { } other ? Guesses.IsUnsettled : other != Collecting && IsWorthFetching(DifferenceTo(other));
