@@ -7,10 +7,35 @@ namespace Gossip.DataProtection;
 /// Changes the key folder in a safe order. It runs only on the <see cref="FolderWorker"/>. Each method returns its first failure, or
 /// <see langword="null"/>.
 /// </summary>
-internal sealed class FolderWriter(KeyFolder folder, KeyLog log)
+internal sealed class FolderWriter(KeyFolder folder, FolderWorker worker, KeyLog log)
 {
     /// <summary>A refused element is not written again, so only a trial shows when the folder takes writes again.</summary>
     private bool _needsTrial;
+
+    /// <summary>Why the latest write was given up, until a write has succeeded in time. Any thread can set it.</summary>
+    private IOException? _givenUp;
+
+    /// <summary>Notes that a caller has stopped waiting for a write.</summary>
+    public void NoteGivenUp(IOException reason) => Volatile.Write(ref _givenUp, reason);
+
+    /// <summary>Ends a check. After a write was given up, the folder works only when a check with a trial write is quick enough.</summary>
+    public Exception? RetestAfterGivingUp()
+    {
+        if (Volatile.Read(ref _givenUp) is not { } reason)
+        {
+            return null;
+        }
+
+        // A check that is already too slow would only become slower.
+        Exception? failure = worker.IsTooSlow ? reason : Try(folder.WriteTrialFile);
+        if (failure is not null || worker.IsTooSlow)
+        {
+            return failure ?? reason;
+        }
+
+        Interlocked.CompareExchange(ref _givenUp, null, reason);
+        return null;
+    }
 
     /// <summary>
     /// Keys wait for all deletions and revocations, so that a crash leaves no such key valid. Otherwise no failure holds up the rest.
@@ -23,8 +48,9 @@ internal sealed class FolderWriter(KeyFolder folder, KeyLog log)
         Exception? revocationFailure = TryEach(missing.Elements.Where(element => !element.IsKey), StoreMissing);
         Exception? storeFailure = deletionFailure ?? revocationFailure
             ?? TryEach(missing.Elements.Where(element => element.IsKey), StoreMissing);
-        Exception? removalFailure = deletionFailure ?? Try(() => folder.Delete(content.Files.Where(IsDeleted)));
-        return storeFailure ?? removalFailure ?? Try(() => folder.DeleteNeedlessCopies(content)) ?? Try(RunTrialIfNeeded);
+        Exception? removalFailure = deletionFailure ?? Try(() => folder.Delete(content.Files.Where(IsDeleted), worker.NoteProgress));
+        return storeFailure ?? removalFailure ?? Try(() => folder.DeleteNeedlessCopies(content, worker.NoteProgress))
+            ?? Try(RunTrialIfNeeded);
 
         void StoreMissing(KeyElement element) => folder.StoreMissing(element, content);
 
@@ -52,7 +78,8 @@ internal sealed class FolderWriter(KeyFolder folder, KeyLog log)
     /// <summary>Deletes elements that are neither keys nor revocations.</summary>
     public Exception? DeleteOthers(XElement[] chosen, FolderContent content)
     {
-        Exception? failure = Try(() => folder.Delete(content.Files.Where(file => chosen.Any(xml => XNode.DeepEquals(xml, file.Xml)))));
+        IEnumerable<KeyFile> files = content.Files.Where(file => chosen.Any(xml => XNode.DeepEquals(xml, file.Xml)));
+        Exception? failure = Try(() => folder.Delete(files, worker.NoteProgress));
         if (failure is not null)
         {
             log.NotStored(folder.Directory.FullName, failure);
@@ -70,7 +97,7 @@ internal sealed class FolderWriter(KeyFolder folder, KeyLog log)
         }
     }
 
-    private static Exception? TryEach<T>(IEnumerable<T> items, Action<T> change)
+    private Exception? TryEach<T>(IEnumerable<T> items, Action<T> change)
     {
         Exception? first = null;
         foreach (T item in items)
@@ -82,7 +109,7 @@ internal sealed class FolderWriter(KeyFolder folder, KeyLog log)
         return first;
     }
 
-    private static Exception? Try(Action change)
+    private Exception? Try(Action change)
     {
         try
         {
@@ -92,6 +119,10 @@ internal sealed class FolderWriter(KeyFolder folder, KeyLog log)
         catch (Exception exception)
         {
             return exception;
+        }
+        finally
+        {
+            worker.NoteProgress();
         }
     }
 }

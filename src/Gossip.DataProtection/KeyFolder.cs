@@ -37,13 +37,16 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
     }
 
     /// <summary>Reads file by file, so that one bad file does not hide the others. A folder that is missing is empty.</summary>
+    /// <param name="progressed">Called after each listing and each file.</param>
     /// <exception cref="IOException">The folder cannot be listed.</exception>
     /// <exception cref="UnauthorizedAccessException">The same.</exception>
-    public FolderContent Read()
+    public FolderContent Read(Action? progressed = null)
     {
         List<KeyFile> files = [];
         List<UnreadableFile> unreadable = [];
-        foreach (FileSystemInfo entry in List("*.xml"))
+        FileSystemInfo[] entries = List("*.xml");
+        progressed?.Invoke();
+        foreach (FileSystemInfo entry in entries)
         {
             try
             {
@@ -57,11 +60,16 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
             {
                 unreadable.Add(new UnreadableFile(entry.FullName, exception));
             }
+            finally
+            {
+                progressed?.Invoke();
+            }
         }
 
         // Last, because another instance records a deletion before it deletes the files. They must not seem to be merely missing.
         IEnumerable<string> deletions = List($"*{DeletionExtension}").OfType<FileInfo>()
             .Select(file => Path.GetFileNameWithoutExtension(file.Name));
+        progressed?.Invoke();
         return new FolderContent(files, unreadable, [.. deletions.Where(name => KeyElement.Subjects.IsMatch(name))]);
     }
 
@@ -140,12 +148,13 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
     }
 
     /// <summary>Deletes files, keys first, and stops at a failure: a key must not outlast its revocation.</summary>
-    public void Delete(IEnumerable<KeyFile> files)
+    public void Delete(IEnumerable<KeyFile> files, Action progressed)
     {
         foreach (KeyFile file in files.OrderByDescending(file => file.Xml.Name == "key"))
         {
             File.Delete(file.Path);
             Flush();
+            progressed();
         }
     }
 
@@ -153,10 +162,11 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
     /// Deletes the copies whose element can be read from another file again. Without Gossip, the framework refuses all keys if one is there
     /// twice. Instances that have one folder keep the same file.
     /// </summary>
-    public void DeleteNeedlessCopies(FolderContent content) => Delete(
+    public void DeleteNeedlessCopies(FolderContent content, Action progressed) => Delete(
         content.Files.Where(file => file.Shared is not null)
             .GroupBy(file => file.Shared!.Name)
-            .SelectMany(same => same.OrderBy(IsCopy).Skip(1).Where(IsCopy)));
+            .SelectMany(same => same.OrderBy(IsCopy).Skip(1).Where(IsCopy)),
+        progressed);
 
     private static bool IsCopy(KeyFile file) =>
         Path.GetFileName(file.Path).StartsWith(file.Shared!.Name + CopyMark, StringComparison.Ordinal);

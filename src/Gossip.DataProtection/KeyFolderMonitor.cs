@@ -51,9 +51,7 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
     public void Report(string folder, IReadOnlyList<string> unreadable, Exception? writeFailure)
     {
         string? notRead = Summarize(unreadable);
-        string? notStored = writeFailure is null
-            ? null
-            : $"The data protection keys cannot be stored in '{folder}'. {writeFailure.Message}";
+        string? notStored = writeFailure is null ? null : DescribeWriteFailure(folder, writeFailure);
         lock (_gate)
         {
             bool wasLogged = _readErrors.IsLogged || _writeErrors.IsLogged || _hangs.IsLogged;
@@ -93,6 +91,21 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
         }
     }
 
+    /// <summary>Takes the reason why a caller has stopped waiting for a write. The next check says whether it still holds.</summary>
+    public void ReportGivenUp(string folder, Exception reason)
+    {
+        string notStored = DescribeWriteFailure(folder, reason);
+        lock (_gate)
+        {
+            if (_writeErrors.Note(notStored))
+            {
+                log.NotStored(folder, reason);
+            }
+
+            _warning ??= notStored;
+        }
+    }
+
     /// <summary>Logs that files have vanished. The instance stays healthy if it can write them back.</summary>
     public void ReportLoss(string folder, int count)
     {
@@ -122,6 +135,9 @@ internal sealed class KeyFolderMonitor(TimeProvider time, KeyLog log) : IConditi
 
     /// <inheritdoc />
     public void Dispose() => EndWatch();
+
+    private static string DescribeWriteFailure(string folder, Exception failure) =>
+        $"The data protection keys cannot be stored in '{folder}'. {failure.Message}";
 
     private static string? Summarize(IReadOnlyList<string> unreadable)
     {

@@ -15,7 +15,7 @@ internal sealed class KeyRepository(KeyFolder folder, FolderWorker worker, KeyFo
     /// <summary>How long a read waits for the folder before it uses memory.</summary>
     private static readonly TimeSpan TimeToRead = TimeSpan.FromSeconds(1);
 
-    private readonly FolderWriter _writer = new(folder, log);
+    private readonly FolderWriter _writer = new(folder, worker, log);
 
     /// <summary>Guards each change of <see cref="_known"/> and <see cref="_lastCheck"/>. It is never held during input or output.</summary>
     private readonly Lock _gate = new();
@@ -51,6 +51,9 @@ internal sealed class KeyRepository(KeyFolder folder, FolderWorker worker, KeyFo
 
     private string HangDescription => $"The key folder '{FolderName}' has not answered for {FolderWorker.HangsAfter.TotalSeconds} s. "
         + "Check its disk or its network share.";
+
+    private string SlownessDescription => $"The key folder '{FolderName}' is too slow to take a change within "
+        + $"{FolderWorker.LongestWait.TotalSeconds} s. Check its disk or its network share.";
 
     /// <inheritdoc />
     public IReadOnlyCollection<XElement> GetAllElements()
@@ -197,14 +200,29 @@ internal sealed class KeyRepository(KeyFolder folder, FolderWorker worker, KeyFo
     /// <returns>Why the change has failed, or <see langword="null"/>.</returns>
     private Exception? Write(Func<Exception?> change)
     {
-        TimeSpan limit = _hasStarted ? FolderWorker.HangsAfter : Timeout.InfiniteTimeSpan;
-        Exception? failure = worker.Wait(abandoned => worker.Queue(change, ReportHang, abandoned), limit);
+        Exception? failure = _hasStarted ? WriteOrGiveUp(Queue) : worker.Wait(Queue, Timeout.InfiniteTimeSpan);
         if (failure is not null)
         {
             CheckSoon(); // reports the fault, and finds a file that was written too late
         }
 
-        return failure is TimeoutException ? new IOException(HangDescription, failure) : failure;
+        return failure;
+
+        Task<Exception?> Queue(CancellationToken abandoned) => worker.Queue(change, ReportHang, abandoned);
+    }
+
+    private Exception? WriteOrGiveUp(Func<CancellationToken, Task<Exception?>> queue)
+    {
+        WaitEnd end = worker.WaitWhileProgressing(queue, out Exception? failure);
+        if (end == WaitEnd.Done)
+        {
+            return failure;
+        }
+
+        var reason = new IOException(end == WaitEnd.Hung ? HangDescription : SlownessDescription, new TimeoutException());
+        _writer.NoteGivenUp(reason);
+        monitor.ReportGivenUp(FolderName, reason);
+        return reason;
     }
 
     /// <summary>Callers share a check that has not begun, so checks do not pile up behind a call that hangs.</summary>
@@ -230,7 +248,7 @@ internal sealed class KeyRepository(KeyFolder folder, FolderWorker worker, KeyFo
         FolderContent content;
         try
         {
-            content = folder.Read();
+            content = folder.Read(worker.NoteProgress);
         }
         catch (Exception exception)
         {
@@ -265,7 +283,7 @@ internal sealed class KeyRepository(KeyFolder folder, FolderWorker worker, KeyFo
             _saved = known;
         }
 
-        monitor.Report(FolderName, [.. content.Unreadable.Select(file => file.Description)], failure);
+        monitor.Report(FolderName, [.. content.Unreadable.Select(file => file.Description)], failure ?? _writer.RetestAfterGivingUp());
         return failure;
     }
 

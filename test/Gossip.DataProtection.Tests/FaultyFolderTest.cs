@@ -12,6 +12,7 @@ namespace Gossip.DataProtection.Tests;
 internal abstract class FaultyFolderTest : InstanceTest
 {
     protected const string Faulty = "faulty";
+    protected const string HangingName = "remote.xml";
 
     protected FakeTimeProvider Time { get; } = new();
 
@@ -39,7 +40,7 @@ internal abstract class FaultyFolderTest : InstanceTest
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<KeyRepository>(provider, new InterceptedFolder(this)));
     });
 
-    protected HangingFile CreateHangingFile() => new(Path.Combine(Folder, "remote.xml"));
+    protected HangingFile CreateHangingFile(string name = HangingName) => new(Path.Combine(Folder, name));
 
     /// <summary>Reads the keys, which must return after one second.</summary>
     protected async Task ReadHangingAsync(IHost host, HangingFile file)

@@ -61,7 +61,7 @@ internal sealed class HangingFolderTests : FaultyFolderTest
         disk.Set();
         await AssertRecoversAsync(host);
         await Eventually.Async(() => other.Keys().Length == 2);
-        Assert.That(writes, Is.EqualTo(1));
+        Assert.That(writes, Is.EqualTo(2), "Only the first key and a trial file are written.");
     }
 
     [Test]

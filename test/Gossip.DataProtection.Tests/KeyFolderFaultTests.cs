@@ -16,6 +16,7 @@ internal sealed class KeyFolderFaultTests : FaultyFolderTest
         Hangs,
         RefusesWrites,
         ComesBackEmpty,
+        OneCallHangs,
     }
 
     [TearDown]
@@ -124,6 +125,11 @@ internal sealed class KeyFolderFaultTests : FaultyFolderTest
                 HangingFile file = CreateHangingFile();
                 _repair = file.Dispose;
                 await ReadHangingAsync(host, file);
+                break;
+            case Fault.OneCallHangs:
+                await BreakAsync(host, Fault.Hangs);
+                await File.WriteAllTextAsync(Path.Combine(Folder, "next"), "<note />");
+                File.Move(Path.Combine(Folder, "next"), Path.Combine(Folder, HangingName), overwrite: true);
                 break;
             case Fault.RefusesWrites:
                 FillDisk();
