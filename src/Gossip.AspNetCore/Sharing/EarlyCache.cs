@@ -15,10 +15,12 @@ namespace Gossip.AspNetCore.Sharing;
 /// Lets an application use the shared cache between <c>Build</c> and <c>Run</c>, as it could the in-memory one. Until the start, it reads only its own
 /// changes. They are applied to the shared cache before the application's services start, and before any later change.
 /// </summary>
-internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges early, StartCheck start, TimeProvider time)
-    : IUnwrappedCache
+internal sealed partial class EarlyCache(
+    IBufferDistributedCache shared, EarlyChanges early, StartCheck start, TimeProvider time, ILogger logger) : IUnwrappedCache
 {
     private const string AllTagsKey = FrameworkCheck.TagPrefix + FrameworkCheck.AllTags;
+
+    private bool _hasLoggedEarlyRead;
 
     /// <summary>Whether the application has added the shared cache itself, so that cached values must outlast a deployment.</summary>
     private bool IsChosen { get; init; }
@@ -30,12 +32,16 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         var hostStarts = new CancellationTokenSource();
         services.AddSingleton(provider =>
         {
-            ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
+            ILogger logger = Logger(provider);
             var guesses = new GuessCheck(provider, Time(provider), logger);
             return new EarlyChanges(Parts(provider).Cache, Time(provider), logger, hostStarts.Token) { Guesses = guesses };
         });
         services.AddSingleton(provider => new EarlyCache(
-            Parts(provider).Cache, provider.GetRequiredService<EarlyChanges>(), provider.GetRequiredService<StartCheck>(), Time(provider))
+            Parts(provider).Cache,
+            provider.GetRequiredService<EarlyChanges>(),
+            provider.GetRequiredService<StartCheck>(),
+            Time(provider),
+            Logger(provider))
         {
             IsChosen = isChosen,
         });
@@ -73,6 +79,9 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
             Parts(provider).Store is null ? provider.GetRequiredService<EarlyCache>() : Parts(provider).Cache;
 
         static CacheParts Parts(IServiceProvider provider) => provider.GetRequiredClusterService<CacheParts>(Options.DefaultName);
+
+        static ILogger Logger(IServiceProvider provider) =>
+            provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore");
 
         static TimeProvider Time(IServiceProvider provider) =>
             provider.GetRequiredService<IOptionsMonitor<GossipOptions>>().CurrentValue.TimeProvider;
@@ -154,7 +163,7 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
 
         if (!key.StartsWith(FrameworkCheck.TagPrefix, StringComparison.Ordinal))
         {
-            return early.TryGuessMiss(key);
+            return TryGuessMiss(key);
         }
 
         // HybridCache asks for this in the background when it is created, so the answer can wait for the start.
@@ -167,6 +176,18 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         return early.IsStarting
             ? false
             : throw new MapBehindException("What other instances have invalidated is unknown before the host starts.");
+    }
+
+    /// <summary>An application that has chosen the shared cache may rely on the entries of the others, so it is told once.</summary>
+    private bool TryGuessMiss(string key)
+    {
+        bool isGuessed = early.TryGuessMiss(key);
+        if (isGuessed && IsChosen && !Interlocked.Exchange(ref _hasLoggedEarlyRead, true))
+        {
+            ReadTooEarly();
+        }
+
+        return isGuessed;
     }
 
     private EarlyChange ChangeOf(ReadOnlySequence<byte> value, DistributedCacheEntryOptions options)
@@ -201,4 +222,12 @@ internal sealed class EarlyCache(IBufferDistributedCache shared, EarlyChanges ea
         await early.WaitAsync(token).ConfigureAwait(false);
         await shared.RemoveAsync(key, token).ConfigureAwait(false);
     }
+
+    [LoggerMessage(
+        185,
+        LogLevel.Warning,
+        "A read of the IDistributedCache came too early, and has found nothing: the host has not started, so the entries of other "
+        + "instances are unknown. Read in a hosted service's StartAsync or ExecuteAsync, and not in its constructor or before Run. "
+        + "Further early reads are not logged.")]
+    private partial void ReadTooEarly();
 }

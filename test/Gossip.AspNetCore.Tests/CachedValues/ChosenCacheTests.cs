@@ -58,6 +58,23 @@ public sealed class ChosenCacheTests
         Assert.That(await running.Get<IDistributedCache>().GetStringAsync("changed"), Does.Contain("mine, changed"));
     }
 
+    [Test]
+    public async Task Reads_that_miss_before_the_start_are_logged_once()
+    {
+        await using var apps = new Applications();
+        WebApplication app = apps.Build(AddCaches, apps.Production());
+        IDistributedCache cache = app.Get<IDistributedCache>();
+        await cache.SetStringAsync("shop", "open");
+        Assert.That(await cache.GetStringAsync("shop"), Is.EqualTo("open"));
+        Assert.That(apps.Warnings, Has.None.Contains("came too early"));
+
+        Assert.That(await cache.GetAsync("mode"), Is.Null);
+        Assert.That(cache.Get("theme"), Is.Null);
+        await app.StartAsync().WaitAsync(Patience.Limit);
+
+        Assert.That(apps.Warnings, Has.One.Contains("came too early"));
+    }
+
     /// <summary>If that read failed, a <see cref="HybridCache"/> that is created early would take all values for invalidated.</summary>
     [Test]
     public async Task An_early_read_of_the_tag_for_all_values_waits_for_the_start()
