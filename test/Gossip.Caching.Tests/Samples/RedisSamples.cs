@@ -33,14 +33,18 @@ internal static class RedisSamples
         // A replica or a former primary may be down. But without a primary for each key, the list would lack entries.
         IServer[] FindPrimaries()
         {
-            IServer[] primaries = [.. redis.GetServers().Where(server => server.IsConnected && !server.IsReplica)];
+            IServer[] primaries = [.. redis.GetServers().Where(server => server.IsConnected && !server.IsReplica).DistinctBy(IdOf)];
             int slots = primaries.SelectMany(server => server.ClusterConfiguration?.Nodes ?? [])
-                .Where(node => primaries.Any(server => server.EndPoint.Equals(node.EndPoint)))
+                .Where(node => primaries.Any(server => IdOf(server) == node.NodeId))
                 .SelectMany(node => node.Slots).SelectMany(range => Enumerable.Range(range.From, range.To - range.From + 1))
                 .Distinct().Count();
             bool lacksShard = primaries.Any(server => server.ServerType == ServerType.Cluster) && slots < 16384;
             return primaries.Length == 0 || lacksShard ? throw new IOException("A primary of Redis is not connected.") : primaries;
         }
+
+        // A node of a cluster can be known by its name and by its address.
+        static string IdOf(IServer server) =>
+            server.ClusterConfiguration?.Nodes.FirstOrDefault(node => node.IsMyself)?.NodeId ?? $"{server.EndPoint}";
 
         async Task<DistributedCacheEntryOptions?> ExpiryAsync(RedisKey key)
         {

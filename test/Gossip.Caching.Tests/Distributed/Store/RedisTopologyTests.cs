@@ -33,11 +33,11 @@ internal sealed class RedisTopologyTests
 
     [Test]
     [RequiresPeer("redis-server")]
-    public async Task The_listing_of_a_cluster_needs_every_shard()
+    public async Task The_listing_of_a_cluster_needs_every_shard([Values] bool announcesNames)
     {
         int bus = FreePort.Next().Port;
-        await using RedisServer first = await StartShardAsync(bus, "0", "8000");
-        await using RedisServer second = await StartShardAsync(FreePort.Next().Port, "8001", "16383");
+        await using RedisServer first = await StartShardAsync(bus, "0", "8000", announcesNames);
+        await using RedisServer second = await StartShardAsync(FreePort.Next().Port, "8001", "16383", announcesNames);
         await CallAsync(second, ["meet", .. first.Address.Split(':'), $"{bus}"]);
         foreach (RedisServer shard in (RedisServer[])[first, second])
         {
@@ -53,10 +53,11 @@ internal sealed class RedisTopologyTests
         await Assert.ThatAsync(() => ListAsync(redis), Throws.TypeOf<IOException>());
     }
 
-    private static async Task<RedisServer> StartShardAsync(int bus, string firstSlot, string lastSlot)
+    private static async Task<RedisServer> StartShardAsync(int bus, string firstSlot, string lastSlot, bool announcesName)
     {
         string[] options = ["--cluster-enabled", "yes", "--cluster-port", $"{bus}", "--dir", TemporaryFolder.Create("redis")];
-        var shard = new RedisServer(FreePort.Next(), options);
+        string[] named = announcesName ? ["--cluster-announce-hostname", "localhost", "--cluster-preferred-endpoint-type", "hostname"] : [];
+        var shard = new RedisServer(FreePort.Next(), [.. options, .. named]);
         await shard.RestartAsync();
         await CallAsync(shard, "addslotsrange", firstSlot, lastSlot);
         return shard;
