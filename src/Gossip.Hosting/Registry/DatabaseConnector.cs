@@ -25,10 +25,11 @@ internal sealed class DatabaseConnector(DbDataSource source, SqlDialect sql)
             $"{failure.Message.TrimEnd('.')}. Opening a connection has timed out. {sql.FailoverAdvice}".TrimEnd(), failure)
         : failure;
 
-    private static bool IsTimeout(Exception? failure) => failure switch
+    private bool IsTimeout(Exception? failure) => failure switch
     {
         null => false,
         TimeoutException => true,
+        DbException when sql.ConnectTimeoutText is { } text && failure.Message.StartsWith(text, StringComparison.Ordinal) => true,
         AggregateException several => several.InnerExceptions.Any(IsTimeout),
         _ => IsTimeout(failure.InnerException),
     };

@@ -39,7 +39,8 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
             "SELECT 1 WHERE current_setting('transaction_read_only') = 'on'",
             "With several hosts, pass BuildMultiHost().WithTargetSession(TargetSessionAttributes.Primary) to UseRegistry, or set "
             + "Target Session Attributes=primary."),
-        FailoverAdvice = "If the connection string has several hosts, set Timeout=3 in it, so that the next host is tried in time.",
+        FailoverAdvice = "With several hosts, give the registry a data source of its own with Timeout=3, so that the next host is tried in "
+            + "time.",
     };
 
     public static SqlDialect Sqlite { get; } = WithOnConflict("SQLite", "CAST((julianday('now') - 2440587.5) * 86400000 AS integer)", LocateInSqlite);
@@ -51,7 +52,10 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
     /// <summary>How a read-only replica is recognised; <see langword="null"/> if the database has none.</summary>
     public ReplicaCheck? Replica { get; private init; }
 
-    /// <summary>How to make the driver give up a silent host in time; <see langword="null"/> if that is unknown.</summary>
+    /// <summary>How the driver's message begins if it reports a connect timeout without a <see cref="TimeoutException"/>.</summary>
+    public string? ConnectTimeoutText { get; private init; }
+
+    /// <summary>How to get past a silent host in time; <see langword="null"/> if that is unknown.</summary>
     public string? FailoverAdvice { get; private init; }
 
     /// <summary>Recognises the database by the type of its connections, without opening one.</summary>
@@ -90,6 +94,9 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
         Replica = new(
             "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only') AND Value <> 'OFF'",
             "Name only the primary in Server, or pass a data source that does so to UseRegistry."),
+        ConnectTimeoutText = "Connect Timeout expired",
+        FailoverAdvice = "With several hosts in Server, one timeout covers all, so a silent first host prevents a failover. Name one "
+            + "address that always leads to the primary.",
     };
 
     /// <summary>Only its own instance writes a row, so no other can insert it between the two statements.</summary>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Gossip.Hosting.Registry;
 using Gossip.Hosting.Storage;
+using MySqlConnector;
 using Npgsql;
 
 namespace Gossip.Hosting.Tests.Registry;
@@ -30,6 +31,22 @@ internal sealed class DatabaseConnectionTests
         await Eventually.Async(() => instance.Rounds > 0);
         Assert.That(instance.Logged(121)[0].Text, Does.Contain("Timeout=3"));
         Assert.That((await instance.HealthAsync()).Description, Does.Contain("Timeout=3"));
+    }
+
+    [Test]
+    [Category("Medium")]
+    public async Task A_silent_first_host_of_MySQL_is_named_as_what_prevents_a_failover()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        int port = ((IPEndPoint)silent.LocalEndpoint).Port;
+        await using var source = new MySqlDataSource($"Server=127.0.0.1,localhost;Port={port};Connection Timeout=1");
+        await using var hosts = new HostFixture();
+
+        Instance instance = await new Instance(hosts, "a", gossip => gossip.UseRegistry(_ => source)).StartAsync();
+
+        Assert.That(instance.Logged(121)[0].Text, Does.Contain("Opening a connection has timed out").And.Contain("prevents a failover"));
+        Assert.That((await instance.HealthAsync()).Description, Does.Contain("prevents a failover"));
     }
 
     [Test]
