@@ -18,6 +18,7 @@ internal sealed class StoreParts
     private readonly MoveWatch _watch;
     private readonly Migrator _migrator;
     private readonly StoreHealth _health;
+    private readonly RepeatedCalls _reads;
     private int _admissions;
 
     public StoreParts(IServiceProvider services, IDistributedCache store, CacheContext context, GossipDistributedCache memory, bool trustsSave)
@@ -25,12 +26,15 @@ internal sealed class StoreParts
         (_messenger, GossipDistributedCacheOptions settings, TimeProvider time, StoreLog log) = context;
         var copies = new Copies(_messenger, settings, time);
         _roster = new Roster(_messenger, settings.Store, time);
-        var marker = new MoveMarker(store, context.ApplicationId);
-        _epochs = new EpochTracker(store, marker, _roster, time, log);
+        _reads = new RepeatedCalls(time);
+        var rereading = new RereadingStore(store, _reads);
+        var marker = new MoveMarker(rereading, context.ApplicationId);
+        _epochs = new EpochTracker(rereading, marker, _roster, time, log);
         _checker = new CopyChecker(store, copies, _epochs, context);
         _entries = new MigrationState(_messenger, time);
-        var mark = new StaleMark(store, context.ApplicationId);
-        var backfill = new Backfill(store, memory, mark, settings.ListStore is { } list ? token => list(services, token) : null, context);
+        var mark = new StaleMark(rereading, context.ApplicationId);
+        StoreListing? listing = settings.ListStore is { } list ? new(token => list(services, token), time) : null;
+        var backfill = new Backfill(rereading, memory, mark, listing, context);
         _watch = new MoveWatch(_entries, marker, _epochs);
         _health = new StoreHealth(_epochs, backfill.TryWritingAsync, time, log);
         _epochs.Polled += _health.Observe;
@@ -45,7 +49,7 @@ internal sealed class StoreParts
             Marker = marker,
             Watch = _watch,
             History = history,
-            LoneWrites = new LoneWriteCollector(front, memory, _roster, history, context),
+            LoneWrites = new LoneWriteCollector(new RereadingStore(front, _reads), memory, _roster, history, context),
         };
         _migrator = new Migrator(migration, time, log) { TrustsSnapshot = trustsSave };
         Cache = new CacheWithStore(front, memory, new EntryLocator(_entries, _watch, mark, context));
@@ -81,8 +85,12 @@ internal sealed class StoreParts
         part.StartLoop("checks that the store takes writes", _health.RunAsync);
     }
 
-    /// <summary>Gives the store the renewals that still wait.</summary>
-    public Task FlushAsync(CancellationToken cancellationToken) => _checker.CheckAllAsync(cancellationToken);
+    /// <summary>At the stop, gives the store the renewals that still wait.</summary>
+    public Task FlushAsync(CancellationToken cancellationToken)
+    {
+        _reads.Stop();
+        return _checker.CheckAllAsync(cancellationToken);
+    }
 
     private string TellStatus()
     {

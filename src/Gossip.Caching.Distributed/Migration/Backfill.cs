@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Gossip.Caching.Distributed.Store;
 using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
+using ListedEntry = System.Collections.Generic.KeyValuePair<string, Microsoft.Extensions.Caching.Distributed.DistributedCacheEntryOptions>;
 
 namespace Gossip.Caching.Distributed.Migration;
 
@@ -14,12 +16,15 @@ internal sealed class Backfill(
     IDistributedCache store,
     GossipDistributedCache memory,
     StaleMark mark,
-    Func<CancellationToken, IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>>>? list,
+    StoreListing? list,
     CacheContext context)
 {
     private const int MostCalls = 32;
+
+    /// <summary>Far less than a record takes in memory. It only bounds the list of those that wait to be copied.</summary>
+    private const int LeastBytesOfRecord = 64;
     private const string TrialKey = "gossip-trial";
-    private const string Option = $"{nameof(GossipDistributedCacheOptions)}.{nameof(GossipDistributedCacheOptions.ListStore)}";
+    private const string Option = StoreListing.Option;
 
     /// <summary>Why the store cannot be left; <see langword="null"/> if it can.</summary>
     public string? Obstacle => list is not null ? null
@@ -62,6 +67,10 @@ internal sealed class Backfill(
         await store.RemoveAsync(TrialKey, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Copies the records of removed tags last. A full cache evicts a record together with the values that were written before it, and a
+    /// value that outlived its record would be valid again.
+    /// </summary>
     /// <param name="check">Throws unless this instance is still the one that moves the entries.</param>
     /// <param name="cancellationToken">Ends the step.</param>
     /// <exception cref="InvalidOperationException">The entries cannot be listed or read, or do not fit.</exception>
@@ -70,18 +79,10 @@ internal sealed class Backfill(
         await ClearMemoryAsync(check, cancellationToken).ConfigureAwait(false);
         (long evicted, int count, int expired) = (memory.Map.Statistics.Evicted, 0, 0);
         DateTimeOffset longAgo = context.Time.GetUtcNow() - TimeSpan.FromMinutes(1);
-        await ForEachListedAsync(
-            CheckRoom,
-            async (entry, token) =>
-            {
-                if (await store.GetAsync(entry.Key, token).ConfigureAwait(false) is { } value)
-                {
-                    check();
-                    await memory.SetAsync(entry.Key, value, entry.Value, token).ConfigureAwait(false);
-                    Interlocked.Increment(ref entry.Value.AbsoluteExpiration < longAgo ? ref expired : ref count);
-                }
-            },
-            cancellationToken).ConfigureAwait(false);
+        ConcurrentQueue<ListedEntry> records = [];
+        long recordBytes = 0;
+        await ForEachListedAsync(CheckRoom, CopyOrDeferAsync, cancellationToken).ConfigureAwait(false);
+        await ForEachAsync(records.ToAsyncEnumerable(), CheckRoom, CopyAsync, cancellationToken).ConfigureAwait(false);
         CheckRoom();
         context.Log.Moved(count, "the memory of the instances");
         if (expired > 0)
@@ -89,10 +90,32 @@ internal sealed class Backfill(
             context.Log.ListedAsExpired(expired);
         }
 
+        Task CopyOrDeferAsync(ListedEntry entry, CancellationToken token)
+        {
+            if (!entry.Key.StartsWith(StoredKeys.RemovedTag, StringComparison.Ordinal))
+            {
+                return CopyAsync(entry, token);
+            }
+
+            records.Enqueue(entry);
+            Interlocked.Add(ref recordBytes, LeastBytesOfRecord);
+            return Task.CompletedTask;
+        }
+
+        async Task CopyAsync(ListedEntry entry, CancellationToken token)
+        {
+            if (await store.GetAsync(entry.Key, token).ConfigureAwait(false) is { } value)
+            {
+                check();
+                await memory.SetAsync(entry.Key, value, entry.Value, token).ConfigureAwait(false);
+                Interlocked.Increment(ref entry.Value.AbsoluteExpiration < longAgo ? ref expired : ref count);
+            }
+        }
+
         void CheckRoom()
         {
             check();
-            if (memory.Map.Statistics.Evicted != evicted)
+            if (memory.Map.Statistics.Evicted != evicted || Volatile.Read(ref recordBytes) > context.Settings.MaximumMemory)
             {
                 throw new MoveRefusedException($"They do not fit. Raise {CacheOptionsSetup.Section}:{nameof(GossipDistributedCacheOptions.MaximumMemory)} on all instances.");
             }
@@ -175,23 +198,50 @@ internal sealed class Backfill(
         }
     }
 
-    /// <summary>An entry that fails does not stop the others, and leaves the step unfinished.</summary>
-    private async Task ForEachListedAsync(Action check, Func<KeyValuePair<string, DistributedCacheEntryOptions>, CancellationToken, Task> action, CancellationToken cancellationToken)
+    /// <summary>Leaves out Gossip's own entries.</summary>
+    private async Task ForEachListedAsync(
+        Action check, Func<ListedEntry, CancellationToken, Task> action, CancellationToken cancellationToken)
     {
-        (bool hasEpoch, int failed, Exception? first) = (false, 0, null);
-        await Parallel.ForEachAsync(list?.Invoke(cancellationToken) ?? throw new MoveRefusedException(Obstacle), Limits(cancellationToken), async (entry, token) =>
+        bool hasEpoch = false;
+        IAsyncEnumerable<ListedEntry> entries = list?.ReadAsync(cancellationToken) ?? throw new MoveRefusedException(Obstacle);
+        await ForEachAsync(entries, check, TakeAsync, cancellationToken).ConfigureAwait(false);
+
+        // The epoch is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
+        if (!hasEpoch)
+        {
+            throw new MoveRefusedException(
+                $"{Option} has not listed the key '{EpochTracker.Key}', which is in the store. "
+                + "List every key, without the store's prefix.");
+        }
+
+        async Task TakeAsync(ListedEntry entry, CancellationToken token)
+        {
+            if (entry.Key == EpochTracker.Key)
+            {
+                hasEpoch = true;
+            }
+            else if (entry.Key != TrialKey && !entry.Key.StartsWith(StaleMark.Prefix, StringComparison.Ordinal))
+            {
+                await action(entry, token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>An entry that fails does not stop the others, and leaves the step unfinished.</summary>
+    private async Task ForEachAsync(
+        IAsyncEnumerable<ListedEntry> entries,
+        Action check,
+        Func<ListedEntry, CancellationToken, Task> action,
+        CancellationToken cancellationToken)
+    {
+        int failed = 0;
+        Exception? first = null;
+        await Parallel.ForEachAsync(entries, Limits(cancellationToken), async (entry, token) =>
         {
             check();
             try
             {
-                if (entry.Key == EpochTracker.Key)
-                {
-                    hasEpoch = true;
-                }
-                else if (entry.Key != TrialKey && !entry.Key.StartsWith(StaleMark.Prefix, StringComparison.Ordinal))
-                {
-                    await action(entry, token).ConfigureAwait(false);
-                }
+                await action(entry, token).ConfigureAwait(false);
             }
             catch (Exception exception)
             {
@@ -203,14 +253,6 @@ internal sealed class Backfill(
         if (first is not null)
         {
             throw new InvalidOperationException($"{failed} of the listed entries have failed, and are tried again. The first: {first.Message}", first);
-        }
-
-        // The epoch is known to be in the store. A list without it has a wrong prefix or server, and would lose everything.
-        if (!hasEpoch)
-        {
-            throw new MoveRefusedException(
-                $"{Option} has not listed the key '{EpochTracker.Key}', which is in the store. "
-                + "List every key, without the store's prefix.");
         }
     }
 }

@@ -277,23 +277,25 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
 
     private async Task<StoreAnswer?> TryAskStoreAsync(CancellationToken stopping)
     {
+        using CancellationTokenSource deadline = time.CreateTimeout(_awaitsStore ? AfterRefusal : Pause);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
         try
         {
-            return await AskAsync().WaitAsync(_awaitsStore ? AfterRefusal : Pause, time, stopping).ConfigureAwait(false);
+            return await AskAsync(either.Token).ConfigureAwait(false);
         }
         catch (Exception)
         {
             return null; // StoreHealth logs why
         }
 
-        async Task<StoreAnswer> AskAsync()
+        async Task<StoreAnswer> AskAsync(CancellationToken token)
         {
-            bool isStale = await _backfill.IsStoreStaleAsync(stopping).ConfigureAwait(false);
-            MoveMark mark = await parts.Marker.ReadAsync(stopping).ConfigureAwait(false);
+            bool isStale = await _backfill.IsStoreStaleAsync(token).ConfigureAwait(false);
+            MoveMark mark = await parts.Marker.ReadAsync(token).ConfigureAwait(false);
             if (mark.Phase == MovePhase.Left)
             {
                 // The tracker's own loop, which looks for strangers, begins only after the start.
-                await parts.Epochs.CallAsync(raises: false, stopping).ConfigureAwait(false);
+                await parts.Epochs.CallAsync(raises: false, token).ConfigureAwait(false);
             }
 
             return new StoreAnswer(isStale, mark.Phase);

@@ -23,6 +23,9 @@ internal sealed class StoreHealth(EpochTracker epochs, Func<CancellationToken, T
 
     private readonly Lock _gate = new();
     private readonly Signal _isTrialDue = new();
+
+    /// <summary>Nothing reads what a trial writes, so one that lands late does no harm.</summary>
+    private readonly RepeatedCalls _trials = new(time);
     private volatile StoreCall _trial = StoreCall.Succeeded;
 
     /// <summary>The timestamp of the first write since the last one that the store has taken.</summary>
@@ -100,8 +103,7 @@ internal sealed class StoreHealth(EpochTracker epochs, Func<CancellationToken, T
         _trial = _trial with { RunsSince = time.GetTimestamp() };
         try
         {
-            // A store need not heed the token.
-            await tryWriting(stopping).WaitAsync(stopping).ConfigureAwait(false);
+            await _trials.RunAsync(tryWriting, stopping).ConfigureAwait(false);
             _trial = StoreCall.Succeeded;
         }
         catch (Exception exception)

@@ -1,6 +1,8 @@
 using Gossip.Caching.Distributed;
 using Gossip.Caching.Distributed.Store;
+using Gossip.Messaging;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using static Gossip.Caching.Tests.Distributed.Store.StoreHosts;
 
@@ -37,6 +39,29 @@ internal sealed class MoveTests
         Assert.That((_hosts.Data.Get("large")?.Length, _hosts.Listed["large"].AbsoluteExpirationRelativeToNow), Is.EqualTo(((int?)1_500_000, (TimeSpan?)null)));
         Assert.That(_hosts.Listed["idle"].SlidingExpiration, Is.EqualTo(TimeSpan.FromMinutes(20)));
         Assert.That(_hosts.Listed["idle"].AbsoluteExpirationRelativeToNow, Is.InRange(TimeSpan.FromHours(1.5), TimeSpan.FromHours(2)));
+    }
+
+    /// <summary>A full cache evicts only the values that are older than a record together with it.</summary>
+    [Test]
+    public async Task The_records_of_removed_tags_are_copied_after_all_values()
+    {
+        string[] values = [.. Enumerable.Range(0, 100).Select(number => $"price {number}")];
+        string[] keys = [.. values, .. values.Select(value => StoredKeys.RemovedTag + value)];
+        IHost old = await _hosts.StartAsync();
+        Array.ForEach(keys, key => old.Store().Set(key, new byte[8], new()));
+        ReplicatedMap<ReadOnlyMemory<byte>> map = old.Services.GetRequiredKeyedService<CacheParts>("").Memory.Map;
+        int earlyRecords = 0;
+        _hosts.Refuses = (key, isWrite) =>
+        {
+            bool isRecord = !isWrite && key.StartsWith(StoredKeys.RemovedTag, StringComparison.Ordinal);
+            Interlocked.Add(ref earlyRecords, isRecord && !values.All(map.ContainsKey) ? 1 : 0);
+            return false;
+        };
+
+        IHost next = await _hosts.StartAsync(CacheStoreRole.None);
+
+        Assert.That(earlyRecords, Is.Zero);
+        Assert.That(keys.Select(next.Cache().Get), Has.None.Null);
     }
 
     [Test]
