@@ -24,6 +24,8 @@ internal sealed class DependencyTests
     [TestCase(DependencyFault.Throws)]
     [TestCase(DependencyFault.Hangs)]
     [TestCase(DependencyFault.ComesBackEmpty)]
+    [TestCase(DependencyFault.IsSlow)]
+    [TestCase(DependencyFault.OneCallHangs)]
     public Task Instances_outlast_a_fault_of_DNS(DependencyFault fault) => AssertPassesAsync(Dependency.Dns, fault);
 
     private static async Task AssertPassesAsync(Dependency dependency, DependencyFault fault)

@@ -22,4 +22,10 @@ internal enum DependencyFault
     Hangs,
     RefusesWrites,
     ComesBackEmpty,
+
+    /// <summary>Every call takes long, and works.</summary>
+    IsSlow,
+
+    /// <summary>One call does not return, while later ones would.</summary>
+    OneCallHangs,
 }

@@ -7,9 +7,13 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Gossip.Hosting.Tests.Registry;
 
 /// <summary>A registry to which a test can give each kind of fault.</summary>
-internal interface IFaultyRegistry
+internal interface IFaultyRegistry : IAsyncDisposable
 {
+    /// <summary><see cref="DependencyFault.OneCallHangs"/> ends when that call begins.</summary>
     DependencyFault? Fault { get; set; }
+
+    /// <summary>Runs in each call.</summary>
+    Action? Called { get; set; }
 
     void Configure(GossipBuilder gossip);
 
@@ -22,6 +26,8 @@ internal sealed class FaultyDatabase : DbDataSource, IFaultyRegistry
     private string _folder = TemporaryFolder.Create("sqlite");
 
     public DependencyFault? Fault { get; set; }
+
+    public Action? Called { get; set; }
 
     /// <summary>Called with each connection that was opened.</summary>
     public Action<SqliteConnection>? Opened { get; set; }
@@ -37,6 +43,13 @@ internal sealed class FaultyDatabase : DbDataSource, IFaultyRegistry
 
     protected override async ValueTask<DbConnection> OpenDbConnectionAsync(CancellationToken cancellationToken = default)
     {
+        Called?.Invoke();
+        if (Fault == DependencyFault.OneCallHangs)
+        {
+            Fault = null;
+            await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+        }
+
         // Some drivers ignore the token.
         await Eventually.Async(() => Fault != DependencyFault.Hangs);
         if (Fault == DependencyFault.Throws)
@@ -51,12 +64,14 @@ internal sealed class FaultyDatabase : DbDataSource, IFaultyRegistry
 }
 
 /// <summary>Leases in memory. Each instance reaches them through its own server, which takes one connection at a time.</summary>
-internal sealed class FaultyLeases : IFaultyRegistry, IAsyncDisposable
+internal sealed class FaultyLeases : IFaultyRegistry
 {
     private readonly ConcurrentDictionary<string, string> _leases = [];
     private readonly List<ApiServer> _servers = [];
 
     public DependencyFault? Fault { get; set; }
+
+    public Action? Called { get; set; }
 
     public void Configure(GossipBuilder gossip)
     {
@@ -79,8 +94,12 @@ internal sealed class FaultyLeases : IFaultyRegistry, IAsyncDisposable
     private (int Status, string Body) Respond(string request)
     {
         string[] words = request.Split(' ', '?');
+        Called?.Invoke();
         switch (Fault, words[0])
         {
+            case (DependencyFault.OneCallHangs, _):
+                Fault = null;
+                return (ApiServer.Silence, "");
             case (DependencyFault.Hangs, _):
                 return (ApiServer.Silence, "");
             case (DependencyFault.Throws, _) or (DependencyFault.RefusesWrites, not "GET"):

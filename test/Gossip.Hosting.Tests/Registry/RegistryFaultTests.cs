@@ -11,19 +11,68 @@ namespace Gossip.Hosting.Tests.Registry;
 [Category("Medium")]
 internal sealed class RegistryFaultTests
 {
+    private static readonly DependencyFault[] Outages =
+        [DependencyFault.Throws, DependencyFault.Hangs, DependencyFault.RefusesWrites, DependencyFault.ComesBackEmpty];
+
+    private static readonly Dependency[] Registries = [Dependency.DatabaseRegistry, Dependency.KubernetesRegistry];
+
     [Test]
-    public async Task Instances_outlast_a_fault_of_a_registry_in_a_database([Values] DependencyFault fault)
+    public async Task Instances_outlast_a_fault_of_a_registry_in_a_database([ValueSource(nameof(Outages))] DependencyFault fault)
     {
         await using var database = new FaultyDatabase();
         await AssertOutlastsAsync(database, fault, name: "the table gossip_instances");
     }
 
     [Test]
-    public async Task Instances_outlast_a_fault_of_a_registry_in_Kubernetes([Values] DependencyFault fault)
+    public async Task Instances_outlast_a_fault_of_a_registry_in_Kubernetes([ValueSource(nameof(Outages))] DependencyFault fault)
     {
         await using var leases = new FaultyLeases();
         await AssertOutlastsAsync(leases, fault, name: "namespace shop");
     }
+
+    /// <summary>A round takes longer than the time between two, so the clock runs by itself.</summary>
+    [Test]
+    public async Task A_slow_registry_is_no_failure([ValueSource(nameof(Registries))] Dependency kind)
+    {
+        await using IFaultyRegistry registry = Create(kind);
+        await using var hosts = new HostFixture();
+        Instance a = await new Instance(hosts, "a", registry.Configure).StartAsync();
+        await a.HealthyAsync();
+        int rounds = a.Rounds;
+
+        registry.Called = () => a.Clock.Advance(TimeSpan.FromSeconds(3.5));
+        a.Clock.Advance(Sightings.Interval);
+        await Eventually.Async(() => a.Rounds > rounds + 5);
+
+        Assert.That((await a.HealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
+        Assert.That(a.Logged(121), Is.Empty);
+        registry.Called = null;
+        await Instance.TogetherAsync(a, await new Instance(hosts, "b", registry.Configure).StartAsync());
+    }
+
+    [Test]
+    public async Task A_call_that_hangs_is_cancelled_and_the_next_one_works([ValueSource(nameof(Registries))] Dependency kind)
+    {
+        await using IFaultyRegistry registry = Create(kind);
+        await using var hosts = new HostFixture();
+        Instance a = await new Instance(hosts, "a", registry.Configure).StartAsync();
+
+        registry.Fault = DependencyFault.OneCallHangs;
+        a.Clock.Advance(Sightings.Interval);
+        await Eventually.Async(() => registry.Fault is null);
+        await a.RunUntilAsync(() => a.Logged(121).Length > 0);
+
+        await Eventually.Async(async () =>
+        {
+            a.Clock.Advance(TimeSpan.FromSeconds(0.5));
+            return (await a.HealthAsync()).Status == HealthStatus.Healthy;
+        });
+        Assert.That(a.Logged(121)[0].Text, Does.Contain("did not answer"));
+        await Instance.TogetherAsync(a, await new Instance(hosts, "b", registry.Configure).StartAsync());
+    }
+
+    private static IFaultyRegistry Create(Dependency kind) =>
+        kind == Dependency.DatabaseRegistry ? new FaultyDatabase() : new FaultyLeases();
 
     private static async Task AssertOutlastsAsync(IFaultyRegistry registry, DependencyFault fault, string name)
     {

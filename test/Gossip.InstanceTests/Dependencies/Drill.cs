@@ -11,7 +11,7 @@ namespace Gossip.InstanceTests.Dependencies;
 internal sealed class Drill(Site site, Dependency dependency, DependencyFault fault)
 {
     /// <summary>In seconds, as all times here.</summary>
-    private const int TimeToReport = 30, TimeToRecover = 30, TimeToAnswer = 1, TimeToStart = 30, TimeToStopOne = 10;
+    private const int TimeToReport = 30, TimeToRecover = 30, TimeToAnswer = 1, TimeToStopOne = 10;
 
     /// <summary>A snapshot is given up after 30 s without progress, and the loops then get their time to end.</summary>
     private const int TimeToStopAll = 40;
@@ -35,6 +35,11 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
         Dependency.Dns => $"'{Outage.SeedName}'",
         _ => SimulatedDisk.SaveFolder,
     };
+
+    /// <summary>Taking over a snapshot makes well over a hundred calls to its folder.</summary>
+    private int TimeToStart => fault == DependencyFault.IsSlow ? 90 : 30;
+
+    private int TimeToStop => fault == DependencyFault.IsSlow ? TimeToStopAll : TimeToStopOne;
 
     /// <summary>A file that is gone is simply written again.</summary>
     private bool DoUsesFail => fault != DependencyFault.ComesBackEmpty || dependency == Dependency.Dns;
@@ -66,7 +71,7 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
             await StartAsync("abc");
             await ChangePriceAsync();
             await VisitAsync(TimeToSettle);
-            await CheckFaultAsync();
+            await (fault == DependencyFault.IsSlow ? CheckSlownessAsync() : CheckFaultAsync());
             await CheckRecoveryAsync();
             _outage.Begin();
             await StopAsync([.. _hosts], TimeToStopAll);
@@ -76,6 +81,15 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
             site.Trace(null, $"{exception}");
             _findings.Add(exception.Message);
         }
+    }
+
+    /// <summary>The dependency stays slow, so all that is checked after a fault must work with it.</summary>
+    private async Task CheckSlownessAsync()
+    {
+        _outage.Begin();
+        await ChangePriceAsync();
+        await VisitAsync(LongestWaitForUse / 2);
+        Require(!_hosts[0].Log.Exists(line => line.Contains("has not answered", StringComparison.Ordinal)), "Slow is taken for hung.");
     }
 
     private async Task CheckFaultAsync()
@@ -90,7 +104,7 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
             Require(first.Log.Exists(NamesDependency), "The log does not name the dependency.");
         }
 
-        HealthReportEntry health = await first.CheckHealthAsync();
+        HealthReportEntry health = await FindAffected().CheckHealthAsync();
         HealthStatus expected = IsGuaranteeAtRisk ? HealthStatus.Degraded : HealthStatus.Healthy;
         Require(health.Status == expected, $"The instance is {health.Status} during the fault.");
         Require(health.Status == HealthStatus.Healthy || NamesDependency(health.Description!), "The health check does not name it.");
@@ -115,6 +129,11 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
 
         _outage.End();
     }
+
+    /// <summary>If the one call that hangs is for the record of a loss, the instance's entry in the registry is still renewed.</summary>
+    private DrillHost FindAffected() => (dependency, fault) is (Dependency.FolderRegistry, DependencyFault.OneCallHangs)
+        ? _hosts.First(host => !host.Log.Exists(line => line.StartsWith("A loss of", StringComparison.Ordinal)))
+        : _hosts[0];
 
     /// <summary>Changes all that the instances keep: their map, the size of their sessions, and their peers.</summary>
     /// <returns>When the instance first met the fault.</returns>
@@ -166,7 +185,7 @@ internal sealed class Drill(Site site, Dependency dependency, DependencyFault fa
 
         await StartAsync("e");
         await CheckCartAsync("A new instance lacks the sessions.");
-        await StopAsync([.. _hosts], TimeToStopOne);
+        await StopAsync([.. _hosts], TimeToStop);
         await StartAsync("ab", isListed: dependency != Dependency.PeerFile);
         if (dependency == Dependency.MapFile)
         {

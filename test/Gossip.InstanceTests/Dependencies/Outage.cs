@@ -19,6 +19,9 @@ internal sealed class Outage(Site site, Dependency dependency, DependencyFault f
     /// <summary>The machines that DNS lists.</summary>
     public List<Machine> Listed { get; } = [];
 
+    /// <summary>In seconds. A node waits 2.5 s for its peer file.</summary>
+    private double SlowCall => dependency == Dependency.PeerFile ? 2 : 3.5;
+
     private Mount[] Mounts => dependency switch
     {
         Dependency.FolderRegistry => [.. site.Machines.Select(machine => machine.Registry)],
@@ -41,6 +44,8 @@ internal sealed class Outage(Site site, Dependency dependency, DependencyFault f
         {
             DependencyFault.Throws => MountFault.Denied,
             DependencyFault.Hangs => MountFault.Hanging,
+            DependencyFault.IsSlow => MountFault.Slow,
+            DependencyFault.OneCallHangs => MountFault.HangingOnce,
             _ => MountFault.ReadOnly,
         };
         Array.ForEach(Mounts, mount => mount.Fail(failure));
@@ -66,7 +71,7 @@ internal sealed class Outage(Site site, Dependency dependency, DependencyFault f
     public INameService NameServerOf(Machine machine) => new NameServer(this, machine);
 
     /// <summary>Takes no token, because neither a disk nor the system's resolver heeds one.</summary>
-    /// <returns>Whether the fault affects this use.</returns>
+    /// <returns>Whether the answer is empty.</returns>
     private async Task<bool> UseAsync(Dependency used, Machine machine, bool isWrite, Exception failure)
     {
         bool isAffected = _isOn && used == dependency && (isWrite || fault != DependencyFault.RefusesWrites);
@@ -75,13 +80,19 @@ internal sealed class Outage(Site site, Dependency dependency, DependencyFault f
             return false;
         }
 
-        _firstUses.TryAdd(machine, site.Clock.Now);
-        while (_isOn && fault == DependencyFault.Hangs)
+        bool isFirst = _firstUses.TryAdd(machine, site.Clock.Now);
+        if (fault == DependencyFault.IsSlow)
+        {
+            await site.Clock.WaitAsync(SlowCall);
+        }
+
+        bool hangs = fault == DependencyFault.Hangs || (fault == DependencyFault.OneCallHangs && isFirst);
+        while (_isOn && hangs)
         {
             await site.Clock.WaitAsync(0.5);
         }
 
-        return fault is DependencyFault.Throws or DependencyFault.RefusesWrites ? throw failure : _isOn;
+        return fault is DependencyFault.Throws or DependencyFault.RefusesWrites ? throw failure : fault == DependencyFault.ComesBackEmpty;
     }
 
     private sealed class PeerFile(Outage outage, Machine machine) : IPeerStore

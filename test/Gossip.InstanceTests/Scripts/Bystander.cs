@@ -6,7 +6,7 @@ namespace Gossip.InstanceTests.Scripts;
 /// <summary>A visitor whose session is written once and then only read, so that memory can answer without the store.</summary>
 internal static class Bystander
 {
-    private const string Key = "bystander";
+    public const string Key = "bystander";
 
     private static readonly DistributedCacheEntryOptions Session = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
 

@@ -48,7 +48,7 @@ internal sealed class Operator(Site site, Checker checker)
 
     /// <summary>Returns whether a step is a fault for a move. The stop of an instance without the store only causes one.</summary>
     private static bool IsFault(string step, Machine[] machines) =>
-        step is "cut" or "sever" or "abort" or "pause" or "kill" or "outage"
+        step is "cut" or "sever" or "abort" or "pause" or "kill" or "outage" or "crawl" or "stick"
         || (step == "term" && machines.Any(machine => machine.Running is { HasStore: true }));
 
     private static double Number(string text) => text.Length == 0 ? 0 : double.Parse(text, CultureInfo.InvariantCulture);
@@ -119,6 +119,12 @@ internal sealed class Operator(Site site, Checker checker)
                 break;
             case "outage": // of the store, with this StoreFault; otherwise it throws
                 site.Store.Fail(value.Length == 0 ? StoreFault.Throws : Enum.Parse<StoreFault>(value));
+                break;
+            case "crawl": // until "allow", each call to the store takes so many seconds
+                site.Store.SlowDown(Number(value));
+                break;
+            case "stick": // until "allow", one call of this StoreCallKind hangs
+                site.Store.HangOnce(Enum.Parse<StoreCallKind>(value));
                 break;
             case "bug":
                 site.Bug = value;

@@ -251,7 +251,7 @@ internal sealed class Instance
     {
         _site.Trace(this, "lists the store");
         _site.Tell(this, "list");
-        return _site.Store.Keys.ToArray().ToAsyncEnumerable();
+        return _site.Store.ListAsync(Clock);
     }
 
     /// <summary>A move to the store begins with a trial write.</summary>

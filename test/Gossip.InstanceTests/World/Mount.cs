@@ -27,6 +27,12 @@ internal sealed class Mount(Volume volume, VirtualClock clock)
 
     public Periods Hangs { get; } = new(clock);
 
+    /// <summary>Whether calls can take time, for which they need a <see cref="Fiber"/>.</summary>
+    public bool DelaysCalls => Fault is MountFault.Hanging or MountFault.Slow or MountFault.HangingOnce;
+
+    /// <summary>Whether the one call of <see cref="MountFault.HangingOnce"/> has begun.</summary>
+    public bool HoldsCall { get; set; }
+
     /// <summary>When a call was first denied, or began to hang.</summary>
     public double? FirstFailedUse { get; private set; }
 
@@ -37,6 +43,7 @@ internal sealed class Mount(Volume volume, VirtualClock clock)
     public void Fail(MountFault fault)
     {
         Fault = fault;
+        HoldsCall = false;
         Failures.Set(fault != MountFault.None);
         Hangs.Set(fault == MountFault.Hanging);
     }
@@ -82,4 +89,10 @@ internal enum MountFault
 
     /// <summary>It refuses every change.</summary>
     ReadOnly,
+
+    /// <summary>Each call takes a moment, and works.</summary>
+    Slow,
+
+    /// <summary>The next call hangs until the fault ends, and the others work.</summary>
+    HangingOnce,
 }

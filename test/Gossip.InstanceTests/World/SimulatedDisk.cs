@@ -14,6 +14,9 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
 
     private static readonly TimeSpan HangInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Replacing a file takes about ten calls.</summary>
+    private static readonly TimeSpan SlowCall = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Returns how long the next call takes.</summary>
     public Func<TimeSpan> Latency { get; init; } = () => TimeSpan.Zero;
 
@@ -34,8 +37,7 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
     public override async Task<T> RunAsync<T>(Func<T> work, bool isLong = false)
     {
         await Task.Delay(Latency() * (isLong ? 20 : 1), clock);
-        if (clock.IsRunning && !IsInterrupted() && machine.Registry.Fault != MountFault.Hanging
-            && machine.Folder.Fault != MountFault.Hanging)
+        if (clock.IsRunning && !IsInterrupted() && !machine.Registry.DelaysCalls && !machine.Folder.DelaysCalls)
         {
             return work();
         }
@@ -163,14 +165,34 @@ internal sealed class SimulatedDisk(Machine machine, ProcessClock clock, Func<Fi
             mount.NoteFailedUse();
         }
 
-        while (Fiber.Current is { } fiber && mount.Fault == MountFault.Hanging)
+        if (Fiber.Current is { } fiber)
         {
-            fiber.Wait(clock, HangInterval);
+            Delay(mount, fiber);
         }
 
         return clock.HasEnded ? throw new IOException("The process has ended.")
             : mount.Fault == MountFault.Denied ? throw new UnauthorizedAccessException($"Access to the path '{path}' is denied.")
             : mount;
+    }
+
+    private void Delay(Mount mount, Fiber fiber)
+    {
+        if (mount.Fault == MountFault.Slow)
+        {
+            fiber.Wait(clock, SlowCall);
+        }
+
+        bool isHeld = mount is { Fault: MountFault.HangingOnce, HoldsCall: false };
+        if (isHeld)
+        {
+            mount.HoldsCall = true;
+            mount.NoteFailedUse();
+        }
+
+        while (mount.Fault == MountFault.Hanging || (isHeld && mount.HoldsCall))
+        {
+            fiber.Wait(clock, HangInterval);
+        }
     }
 
     private void Tell(string change, string name)

@@ -19,12 +19,29 @@ internal enum StoreFault
     HoldsWrites,
 }
 
+/// <summary>The calls of which a test can let one hang.</summary>
+internal enum StoreCallKind
+{
+    EpochRead,
+    MarkerRead,
+
+    /// <summary>Of the bystander's session.</summary>
+    EntryRead,
+
+    Listing,
+    EpochWrite,
+    TrialWrite,
+    Other,
+}
+
 /// <summary>The database behind the cache.</summary>
 internal sealed class SimulatedStore : ISystemClock
 {
     private readonly VirtualClock _clock;
     private readonly MemoryDistributedCache _data;
-    private StoreFault _fault;
+    private StoreFault? _fault;
+    private StoreCallKind? _nextToHang;
+    private double _latency;
 
     public SimulatedStore(VirtualClock clock)
     {
@@ -49,7 +66,59 @@ internal sealed class SimulatedStore : ISystemClock
         Outages.Set(true);
     }
 
+    /// <summary>Begins an outage in which each call takes some seconds, and works.</summary>
+    public void SlowDown(double seconds)
+    {
+        _fault = null;
+        _latency = seconds;
+        Outages.Set(true);
+    }
+
+    /// <summary>Begins an outage in which only the next call of one kind hangs. It ignores its token.</summary>
+    public void HangOnce(StoreCallKind kind)
+    {
+        _fault = null;
+        _nextToHang = kind;
+        Outages.Set(true);
+    }
+
+    public async IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>> ListAsync(ProcessClock process)
+    {
+        await DelayAsync(StoreCallKind.Listing, process, CancellationToken.None);
+        foreach (KeyValuePair<string, DistributedCacheEntryOptions> entry in Keys.ToArray())
+        {
+            yield return entry;
+        }
+    }
+
+    private static StoreCallKind KindOf(string key, bool isWrite) => (key, isWrite) switch
+    {
+        ("gossip-notice-1", false) => StoreCallKind.EpochRead,
+        ("gossip-notice-1", true) => StoreCallKind.EpochWrite,
+        ("gossip-trial", true) => StoreCallKind.TrialWrite,
+        (_, false) when key.StartsWith("gossip-left-1-move-", StringComparison.Ordinal) => StoreCallKind.MarkerRead,
+        (Scripts.Bystander.Key, false) => StoreCallKind.EntryRead,
+        _ => StoreCallKind.Other,
+    };
+
     private bool Has(StoreFault fault) => Outages.IsOn && _fault == fault;
+
+    private async Task DelayAsync(StoreCallKind kind, ProcessClock process, CancellationToken token)
+    {
+        if (Outages.IsOn && _latency > 0)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(_latency), process, token);
+        }
+
+        if (_nextToHang == kind)
+        {
+            _nextToHang = null;
+            while (Outages.IsOn)
+            {
+                await process.WaitAsync(0.1);
+            }
+        }
+    }
 
     private sealed class Client(SimulatedStore store, ProcessClock process, Random random, Action<string> written) : IDistributedCache
     {
@@ -79,21 +148,24 @@ internal sealed class SimulatedStore : ISystemClock
         public async Task<byte[]?> GetAsync(string key, CancellationToken token = default)
         {
             byte[]? value = null;
-            await CallAsync(() => value = Get(key), isWrite: false, token);
+            await CallAsync(key, () => value = Get(key), isWrite: false, token);
             return value;
         }
 
-        public Task RefreshAsync(string key, CancellationToken token = default) => CallAsync(() => Refresh(key), isWrite: false, token);
+        public Task RefreshAsync(string key, CancellationToken token = default) =>
+            CallAsync(key, () => Refresh(key), isWrite: false, token);
 
         public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default) =>
-            CallAsync(() => Set(key, value, options), isWrite: true, token);
+            CallAsync(key, () => Set(key, value, options), isWrite: true, token);
 
-        public Task RemoveAsync(string key, CancellationToken token = default) => CallAsync(() => Remove(key), isWrite: true, token);
+        public Task RemoveAsync(string key, CancellationToken token = default) =>
+            CallAsync(key, () => Remove(key), isWrite: true, token);
 
         /// <summary>A call can be overtaken on its way there and back, and can fail after it has taken effect.</summary>
-        private async Task CallAsync(Action call, bool isWrite, CancellationToken token)
+        private async Task CallAsync(string key, Action call, bool isWrite, CancellationToken token)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(random.Next(1, 5)), process, token);
+            await store.DelayAsync(KindOf(key, isWrite), process, token);
             while (store.Has(StoreFault.Hangs) || (isWrite && store.Has(StoreFault.HoldsWrites)))
             {
                 await process.WaitAsync(0.1);

@@ -19,6 +19,7 @@ public sealed class TlsFileFaultTests : TlsFixture
         Throws,
         Hangs,
         ComesBackEmpty,
+        OneCallHangs,
     }
 
     [SetUp]
@@ -76,6 +77,20 @@ public sealed class TlsFileFaultTests : TlsFixture
         await Assert.ThatAsync(() => bob.DisposeAsync().AsTask().WaitAsync(Deadline), Throws.Nothing);
     }
 
+    [Test]
+    public async Task What_a_slow_read_finds_takes_effect()
+    {
+        using var next = new TestAuthority("Next authority");
+        TlsTransport bob = await StartWithFilesAsync();
+        TlsTransport stranger = await StartAsync("stranger", next.Issue("stranger"));
+        await BreakAndConnectAsync("authorities", Fault.Hangs, await StartAsync("alice"), bob);
+
+        _time.Advance(TimeSpan.FromSeconds(2.5));
+        _hanging!.Answer($"{Authority.Certificate.ExportCertificatePem()}\n{next.Certificate.ExportCertificatePem()}");
+
+        await Eventually.Async(async () => await RefusalAsync(stranger, AddressOf("bob", bob)) == Accepted);
+    }
+
     private Task<TlsTransport> StartWithFilesAsync(params X509Certificate2[] revoked)
     {
         WriteFiles(Authority.Issue("bob"), [Authority], revoked);
@@ -100,8 +115,8 @@ public sealed class TlsFileFaultTests : TlsFixture
     private async Task BreakAndConnectAsync(string file, Fault fault, TlsTransport alice, TlsTransport bob)
     {
         string path = _folder.CertificatePath(file);
-        File.Delete(path);
-        _hanging = fault == Fault.Hangs ? new HangingFile(path) : null;
+        File.Move(path, $"{path}.former");
+        _hanging = fault is Fault.Hangs or Fault.OneCallHangs ? new HangingFile(path) : null;
         if (fault == Fault.ComesBackEmpty)
         {
             await File.WriteAllTextAsync(path, "");
@@ -112,6 +127,11 @@ public sealed class TlsFileFaultTests : TlsFixture
         {
             await _hanging.WaitForReaderAsync();
             _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        if (fault == Fault.OneCallHangs)
+        {
+            File.Move($"{path}.former", path, overwrite: true);
         }
 
         Assert.That(await connecting, Is.EqualTo(Accepted));
