@@ -51,7 +51,7 @@ internal sealed class SlowFolderTests : FaultyFolderTest
         await host.AfterFolderCallsAsync();
 
         Assert.That((await HealthOfAsync(host)).Status, Is.EqualTo(HealthStatus.Degraded));
-        Assert.That(Complaints, Has.One.Contains("cannot be stored in"));
+        Assert.That(Complaints, Has.One.StartsWith("A change of the data protection keys cannot be stored"));
         BeforeWrite = null;
         await Eventually.Async(async () =>
         {
