@@ -13,11 +13,14 @@ namespace Gossip.Links;
 /// <param name="time">The clock.</param>
 internal sealed class LinkWindow(int most, Func<int> queuedBytes, TimeSpan patience, TimeProvider time)
 {
-    /// <summary>This many calls may always be in flight. On a short line, that keeps both nodes busy.</summary>
+    /// <summary>This many calls may be in flight whatever the line. On a short one, that keeps both nodes busy.</summary>
     public const int Least = 128;
 
     /// <summary>In bytes. Keeps the link writing from one batch of receipts to the next.</summary>
     public const int MostUnwritten = 256 << 10;
+
+    /// <summary>What <see cref="Least"/> calls can queue. It also limits the messages that cancelled calls leave behind.</summary>
+    private const int MostUnwrittenOfLeast = Least * (FrameQueue.Overhead + LinkedMessages.Longest);
 
     private int _inFlight;
 
@@ -27,7 +30,8 @@ internal sealed class LinkWindow(int most, Func<int> queuedBytes, TimeSpan patie
     /// <summary>Exists only while calls wait, because most links never see a burst.</summary>
     private Backlog? _backlog;
 
-    private bool HasRoom => _inFlight < Least || (_inFlight < most && _reservedBytes + queuedBytes() < MostUnwritten);
+    private bool HasRoom =>
+        _inFlight < most && _reservedBytes + queuedBytes() < (_inFlight < Least ? MostUnwrittenOfLeast : MostUnwritten);
 
     /// <returns>Whether the call has its turn. If so, it must call <see cref="EndReservation"/>, and then <see cref="Leave"/>.</returns>
     public async ValueTask<bool> TryEnterAsync(int length, CancellationToken cancellationToken)
@@ -59,11 +63,16 @@ internal sealed class LinkWindow(int most, Func<int> queuedBytes, TimeSpan patie
     /// <summary>The call has queued its message, or never will.</summary>
     public void EndReservation(int length) => _reservedBytes -= FrameQueue.Overhead + length;
 
-    /// <summary>Gives the room to the calls that have waited longest.</summary>
     public void Leave()
     {
-        _backlog?.Stalled.CancelAfter(patience);
         _inFlight--;
+        NoteProgress();
+    }
+
+    /// <summary>Gives the room to the calls that have waited longest.</summary>
+    public void NoteProgress()
+    {
+        _backlog?.Stalled.CancelAfter(patience);
         Admit();
     }
 

@@ -107,7 +107,11 @@ internal sealed class LinkedMessages(NodeContext node, MemberLink link)
             throw new WireException("A receipt on a link is malformed, or belongs to no message.");
         }
 
-        _unanswered.Dequeue().IsTaken.TrySetResult(receipt[0] == 1);
+        if (!_unanswered.Dequeue().IsTaken.TrySetResult(receipt[0] == 1))
+        {
+            _window.NoteProgress(); // its call has left the window before
+        }
+
         if (_unanswered.Count == 0 && _unanswered.Capacity > 4 * MostUnansweredOfOlder)
         {
             _unanswered.TrimExcess();

@@ -79,6 +79,24 @@ public sealed class DistantBurstTests(bool hasKey)
         Assert.That(sends[^1].Exception?.InnerException, Is.TypeOf<DeliveryFailedException>());
     }
 
+    [Test]
+    public void Calls_that_time_out_on_a_full_line_leave_little_behind()
+    {
+        using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10);
+        for (int round = 0; round < 40; round++)
+        {
+            using var timeout = new CancellationTokenSource();
+            Burst(cluster, cluster.Nodes[1], 100, length: 16_000, timeout.Token);
+            cluster.Advance(400.Milliseconds());
+            timeout.Cancel();
+        }
+
+        TimeSpan began = cluster.Elapsed;
+        AssertAllSucceed(cluster, Burst(cluster, cluster.Nodes[1], 1, length: 100));
+
+        Assert.That(cluster.Elapsed - began, Is.LessThan(2500.Milliseconds()), "the line takes 1.7 s for what 128 calls can queue");
+    }
+
     [TestCase(Length, 1000, 1)]
     [TestCase(16_000, 1200, 1)]
     [TestCase(Length, 300, 0)]
@@ -100,11 +118,11 @@ public sealed class DistantBurstTests(bool hasKey)
         Assert.That(sends.Select(send => send.Exception?.InnerException).OfType<Exception>(), Is.Empty);
     }
 
-    private Task[] Burst(VirtualCluster cluster, VirtualNode sender, int count, int length = Length)
+    private Task[] Burst(VirtualCluster cluster, VirtualNode sender, int count, int length = Length, CancellationToken token = default)
     {
         Member receiver = cluster.Nodes[0].Cluster.LocalMember;
         ReadOnlyMemory<byte> message = _message.AsMemory(0, length);
-        return [.. Enumerable.Range(0, count).Select(_ => sender.Cluster.SendAsync(receiver, message, Delivery.Reliable))];
+        return [.. Enumerable.Range(0, count).Select(_ => sender.Cluster.SendAsync(receiver, message, Delivery.Reliable, token))];
     }
 
     private VirtualCluster Start(int senders, GossipLimits limits, int megabits = 1000, RecordedLog? log = null)
