@@ -119,6 +119,19 @@ public sealed class PeerQueuesTests
     }
 
     [Test]
+    public void Requests_and_publishers_do_not_wait_for_the_backlog_of_each_other()
+    {
+        Add(ExchangeKind.Topics, Maximum);
+        Task passedOver = _queues.Room.AddPublisher(hasTurn: true).Task;
+        Task[] requests = [.. Enumerable.Range(0, 100).Select(_ => Ask(50_000))];
+
+        TakeUntil(passedOver);
+
+        Assert.That(requests.Count(request => request.IsCompleted), Is.InRange(1, 5));
+        Assert.That(_queues.Room.TimeToWait(hasTurn: true), Is.EqualTo(TimeSpan.Zero));
+    }
+
+    [Test]
     public void The_end_of_the_link_ends_all_waits()
     {
         Add(ExchangeKind.Topics, Maximum);

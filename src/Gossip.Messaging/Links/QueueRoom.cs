@@ -4,19 +4,20 @@ namespace Gossip.Messaging.Links;
 
 /// <summary>
 /// Gives the room in a member's queue of ordinary data to the callers that wait for it, in order. Requests and answers wait while the queue
-/// is full. Publishers wait while it is more than half full, but not for a slow member. Guarded by <see cref="PeerLink"/>.
+/// is full. Publishers wait while it is more than half full, but not for a slow member. Each of the two gets a part of all new room, so
+/// neither waits for the other's backlog. Guarded by <see cref="PeerLink"/>.
 /// </summary>
 internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider time)
 {
     private readonly ReaderPace _pace = new(maximumBytes / 4, time);
     private readonly LinkedList<WaitingCall> _line = [];
+    private readonly List<TaskCompletionSource> _publishers = [];
 
-    /// <summary>The publishers that were admitted, and found the room taken. They come before the line.</summary>
+    /// <summary>The publishers that were admitted, and found the room taken. They come before the others.</summary>
     private readonly List<TaskCompletionSource> _passedOver = [];
 
     /// <summary>The bytes that were taken of the current quarter of the queue.</summary>
     private long _taken;
-    private int _waitingMessages;
     private bool _hasRefused;
 
     private bool IsFull => queue.Bytes > maximumBytes;
@@ -39,13 +40,12 @@ internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider
     /// <returns>Its place in the line; <see langword="null"/> if it was added now.</returns>
     public LinkedListNode<WaitingCall>? AddInTurn(ExchangeKind kind, ReadOnlyMemory<byte> message, byte[]? trace)
     {
-        if (_waitingMessages == 0 && !IsFull)
+        if (_line.Count == 0 && !IsFull)
         {
             queue.Add(kind, message, trace: trace);
             return null;
         }
 
-        _waitingMessages++;
         return _line.AddLast(new WaitingCall(Completions.New(), kind, message, trace));
     }
 
@@ -55,7 +55,6 @@ internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider
         if (place.List is not null)
         {
             _line.Remove(place);
-            _waitingMessages -= place.Value.Kind is null ? 0 : 1;
         }
     }
 
@@ -68,15 +67,7 @@ internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider
     public TaskCompletionSource AddPublisher(bool hasTurn)
     {
         TaskCompletionSource turn = Completions.New();
-        if (hasTurn)
-        {
-            _passedOver.Add(turn);
-        }
-        else
-        {
-            _line.AddLast(new WaitingCall(turn));
-        }
-
+        (hasTurn ? _passedOver : _publishers).Add(turn);
         return turn;
     }
 
@@ -130,33 +121,37 @@ internal sealed class QueueRoom(SendQueue queue, long maximumBytes, TimeProvider
 
     private void Admit()
     {
-        bool wasAnyPassedOver = _passedOver.Count > 0;
-        _passedOver.ForEach(static turn => turn.TrySetResult());
-        _passedOver.Clear();
-        if (wasAnyPassedOver && IsHalfFull)
-        {
-            return;
-        }
-
         // The last eighth is left for the publishers, which add their messages later.
         while (_line.First is { } next && queue.Bytes <= maximumBytes - (maximumBytes / 8))
         {
-            Withdraw(next);
+            _line.RemoveFirst();
             WaitingCall call = next.Value;
 
             // A call that was cancelled adds nothing.
-            if (call.Turn.TrySetResult() && call.Kind is { } kind)
+            if (call.Turn.TrySetResult())
             {
-                queue.Add(kind, call.Message, trace: call.Trace);
+                queue.Add(call.Kind, call.Message, trace: call.Trace);
             }
         }
+
+        bool isRoomPromised = _passedOver.Count > 0 && IsHalfFull;
+        Wake(_passedOver);
+        if (!isRoomPromised)
+        {
+            Wake(_publishers);
+        }
+    }
+
+    private static void Wake(List<TaskCompletionSource> publishers)
+    {
+        publishers.ForEach(static turn => turn.TrySetResult());
+        publishers.Clear();
     }
 }
 
-/// <summary>A call that waits for room.</summary>
+/// <summary>A request or an answer that waits for room.</summary>
 /// <param name="Turn">Completed when it is admitted.</param>
-/// <param name="Kind">The exchange of its message; <see langword="null"/> for a publisher, which adds its message itself.</param>
+/// <param name="Kind">Its exchange.</param>
 /// <param name="Message">What is added when it is admitted.</param>
-/// <param name="Trace">The trace context of that message.</param>
-internal readonly record struct WaitingCall(
-    TaskCompletionSource Turn, ExchangeKind? Kind = null, ReadOnlyMemory<byte> Message = default, byte[]? Trace = null);
+/// <param name="Trace">Its trace context.</param>
+internal readonly record struct WaitingCall(TaskCompletionSource Turn, ExchangeKind Kind, ReadOnlyMemory<byte> Message, byte[]? Trace);

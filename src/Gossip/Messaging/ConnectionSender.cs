@@ -25,8 +25,8 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
     /// <param name="payload">The message.</param>
     /// <param name="asksShare">Whether the receiver should tell its share. With a key, it does that unasked.</param>
     /// <param name="cancellationToken">Cancels sending.</param>
-    /// <returns>The <see cref="AckMessage.Share"/>, if the receiver has told it.</returns>
-    public async Task<uint?> SendAsync(
+    /// <returns>Its length on the wire, and the <see cref="AckMessage.Share"/> if the receiver has told it.</returns>
+    public async Task<(int WireLength, uint? Share)> SendAsync(
         NodeAddress destination, ReadOnlyMemory<byte> payload, bool asksShare, CancellationToken cancellationToken)
     {
         Allowance.Share share = await TakeMemoryAsync(destination, payload.Length, cancellationToken);
@@ -40,7 +40,9 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
                 outcome = await SendOnceAsync(destination, payload, asksShare, gone, cancellationToken);
             }
 
-            return outcome.Gone is null ? outcome.Share : throw new WireException("another node answers there each time.");
+            return outcome.Gone is null
+                ? (outcome.WireLength, outcome.Share)
+                : throw new WireException("another node answers there each time.");
         }
         finally
         {
@@ -110,7 +112,7 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
 
         writer.Message.Write(payload.Span);
         await writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken);
-        return await ReadOutcomeAsync(destination, reader, header, cancellationToken);
+        return await ReadOutcomeAsync(destination, reader, header, cancellationToken) with { WireLength = writer.SentLength };
     }
 
     /// <summary>
@@ -192,5 +194,6 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
     /// <summary>The answer to a message.</summary>
     /// <param name="Gone">If it was not delivered, the instance that it was for and that no longer exists.</param>
     /// <param name="Share">The <see cref="AckMessage.Share"/>.</param>
-    private readonly record struct Outcome(ulong? Gone, uint? Share);
+    /// <param name="WireLength">The length of the message on the wire.</param>
+    private readonly record struct Outcome(ulong? Gone, uint? Share, int WireLength = 0);
 }

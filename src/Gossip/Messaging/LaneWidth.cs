@@ -22,6 +22,9 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <summary>At this many times, the lane itself causes a needless queue.</summary>
     private const double Queued = 1.5;
 
+    /// <summary>What the narrowest lane holds when its places are full.</summary>
+    private const long LeastBytes = Least * SendLane.BytesOfPlace;
+
     /// <summary>By the logarithm of the length.</summary>
     private readonly Dictionary<int, TimeSpan> _fastest = [];
 
@@ -29,6 +32,16 @@ internal sealed class LaneWidth(TimeSpan longest)
     private int _slowWhileNarrow;
 
     public int Places { get; private set; } = Least;
+
+    /// <summary>
+    /// The bytes that a wider lane may have in flight: what the line has shown that it carries in time. The next messages may be longer
+    /// than the earlier ones, or shrink less when they are compressed.
+    /// </summary>
+    public long Bytes { get; private set; } = LeastBytes;
+
+    /// <summary>Takes note of how long a message took while this many bytes were on the wire.</summary>
+    public void NoteRate(long wireBytes, TimeSpan took) =>
+        Bytes = (long)Math.Clamp((double)wireBytes * longest.Ticks / Math.Max(1, took.Ticks), LeastBytes, int.MaxValue);
 
     /// <summary>Takes note of a message that was accepted over a connection.</summary>
     /// <param name="length">Its length.</param>

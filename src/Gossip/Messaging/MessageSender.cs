@@ -88,7 +88,7 @@ internal sealed class MessageSender(
     {
         (NodeAddress destination, ReadOnlyMemory<byte> payload, long called) = call;
         bool hasWaited = await lane.EnterAsync(payload.Length, cancellationToken);
-        (TimeSpan Took, int Allowed)? connection = null;
+        Transfer? transfer = null;
         try
         {
             node.Diagnostics.Broadcasts.MessageGotTurn(destination, node.Time.GetElapsedTime(called), node.Options.StreamTimeout);
@@ -102,8 +102,8 @@ internal sealed class MessageSender(
                 }
 
                 long began = node.Time.GetTimestamp();
-                uint? share = await _connections.SendAsync(destination, payload, asksShare: lane.IsInDemand, cancellationToken);
-                connection = (node.Time.GetElapsedTime(began), AllowedPlaces(destination, share));
+                (int sent, uint? share) = await _connections.SendAsync(destination, payload, asksShare: lane.IsInDemand, cancellationToken);
+                transfer = new Transfer(sent, node.Time.GetElapsedTime(began), AllowedPlaces(destination, share));
             }
         }
         catch (Exception exception)
@@ -123,7 +123,7 @@ internal sealed class MessageSender(
             throw;
         }
 
-        lane.Accepted(payload.Length, connection);
+        lane.Accepted(payload.Length, transfer);
         return true;
     }
 

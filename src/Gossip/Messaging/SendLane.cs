@@ -94,12 +94,13 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     }
 
     /// <param name="length">The length of the message.</param>
-    /// <param name="connection">What its connection has shown; <see langword="null"/> if it went over the link.</param>
-    public void Accepted(int length, (TimeSpan Took, int Allowed)? connection)
+    /// <param name="transfer">What its connection has shown; <see langword="null"/> if it went over the link.</param>
+    public void Accepted(int length, Transfer? transfer)
     {
-        if (connection is var (took, allowed))
+        if (transfer is var (wireLength, took, allowed))
         {
-            bool needsPlaces = _waiting.First is { } next && _bytes + next.Value.Length <= mostBytes;
+            _width.NoteRate(_bytes * wireLength / length, took);
+            bool needsPlaces = _waiting.First is { } next && HasBytesFor(next.Value.Length);
             _width.Accepted(length, took, needsPlaces, allowed);
         }
 
@@ -151,8 +152,10 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     private bool Fits(int length)
     {
         int places = _taken + PlacesOf(length);
-        return places <= LaneWidth.Least || (places <= _width.Places && _bytes + length <= mostBytes);
+        return places <= LaneWidth.Least || (places <= _width.Places && HasBytesFor(length));
     }
+
+    private bool HasBytesFor(int length) => _bytes + length <= Math.Min(mostBytes, _width.Bytes);
 
     private void Take(int length)
     {
@@ -186,3 +189,9 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
         }
     }
 }
+
+/// <summary>A message that was accepted over a connection.</summary>
+/// <param name="WireLength">Its length after compression.</param>
+/// <param name="Took">The time from its start until then.</param>
+/// <param name="Allowed">The places that the receiver allows.</param>
+internal readonly record struct Transfer(int WireLength, TimeSpan Took, int Allowed);

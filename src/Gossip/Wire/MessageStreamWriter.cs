@@ -9,6 +9,9 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
     /// <summary>The buffer in which the caller writes a message, with its type byte. Another one after the message was sent.</summary>
     public ArrayBufferWriter<byte> Message { get; private set; } = new();
 
+    /// <summary>The length of the latest message after its compression and encryption.</summary>
+    public int SentLength { get; private set; }
+
     /// <summary>Sends the message in <see cref="Message"/>.</summary>
     /// <inheritdoc cref="SendAsync(Stream, ReadOnlyMemory{byte}, bool, CancellationToken)"/>
     public ValueTask SendAsync(Stream stream, bool compress, CancellationToken cancellationToken)
@@ -42,6 +45,7 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
     {
         // Sending may take long, so only one copy of the message is kept.
         message = message.Length > Aside.LongMessage ? await Aside.CallAsync(() => AddLayers(message, compress)) : AddLayers(message, compress);
+        SentLength = message.Length;
         var deadline = new StreamDeadline(stepTimeout, timeProvider);
         if (role == StreamRole.Dialler && !settings.Label.IsEmpty)
         {

@@ -80,6 +80,19 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
+    public void Messages_that_shrink_well_do_not_widen_a_lane_beyond_what_others_need()
+    {
+        using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, compresses: true);
+        Member receiver = cluster.Nodes[0].Cluster.LocalMember;
+        byte[][] messages = [.. Enumerable.Repeat(new byte[200_000], 200), .. Enumerable.Repeat(Noise(200_000), 90)];
+        cluster.Read(cluster.Nodes[0]);
+
+        Task[] sends = [.. messages.Select(message => cluster.Nodes[1].Cluster.SendAsync(receiver, message, Delivery.Reliable))];
+
+        AssertAllSucceed(cluster, sends);
+    }
+
+    [Test]
     public void Calls_that_time_out_on_a_full_line_leave_little_behind()
     {
         using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10);
@@ -125,7 +138,7 @@ public sealed class DistantBurstTests(bool hasKey)
         return [.. Enumerable.Range(0, count).Select(_ => sender.Cluster.SendAsync(receiver, message, Delivery.Reliable, token))];
     }
 
-    private VirtualCluster Start(int senders, GossipLimits limits, int megabits = 1000, RecordedLog? log = null)
+    private VirtualCluster Start(int senders, GossipLimits limits, int megabits = 1000, RecordedLog? log = null, bool compresses = false)
     {
         var cluster = new VirtualCluster(seed: 1);
         cluster.Network.UseLine(megabits, 80.Milliseconds());
@@ -135,7 +148,7 @@ public sealed class DistantBurstTests(bool hasKey)
             {
                 Keyring = hasKey ? new Keyring(new byte[32]) : null,
                 Limits = node == 0 ? limits : new(),
-                EnableCompression = false,
+                EnableCompression = compresses,
                 LoggerFactory = log ?? options.LoggerFactory,
             });
         }

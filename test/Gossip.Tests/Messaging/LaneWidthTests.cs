@@ -64,6 +64,18 @@ internal sealed class LaneWidthTests
         Assert.That(width.GapAfter(20_000), Is.EqualTo(TimeSpan.FromMilliseconds(2)));
     }
 
+    [TestCase(5_000_000, 1000, 15_000_000)]
+    [TestCase(20_000, 240, 4 << 20)]
+    [TestCase(1, 0, 30_000_000)]
+    public void A_lane_holds_only_the_bytes_that_the_line_has_shown_it_carries(long wireBytes, int milliseconds, long bytes)
+    {
+        LaneWidth width = New();
+
+        width.NoteRate(wireBytes, TimeSpan.FromMilliseconds(milliseconds));
+
+        Assert.That(width.Bytes, Is.EqualTo(bytes));
+    }
+
     [Test]
     public void A_failure_narrows_the_lane()
     {
