@@ -108,7 +108,7 @@ internal abstract class Connection
     {
     }
 
-    /// <summary>Waits until there is room for messages that may be left out, but not for long.</summary>
+    /// <summary>Waits until there is room for messages that may be left out, but not for a member that is slow.</summary>
     /// <param name="hasWaited">Whether the caller, or an earlier call whose turn it shares, has waited for room.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The wait, after which the caller asks again; <see langword="null"/> if it can go on.</returns>

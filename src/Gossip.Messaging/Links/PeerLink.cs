@@ -296,16 +296,32 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
         }
     }
 
+    /// <summary>A publisher waits until it is admitted, or the member is slow. Otherwise it would take the room of others.</summary>
     private async Task WaitAsync(TaskCompletionSource room, TimeSpan longest, CancellationToken cancellationToken)
     {
-        using var patience = new Deadline(longest, time, cancellationToken);
-        try
+        ITimer? patience = null;
+        using (patience = time.CreateGuardedTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan))
         {
-            await room.AwaitAsync(patience.Token);
+            patience.Change(longest, Timeout.InfiniteTimeSpan);
+            await room.AwaitAsync(cancellationToken);
         }
-        catch (OperationCanceledException)
+
+        void Check()
         {
-            cancellationToken.ThrowIfCancellationRequested();
+            TimeSpan rest;
+            lock (_gate)
+            {
+                rest = _queues.Room.TimeToWait(hasTurn: false);
+            }
+
+            if (rest > TimeSpan.Zero)
+            {
+                patience!.Change(rest, Timeout.InfiniteTimeSpan);
+            }
+            else
+            {
+                room.TrySetResult();
+            }
         }
     }
 
