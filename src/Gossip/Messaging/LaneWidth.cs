@@ -39,7 +39,7 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// </summary>
     public long Bytes { get; private set; } = LeastBytes;
 
-    /// <summary>Takes note of how long a message took while this many bytes were on the wire.</summary>
+    /// <summary>Takes note of the bytes that the line has delivered in the time that a message took.</summary>
     public void NoteRate(long wireBytes, TimeSpan took) =>
         Bytes = (long)Math.Clamp((double)wireBytes * longest.Ticks / Math.Max(1, took.Ticks), LeastBytes, int.MaxValue);
 

@@ -102,8 +102,9 @@ internal sealed class MessageSender(
                 }
 
                 long began = node.Time.GetTimestamp();
+                long delivered = lane.Delivered;
                 (int sent, uint? share) = await _connections.SendAsync(destination, payload, asksShare: lane.IsInDemand, cancellationToken);
-                transfer = new Transfer(sent, node.Time.GetElapsedTime(began), AllowedPlaces(destination, share));
+                transfer = new Transfer(sent, node.Time.GetElapsedTime(began), AllowedPlaces(destination, share), delivered);
             }
         }
         catch (Exception exception)

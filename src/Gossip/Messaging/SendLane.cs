@@ -42,6 +42,9 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     /// <summary>Whether the destination has accepted a message lately, or the lane is too new to tell.</summary>
     public bool IsMoving => _failuresInRow < MostFailures && time.GetElapsedTime(_lastProgress) < streamTimeout * Patience;
 
+    /// <summary>The bytes on the wire of all messages that were accepted over connections.</summary>
+    public long Delivered { get; private set; }
+
     /// <summary>Whether calls wait for places, or would in the narrowest lane.</summary>
     public bool IsInDemand => _waiting.Count > 0 || _taken > LaneWidth.Least;
 
@@ -97,9 +100,10 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     /// <param name="transfer">What its connection has shown; <see langword="null"/> if it went over the link.</param>
     public void Accepted(int length, Transfer? transfer)
     {
-        if (transfer is var (wireLength, took, allowed))
+        if (transfer is var (wireLength, took, allowed, deliveredBefore))
         {
-            _width.NoteRate(_bytes * wireLength / length, took);
+            Delivered += wireLength;
+            _width.NoteRate(Delivered - deliveredBefore, took);
             bool needsPlaces = _waiting.First is { } next && HasBytesFor(next.Value.Length);
             _width.Accepted(length, took, needsPlaces, allowed);
         }
@@ -194,4 +198,5 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
 /// <param name="WireLength">Its length after compression.</param>
 /// <param name="Took">The time from its start until then.</param>
 /// <param name="Allowed">The places that the receiver allows.</param>
-internal readonly record struct Transfer(int WireLength, TimeSpan Took, int Allowed);
+/// <param name="DeliveredBefore">The <see cref="SendLane.Delivered"/> at its start.</param>
+internal readonly record struct Transfer(int WireLength, TimeSpan Took, int Allowed, long DeliveredBefore);

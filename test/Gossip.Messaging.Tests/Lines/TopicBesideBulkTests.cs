@@ -33,6 +33,25 @@ internal sealed class TopicBesideBulkTests
         Assert.That(arrivedFiles(), Is.EqualTo(Files));
     }
 
+    [Test]
+    public void Large_messages_on_many_topics_hold_up_no_request_and_starve_none_of_them()
+    {
+        using var cluster = new LineCluster(megabits: 200, roundTripMilliseconds: 10);
+        var pair = MemberPair.Add(cluster);
+        Call ask = pair.Open(Way.Request, "small");
+        Call[] topics = [.. Enumerable.Range(0, 100).Select(number => pair.Open(Way.Topic, $"bulk-{number}"))];
+
+        Callers[] bulk = [.. topics.Select(publish => Callers.InLoops(cluster, publish, bytes: 1_000_000, count: 1))];
+        var requests = Callers.AtRate(cluster, ask, bytes: 100, perSecond: 4);
+        cluster.Advance(12);
+        requests.Finish();
+        Array.ForEach(bulk, callers => callers.Finish());
+
+        Assert.That(requests.Failures, Is.Empty);
+        Assert.That(requests.Longest, Is.LessThan(2.5), "seconds until a request is answered");
+        Assert.That(bulk.Max(callers => callers.Longest), Is.LessThan(8), "one message of each topic takes 4 s");
+    }
+
     private static Func<int> CountFiles(LineCluster cluster, Messenger receiver)
     {
         int count = 0;

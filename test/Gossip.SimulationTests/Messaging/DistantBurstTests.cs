@@ -93,6 +93,18 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
+    public void Short_messages_do_not_widen_a_lane_beyond_what_longer_ones_need()
+    {
+        using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, milliseconds: 300);
+        Member receiver = cluster.Nodes[0].Cluster.LocalMember;
+        byte[][] messages = [.. Enumerable.Repeat(_message, 500), .. Enumerable.Repeat(new byte[250_000], 100)];
+
+        Task[] sends = [.. messages.Select(message => cluster.Nodes[1].Cluster.SendAsync(receiver, message, Delivery.Reliable))];
+
+        AssertAllSucceed(cluster, sends);
+    }
+
+    [Test]
     public void Calls_that_time_out_on_a_full_line_leave_little_behind()
     {
         using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10);
@@ -116,7 +128,7 @@ public sealed class DistantBurstTests(bool hasKey)
     public void Calls_that_wait_longer_than_the_stream_timeout_are_reported(int length, int count, int warnings)
     {
         var log = new RecordedLog();
-        using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, log);
+        using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, log: log);
         NodeAddress receiver = cluster.Nodes[0].Cluster.LocalMember;
 
         AssertAllSucceed(cluster, Burst(cluster, cluster.Nodes[1], count, length));
@@ -138,10 +150,11 @@ public sealed class DistantBurstTests(bool hasKey)
         return [.. Enumerable.Range(0, count).Select(_ => sender.Cluster.SendAsync(receiver, message, Delivery.Reliable, token))];
     }
 
-    private VirtualCluster Start(int senders, GossipLimits limits, int megabits = 1000, RecordedLog? log = null, bool compresses = false)
+    private VirtualCluster Start(
+        int senders, GossipLimits limits, int megabits = 1000, int milliseconds = 80, RecordedLog? log = null, bool compresses = false)
     {
         var cluster = new VirtualCluster(seed: 1);
-        cluster.Network.UseLine(megabits, 80.Milliseconds());
+        cluster.Network.UseLine(megabits, milliseconds.Milliseconds());
         for (int node = 0; node <= senders; node++)
         {
             cluster.AddNode(configure: options => options with
