@@ -45,6 +45,7 @@ internal sealed class TopicBesideBulkTests
         var requests = Callers.AtRate(cluster, ask, bytes: 100, perSecond: 4);
         cluster.Advance(12);
         requests.Finish();
+        Array.ForEach(bulk, callers => callers.Stop());
         Array.ForEach(bulk, callers => callers.Finish());
 
         Assert.That(requests.Failures, Is.Empty);
