@@ -53,7 +53,8 @@ internal sealed record Status(OwnState State, Birth Birth, long Capacity, Dictio
 
     public bool Is(OwnState state) => (State & state) != 0;
 
-    public bool Has(ulong instance, Regard regard) => Others.TryGetValue(instance, out (Birth, Regard Regard) other) && (other.Regard & regard) != 0;
+    public bool Has(ulong instance, Regard regard) =>
+        Others.TryGetValue(instance, out (Birth, Regard Regard) other) && (other.Regard & regard) != 0;
 
     private static Birth ReadBirth(ReadOnlySpan<byte> bytes) => new(BinaryPrimitives.ReadInt64LittleEndian(bytes));
 }

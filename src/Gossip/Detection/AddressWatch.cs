@@ -159,7 +159,8 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
         }
     }
 
-    private async Task ResolveAsync(Func<CancellationToken, Task<IPEndPoint>> resolve, IPEndPoint other, CancellationToken cancellationToken)
+    private async Task ResolveAsync(
+        Func<CancellationToken, Task<IPEndPoint>> resolve, IPEndPoint other, CancellationToken cancellationToken)
     {
         try
         {
