@@ -21,8 +21,8 @@ internal static class StopOfAll
         RegistryStorage? registry = RegistryStorage.Create(services, nameof(StopOfAll));
         if (registry is not null && EndsWithContainer(registry, application))
         {
-            yield return $"The registry, {registry.Description}, is inside this container. It ends with it, and no other instance sees it. Set Gossip:Registry to a "
-                + "shared volume, or to 'database'.";
+            yield return $"The registry, {registry.Description}, is inside this container. "
+                + "It ends with it, and no other instance sees it. Set Gossip:Registry to a shared volume, or to 'database'.";
             registry = null;
         }
 
