@@ -53,7 +53,10 @@ internal sealed class NetworkParts
         var relays = new ProbeRelays(node, Sender, node.NewRandom());
         Pinger = new Pinger(node, Differences, pending, Sender, relays, new StreamPinger(node, transport, Codec));
         AddressWatch = new AddressWatch(node, transport, Pinger, mailboxes.Membership, errands);
-        Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time) { NameHash = StreamSenders.HashOf(options.NodeName) };
+        Instances = new Instances(Instances.Numbers(options.RandomSeed), node.Time, node.Strand)
+        {
+            NameHash = StreamSenders.HashOf(options.NodeName),
+        };
         var handshake = new LinkHandshake(node, Pinger, Codec, Instances);
         Links = new MemberLinks(node, handshake, mailboxes.Membership);
         Streams = new MemberStreams(node, handshake, errands);

@@ -26,6 +26,7 @@ internal sealed class NameLookups(NodeContext node)
                 ? null
                 : node.Time.CreateGuardedTimer(_ => LogHang(seed.Host), null, s_longestLookup, Timeout.InfiniteTimeSpan);
             ResolvedSeed resolved = await lookup;
+            node.Strand.AssertCurrent();
             _failing.Remove(seed.Host);
             return resolved;
         }
@@ -47,6 +48,7 @@ internal sealed class NameLookups(NodeContext node)
     /// <summary>It is no warning, because the name of a container disappears whenever that stops.</summary>
     private void LogFailure(string name, TransportException failure)
     {
+        node.Strand.AssertCurrent();
         if (node.Table.Snapshot.Count == 1)
         {
             return; // the attempt to join reports it

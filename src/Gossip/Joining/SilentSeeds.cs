@@ -15,6 +15,7 @@ internal sealed class SilentSeeds(NodeContext node)
 
     public void Report(NodeAddress seed, Exception failure)
     {
+        node.Strand.AssertCurrent();
         node.Diagnostics.TellUnexpected("a push/pull", failure);
         while (_reported.Count > KnownSeeds.Maximum || IsOldestDue())
         {

@@ -42,6 +42,7 @@ internal sealed class LinkedMessages(NodeContext node, MemberLink link)
     /// <exception cref="IOException">It is not certain whether the member has taken the message.</exception>
     public async Task<bool> TrySendAsync(ReadOnlyMemory<byte> message, long called, CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         if (message.Length > Longest || !KeepsUp || !await _window.TryEnterAsync(message.Length, cancellationToken))
         {
             return false;
@@ -102,6 +103,7 @@ internal sealed class LinkedMessages(NodeContext node, MemberLink link)
     /// <exception cref="WireException">The receipt is malformed, or belongs to no message.</exception>
     public void Receive(ReadOnlySpan<byte> receipt)
     {
+        node.Strand.AssertCurrent();
         if (receipt is not [0 or 1] || _unanswered.Count == 0)
         {
             throw new WireException("A receipt on a link is malformed, or belongs to no message.");
@@ -124,6 +126,7 @@ internal sealed class LinkedMessages(NodeContext node, MemberLink link)
     /// <summary>Answers the remaining messages. A member that has closed the link has sent a receipt for each one that it took.</summary>
     public void End(bool hasMemberClosed)
     {
+        node.Strand.AssertCurrent();
         _patience?.Dispose();
         while (_unanswered.Count > 0)
         {
@@ -135,6 +138,7 @@ internal sealed class LinkedMessages(NodeContext node, MemberLink link)
 
     private TaskCompletionSource<bool?> Send(ReadOnlyMemory<byte> message)
     {
+        node.Strand.AssertCurrent();
         TaskCompletionSource<bool?> isTaken = Completions.New<bool?>();
         _unanswered.Enqueue((node.Time.GetTimestamp(), isTaken));
         if (_unanswered.Count == 1)

@@ -75,6 +75,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>Asks a new run for a link without the pause that the answers of its predecessor have caused.</summary>
     public void Reconnect(Member member)
     {
+        node.Strand.AssertCurrent();
         if (_partners.GetValueOrDefault(member.Name) is { Link: null, Dialled: null } partner)
         {
             partner.Interrupt();
@@ -87,6 +88,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>Keeps a link with a member until the token is cancelled, and opens another one whenever it ends.</summary>
     public async Task KeepAsync(string name, LinkUse use, CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         Partner partner = PartnerOf(name);
         partner.Users++;
         partner.Guest = use.Guest ?? partner.Guest;
@@ -195,6 +197,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
     /// <summary>Ends all links, and opens no more.</summary>
     public Task CloseAsync()
     {
+        node.Strand.AssertCurrent();
         _isClosed = true;
         Update();
         return _running.WhenAllAsync();
@@ -309,6 +312,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private void Start(MemberLink link)
     {
+        node.Strand.AssertCurrent();
         Partner partner = PartnerOf(link.Member.Name);
         MemberLink? former = partner.Link;
         partner.Link = link;
@@ -343,6 +347,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private void Receive(MemberLink link, Partner partner, Frame frame)
     {
+        node.Strand.AssertCurrent();
         switch (frame.Kind)
         {
             case FrameKind.Unneeded when partner.Users == 0:
@@ -374,6 +379,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private TaskCompletionSource SayGoodbye(MemberLink link)
     {
+        node.Strand.AssertCurrent();
         byte[] incarnation = new byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(incarnation, node.Local.Incarnation);
         TaskCompletionSource written = Completions.New();
@@ -388,6 +394,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
 
     private void Update(string name, Partner partner)
     {
+        node.Strand.AssertCurrent();
         Member? member = node.Table.TryFind(name, out MemberRecord? record) ? record.Current : null;
         bool isLive = member is { IsLive: true };
         if (partner.Link is { } link)

@@ -41,6 +41,7 @@ internal sealed class PacketDetours(NodeContext node, MemberLinks links, Pinger 
     /// <returns>Whether packets reach the member over a link, or probably will soon.</returns>
     public bool TryStart(Member member)
     {
+        node.Strand.AssertCurrent();
         MemberLink? link = links.Find(member.ListedAddress);
         if (link is { CarriesPackets: true })
         {

@@ -39,6 +39,7 @@ internal sealed class AbsentMembers(GossipOptions options)
 
     public void Remove(string name)
     {
+        options.Strand.AssertCurrent();
         _left.Remove(name);
         _lost.Remove(name);
         _strangers.Remove(name);
@@ -47,6 +48,7 @@ internal sealed class AbsentMembers(GossipOptions options)
     /// <summary>A node that the table does not know says goodbye. Remembered for as long as the table would list it.</summary>
     public void AddGoodbye(in Accusation goodbye)
     {
+        options.Strand.AssertCurrent();
         if (FindGoodbye(goodbye.Name) < goodbye.Incarnation)
         {
             var stranger = new AbsentMember(default, AnswersStreamPings: false, goodbye.Incarnation, Time.GetTimestamp());
@@ -60,6 +62,7 @@ internal sealed class AbsentMembers(GossipOptions options)
     /// </summary>
     public bool IsOutdated(in AliveNews news, out Accusation? goodbye)
     {
+        options.Strand.AssertCurrent();
         goodbye = null;
         if (FindLeft(news.Name) is not { } member || news.Incarnation > member.Incarnation)
         {
@@ -90,6 +93,7 @@ internal sealed class AbsentMembers(GossipOptions options)
     /// </summary>
     public IEnumerable<AbsentMember> FindLost(MemberSnapshot members)
     {
+        options.Strand.AssertCurrent();
         while (members.Count > 1 && _lost.Count > 0 && Time.GetElapsedTime(_lost.GetAt(0).Value.Since) > options.Limits.RememberLostMembers)
         {
             _lost.RemoveAt(0);
@@ -106,6 +110,7 @@ internal sealed class AbsentMembers(GossipOptions options)
     /// <summary>Loads the members that an earlier run has saved.</summary>
     public void Load(IEnumerable<RememberedPeer> saved, MemberSnapshot members)
     {
+        options.Strand.AssertCurrent();
         DateTimeOffset now = Time.GetUtcNow();
         long present = Time.GetTimestamp();
         // A time in the future comes from a clock that was ahead.

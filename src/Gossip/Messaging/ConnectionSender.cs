@@ -57,6 +57,7 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
     /// </summary>
     private async ValueTask<Allowance.Share> TakeMemoryAsync(NodeAddress destination, int length, CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         if (length <= StreamMemoryBudget.Free)
         {
             return default;
@@ -76,6 +77,7 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
 
     private void ReturnMemory(NodeAddress destination, Allowance.Share share)
     {
+        node.Strand.AssertCurrent();
         if (share.IsMember)
         {
             _busy.Remove(destination.EndPoint);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Security.Cryptography;
+using Gossip.Scheduling;
 using Gossip.Wire;
 
 namespace Gossip.Messaging;
@@ -10,7 +11,7 @@ namespace Gossip.Messaging;
 /// starts, and tells it to members that ask for it in a ping. Nodes of other implementations have no instance number, and get messages as memberlist
 /// sends them.
 /// </summary>
-internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
+internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, StrandGuard strand = default)
 {
     /// <summary>The instance number of a node that has none.</summary>
     public const ulong None = 0;
@@ -63,6 +64,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     /// </summary>
     public DirectHeader NextTo(ulong instance, Delivery delivery, int messageLength)
     {
+        strand.AssertCurrent();
         if (_lastSent.Count == Maximum)
         {
             // The numbers start again, in new series.
@@ -83,6 +85,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     /// <summary>Returns whether a message is for this run of this node, and has not arrived before.</summary>
     public DirectVerdict Accept(in DirectHeader header, IPEndPoint sender)
     {
+        strand.AssertCurrent();
         if (header.To != Own)
         {
             return DirectVerdict.ForAnother;
@@ -118,6 +121,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     /// <summary>Records the instance number of a node, or that it has none, with the member that was listed when it was asked.</summary>
     public void Learn(in NodeAddress address, Member? listed, ulong instance)
     {
+        strand.AssertCurrent();
         if (_known.Count >= Maximum)
         {
             _known.Clear();
@@ -133,6 +137,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     /// </summary>
     public void Correct(ulong instance)
     {
+        strand.AssertCurrent();
         if (instance != None && !_lastSent.ContainsKey((instance, Delivery.BestEffort)) && !_lastSent.ContainsKey((instance, Delivery.Reliable)))
         {
             _known.Clear();
@@ -143,7 +148,11 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider)
     /// Forgets all known instances, because a message went to one that no longer exists. It does not matter which one it was: all nodes are
     /// asked again.
     /// </summary>
-    public void Forget() => _known.Clear();
+    public void Forget()
+    {
+        strand.AssertCurrent();
+        _known.Clear();
+    }
 
     private void Forget(IPEndPoint endPoint)
     {

@@ -57,6 +57,7 @@ internal sealed class MessageSender(
 
     private async Task SendInLaneAsync(Call call, CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         (NodeAddress, bool) key = (call.Destination, SendLane.IsLong(call.Payload.Length));
         if (!_lanes.TryGetValue(key, out SendLane? lane))
         {
@@ -86,6 +87,7 @@ internal sealed class MessageSender(
     /// <returns><see langword="false"/> if the message needs another turn: a slow reader has had room only for other messages.</returns>
     private async Task<bool> TrySendInTurnAsync(SendLane lane, Call call, CancellationToken cancellationToken)
     {
+        node.Strand.AssertCurrent();
         (NodeAddress destination, ReadOnlyMemory<byte> payload, long called) = call;
         bool hasWaited = await lane.EnterAsync(payload.Length, cancellationToken);
         Transfer? transfer = null;

@@ -29,6 +29,7 @@ internal sealed class MissedBroadcasts(NodeContext node, BroadcastQueue broadcas
     /// <summary>Notes that a member no longer keeps a broadcast which this node lacks.</summary>
     public void Add(ulong number, IPEndPoint source)
     {
+        node.Strand.AssertCurrent();
         if (!_numbers.Add(number))
         {
             return;
@@ -76,6 +77,7 @@ internal sealed class MissedBroadcasts(NodeContext node, BroadcastQueue broadcas
 
     private void GiveUpBeyond(int count)
     {
+        node.Strand.AssertCurrent();
         while (_awaited.Count > count)
         {
             (ulong number, IPEndPoint source, _) = _awaited.Dequeue();

@@ -27,6 +27,7 @@ internal sealed class OfferReceiver(
 
     public void MembersChanged()
     {
+        node.Strand.AssertCurrent();
         if (node.Table.Snapshot.Count > 1)
         {
             _joined ??= node.Time.GetTimestamp();
@@ -48,6 +49,7 @@ internal sealed class OfferReceiver(
     /// <returns>Why the message was dropped, if it was.</returns>
     public DropReason? OnOffer(ReadOnlySpan<byte> value, IPEndPoint source)
     {
+        node.Strand.AssertCurrent();
         if (BroadcastOffer.Read(value) is not { } offer)
         {
             return DropReason.Malformed;

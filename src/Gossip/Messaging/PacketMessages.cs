@@ -43,6 +43,7 @@ internal sealed class PacketMessages(NodeContext node, PacketSender sender, Inst
 
     private TaskCompletionSource<bool> Enqueue(NodeAddress destination, ReadOnlyMemory<byte> payload)
     {
+        node.Strand.AssertCurrent();
         if (!_waiting.TryGetValue(destination, out List<Waiting>? messages))
         {
             // The caller may change its endpoint.
@@ -79,6 +80,7 @@ internal sealed class PacketMessages(NodeContext node, PacketSender sender, Inst
     /// <summary>The answer counts for the messages from before the question. Later ones may be for a later run.</summary>
     private async Task AskAndSendAsync(NodeAddress destination, List<Waiting> messages, CancellationToken stopping)
     {
+        node.Strand.AssertCurrent();
         int earlier = messages.Count;
         Member? listed = node.Table.FindAt(destination);
         if (await pinger.AskInstanceAsync(destination, overStream: false, stopping) is not { } instance)

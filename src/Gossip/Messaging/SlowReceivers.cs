@@ -16,6 +16,7 @@ internal sealed class SlowReceivers(NodeContext node)
     /// <summary>Records how long a message has waited for room, by the word of its receiver.</summary>
     public void Add(in NodeAddress receiver, TimeSpan waited)
     {
+        node.Strand.AssertCurrent();
         if (_waits.Count == Maximum)
         {
             _waits.Clear();

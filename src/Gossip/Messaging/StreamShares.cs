@@ -23,6 +23,7 @@ internal sealed class StreamShares(GossipOptions options)
     /// <param name="length">The length of the message.</param>
     public uint Grant(uint sender, int length)
     {
+        options.Strand.AssertCurrent();
         long now = options.TimeProvider.GetTimestamp();
         if (IsOld(_swept, now))
         {

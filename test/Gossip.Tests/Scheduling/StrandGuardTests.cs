@@ -18,6 +18,8 @@ public sealed class StrandGuardTests
         ["JoinStatus"] = node => node.Joining.Status.ReachedNone([], hasTried: false),
         ["ViewGuesses"] = node => node.Network.Differences.Guesses.Unsettle(),
         ["PacketSender"] = node => node.Network.Sender.Begin(),
+        ["MemberLinks"] = node => node.Network.Links.Reconnect(node.Table.Snapshot[0]),
+        ["Instances"] = node => node.Network.Instances.Forget(),
     };
 
     private static IEnumerable<string> Parts => Changes.Keys;
