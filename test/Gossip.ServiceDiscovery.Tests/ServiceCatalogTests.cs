@@ -90,5 +90,70 @@ public sealed class ServiceCatalogTests
         Assert.That(seen, Is.EqualTo(1));
     }
 
+    /// <summary>The framework's resolver asks inside the lock that its callback takes, so waiting would be a deadlock.</summary>
+    [Test]
+    public async Task Asking_for_a_change_does_not_wait_for_a_callback_that_has_just_begun()
+    {
+        ServiceSubscription orders = _catalog.Subscribe("orders");
+        orders.Look(out IChangeToken changed);
+        using ManualResetEventSlim hasBegun = new(), mayReturn = new();
+        Task notifying = Task.CompletedTask;
+        var earlier = new AskedToken(() =>
+        {
+            notifying = Task.Run(orders.Notify);
+            hasBegun.Wait();
+        });
+        var all = new CompositeChangeToken([earlier, changed]);
+        all.RegisterChangeCallback(
+            _ =>
+            {
+                hasBegun.Set();
+                mayReturn.Wait();
+            },
+            null);
+
+        try
+        {
+            await Task.Run(() => all.HasChanged).WaitAsync(Patience.Limit);
+        }
+        finally
+        {
+            mayReturn.Set();
+            await notifying;
+        }
+
+        Assert.That((all.HasChanged, changed.HasChanged), Is.EqualTo((true, true)));
+    }
+
+    [Test]
+    public void A_callback_that_is_registered_during_a_change_is_called()
+    {
+        ServiceSubscription orders = _catalog.Subscribe("orders");
+        orders.Look(out IChangeToken changed);
+        bool isCalled = false;
+        changed.RegisterChangeCallback(_ => changed.RegisterChangeCallback(_ => isCalled = true, null), null);
+
+        orders.Notify();
+
+        Assert.That(isCalled);
+    }
+
     private static IEnumerable<string> EndPointsOf(ServiceSubscription service) => service.Look(out _).Select(location => $"{location.EndPoint}");
+
+    /// <summary>A token that never changes, and runs an action whenever it is asked.</summary>
+    private sealed class AskedToken(Action asked) : IChangeToken
+    {
+        public bool ActiveChangeCallbacks => false;
+
+        public bool HasChanged
+        {
+            get
+            {
+                asked();
+                return false;
+            }
+        }
+
+        public IDisposable RegisterChangeCallback(Action<object?> callback, object? state) => throw new NotSupportedException();
+    }
 }

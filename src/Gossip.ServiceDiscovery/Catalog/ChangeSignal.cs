@@ -1,0 +1,39 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Primitives;
+
+namespace Gossip.ServiceDiscovery.Catalog;
+
+/// <summary>A change token that counts as changed only after its callbacks have returned.</summary>
+/// <remarks>
+/// The framework's resolver puts it into a <see cref="CompositeChangeToken"/>, which counts as changed before its own callbacks. That token
+/// calls them inside its lock, and also takes its lock when it is asked and finds a changed part. The resolver asks inside the lock that
+/// its callback takes. With a part that counts as changed earlier, the two threads can deadlock (microsoft/aspire #9957).
+/// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and callers register after the change too.")]
+internal sealed class ChangeSignal : IChangeToken
+{
+    private readonly CancellationTokenSource _callbacks = new();
+    private volatile bool _hasChanged;
+
+    /// <inheritdoc />
+    public bool HasChanged => _hasChanged;
+
+    /// <inheritdoc />
+    public bool ActiveChangeCallbacks => true;
+
+    /// <inheritdoc />
+    public IDisposable RegisterChangeCallback(Action<object?> callback, object? state) => _callbacks.Token.UnsafeRegister(callback, state);
+
+    /// <summary>Calls the callbacks. One that is registered from now on is called immediately.</summary>
+    public void Raise()
+    {
+        try
+        {
+            _callbacks.Cancel();
+        }
+        finally
+        {
+            _hasChanged = true;
+        }
+    }
+}
