@@ -45,11 +45,16 @@ public static class GossipServiceDiscoveryExtensions
         }
 
         services.AddKeyedSingleton(name, (_, _) => new ServiceCatalog());
-        HostedPart.Add(services, name, (provider, part) => new CatalogFeeder(
-            (name.Length > 0 ? provider.GetClusterService<IClusterAccessor>(name) : provider.GetService<IClusterAccessor>())
-                ?? throw new InvalidOperationException(
-                    $"Service discovery needs a cluster. Also call AddGossip({(name.Length > 0 ? $"\"{name}\"" : "")})."),
-            provider.GetRequiredClusterService<ServiceCatalog>(name)).AddSteps(part));
+        HostedPart.Add(services, name, (provider, part) =>
+        {
+            var feeder = new CatalogFeeder(
+                (name.Length > 0 ? provider.GetClusterService<IClusterAccessor>(name) : provider.GetService<IClusterAccessor>())
+                    ?? throw new InvalidOperationException(
+                        $"Service discovery needs a cluster. Also call AddGossip({(name.Length > 0 ? $"\"{name}\"" : "")})."),
+                provider.GetRequiredClusterService<ServiceCatalog>(name));
+            feeder.AddSteps(part);
+            part.On(HostStep.StartWork, () => ResolverCheck.WarnOfDeadlock(provider.GetRequiredService<ILoggerFactory>()));
+        });
 
         // Must come before the existing providers: the last of them assumes that DNS knows every name, and leaves nothing to later providers.
         services.Insert(0, ServiceDescriptor.Singleton<IServiceEndpointProviderFactory>(provider => new GossipEndpointProviderFactory(

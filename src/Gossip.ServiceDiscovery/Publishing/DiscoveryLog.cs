@@ -22,4 +22,10 @@ internal sealed partial class DiscoveryLog(ILoggerFactory loggers)
 
     [LoggerMessage(122, LogLevel.Error, "The services of this node are no longer published: its metadata changed, and they no longer fit")]
     public partial void NoRoom(Exception exception);
+
+    [LoggerMessage(
+        125, LogLevel.Warning,
+        "Microsoft.Extensions.ServiceDiscovery {Version} can deadlock when the instances of a service change. Calls to that service then "
+        + "hang until this process restarts. Reference version {FixedVersion} or later of that package in your project")]
+    public partial void ResolverCanDeadlock(string version, Version fixedVersion);
 }
