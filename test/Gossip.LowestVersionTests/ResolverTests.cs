@@ -30,7 +30,7 @@ public sealed class ResolverTests
 
         string[] warnings =
             [.. _hosts.Log.Entries.Where(entry => entry is { Id: 125, Level: LogLevel.Warning }).Select(entry => entry.Text)];
-        Assert.That(warnings, Has.Length.EqualTo(isLowest ? 1 : 0).And.All.Contains("10.0.0").And.All.Contains("10.4.0 or later"));
+        Assert.That(warnings, Has.Length.EqualTo(isLowest ? 1 : 0).And.All.Contains("10.0.0").And.All.Contains("10.3.0 or later"));
     }
 
     [Test]

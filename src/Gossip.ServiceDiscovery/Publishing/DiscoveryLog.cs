@@ -25,7 +25,8 @@ internal sealed partial class DiscoveryLog(ILoggerFactory loggers)
 
     [LoggerMessage(
         125, LogLevel.Warning,
-        "Microsoft.Extensions.ServiceDiscovery {Version} can deadlock when the instances of a service change. Calls to that service then "
-        + "hang until this process restarts. Reference version {FixedVersion} or later of that package in your project")]
+        "Microsoft.Extensions.ServiceDiscovery {Version} can deadlock when the instances of a service change. Until this process restarts, "
+        + "calls to that service then hang, and other services keep their old endpoints. "
+        + "Reference version {FixedVersion} or later of that package in your project")]
     public partial void ResolverCanDeadlock(string version, Version fixedVersion);
 }

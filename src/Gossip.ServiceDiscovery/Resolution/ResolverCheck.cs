@@ -10,7 +10,7 @@ namespace Gossip.ServiceDiscovery.Resolution;
 /// </summary>
 internal static class ResolverCheck
 {
-    private static readonly Version Fixed = new(10, 4, 0);
+    private static readonly Version Fixed = new(10, 3, 0);
 
     public static void WarnOfDeadlock(ILoggerFactory loggers)
     {
