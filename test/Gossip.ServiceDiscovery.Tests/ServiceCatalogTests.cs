@@ -125,6 +125,41 @@ public sealed class ServiceCatalogTests
         Assert.That((all.HasChanged, changed.HasChanged), Is.EqualTo((true, true)));
     }
 
+    /// <summary>A composite token can end its registrations inside the lock that its callback takes.</summary>
+    [Test]
+    public async Task Ending_a_registration_does_not_wait_for_its_callback()
+    {
+        ServiceSubscription orders = _catalog.Subscribe("orders");
+        orders.Look(out IChangeToken changed);
+        IDisposable? registration = null;
+        bool hasEnded = false;
+        registration = changed.RegisterChangeCallback(
+            _ =>
+            {
+                var ending = new Thread(registration!.Dispose);
+                ending.Start();
+                hasEnded = ending.Join(Patience.Limit);
+            },
+            null);
+
+        await Task.Run(orders.Notify);
+
+        Assert.That(hasEnded);
+    }
+
+    [Test]
+    public void A_callback_whose_registration_has_ended_is_not_called()
+    {
+        ServiceSubscription orders = _catalog.Subscribe("orders");
+        orders.Look(out IChangeToken changed);
+        bool isCalled = false;
+        changed.RegisterChangeCallback(_ => isCalled = true, null).Dispose();
+
+        orders.Notify();
+
+        Assert.That(isCalled, Is.False);
+    }
+
     [Test]
     public void A_callback_that_is_registered_during_a_change_is_called()
     {

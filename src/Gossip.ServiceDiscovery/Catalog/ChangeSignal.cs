@@ -22,7 +22,8 @@ internal sealed class ChangeSignal : IChangeToken
     public bool ActiveChangeCallbacks => true;
 
     /// <inheritdoc />
-    public IDisposable RegisterChangeCallback(Action<object?> callback, object? state) => _callbacks.Token.UnsafeRegister(callback, state);
+    public IDisposable RegisterChangeCallback(Action<object?> callback, object? state) =>
+        new Registration(_callbacks.Token.UnsafeRegister(callback, state));
 
     /// <summary>Calls the callbacks. One that is registered from now on is called immediately.</summary>
     public void Raise()
@@ -35,5 +36,13 @@ internal sealed class ChangeSignal : IChangeToken
         {
             _hasChanged = true;
         }
+    }
+
+    /// <summary>
+    /// Ends without waiting for a running callback. The composite token ends it inside its lock if a later part has changed already.
+    /// </summary>
+    private sealed class Registration(CancellationTokenRegistration registration) : IDisposable
+    {
+        public void Dispose() => registration.Unregister();
     }
 }
