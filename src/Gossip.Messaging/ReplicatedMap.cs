@@ -178,10 +178,11 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <param name="key">The key.</param>
     /// <param name="within">How far to look back.</param>
     /// <returns>Also <see langword="true"/> if differing clocks or forgotten removals leave that open.</returns>
+    /// <remarks>It goes by timestamps, so it can still miss a change after a clock has been set forward or was ahead.</remarks>
     public bool MayHaveChanged(string key, TimeSpan within)
     {
         CheckKey(key);
-        return _replica.MayHaveChanged(key, within);
+        return _replica.MayHaveChanged(key, () => within);
     }
 
     /// <summary>Renews the sliding expiry of an entry, if this copy has it. Never waits. The other members learn of it within a tenth of a second.</summary>
@@ -287,6 +288,10 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
 
     /// <inheritdoc cref="MapReplica.IsFromSelfOr"/>
     internal bool IsFromSelfOr(string key, IReadOnlySet<string> members) => _replica.IsFromSelfOr(key, members);
+
+    /// <summary>Like <see cref="MayHaveChanged"/>, back to a timestamp of the caller's clock.</summary>
+    internal bool MayHaveChangedSince(string key, long timestamp, TimeProvider time) =>
+        _replica.MayHaveChanged(key, () => time.GetElapsedTime(timestamp));
 
     /// <inheritdoc cref="MapReplica.FindRemoved"/>
     internal string[] FindRemoved(TimeSpan within) => _replica.FindRemoved(within);

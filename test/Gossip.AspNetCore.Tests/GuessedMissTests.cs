@@ -1,8 +1,10 @@
+using Gossip.AspNetCore.Sharing;
 using Gossip.AspNetCore.Tests.CachedValues;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gossip.AspNetCore.Tests;
 
@@ -38,6 +40,38 @@ public sealed class GuessedMissTests
         }
 
         Assert.That(apps.Log.Lines, Has.One.Contains("it followed a miss"));
+    }
+
+    [Test]
+    public async Task A_set_gives_way_to_a_removal_on_an_instance_whose_clock_was_corrected()
+    {
+        await using var apps = new Applications();
+        var corrected = new ShiftedTime { Shift = TimeSpan.FromSeconds(-20) };
+        WebApplication running = await apps.StartAsync(builder => AddCaches(builder, corrected), apps.Production());
+        corrected.Shift = TimeSpan.Zero;
+        WebApplication starting = Build(apps, running, TimeProvider.System);
+        IDistributedCache here = starting.Get<IDistributedCache>();
+        Assert.That(await here.GetAsync("shop"), Is.Null);
+        await running.Get<IDistributedCache>().RemoveAsync("shop");
+        await here.SetStringAsync("shop", "open");
+
+        await starting.StartAsync().WaitAsync(Patience.Limit);
+
+        Assert.That(await here.GetStringAsync("shop"), Is.Null);
+    }
+
+    [Test]
+    public async Task A_pause_during_the_check_does_not_hide_a_removal_after_the_miss()
+    {
+        await using var apps = new Applications();
+        var time = new PausedTime();
+        WebApplication app = await apps.StartAsync(builder => AddCaches(builder, time), apps.Production());
+        var check = new GuessCheck(app.Services, new PausingReader(time), NullLogger.Instance);
+        var set = new EarlyChange([1], Expiry: null, Sliding: null) { MissedAt = time.GetTimestamp() };
+        await app.Get<IDistributedCache>().RemoveAsync("removed");
+
+        Assert.That(await check.GivesWayAsync("removed", set, CancellationToken.None), Is.True);
+        Assert.That(await check.GivesWayAsync("new", set, CancellationToken.None), Is.False);
     }
 
     [Test]
@@ -91,8 +125,31 @@ public sealed class GuessedMissTests
 
     private sealed class ShiftedTime : TimeProvider
     {
-        public TimeSpan Shift { get; init; }
+        public TimeSpan Shift { get; set; }
 
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
+    }
+
+    /// <summary>The system's clock, plus the pauses of the process.</summary>
+    private sealed class PausedTime : TimeProvider
+    {
+        private long _seconds;
+
+        public void PauseForASecond() => Interlocked.Increment(ref _seconds);
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(Interlocked.Read(ref _seconds));
+
+        public override long GetTimestamp() => base.GetTimestamp() + (Interlocked.Read(ref _seconds) * TimestampFrequency);
+    }
+
+    /// <summary>The process is paused right after each reading of this clock.</summary>
+    private sealed class PausingReader(PausedTime time) : TimeProvider
+    {
+        public override long GetTimestamp()
+        {
+            long timestamp = time.GetTimestamp();
+            time.PauseForASecond();
+            return timestamp;
+        }
     }
 }

@@ -23,7 +23,7 @@ internal sealed partial class GuessCheck(IServiceProvider services, TimeProvider
 
         GossipDistributedCache cache = services.GetRequiredClusterService<CacheParts>(Options.DefaultName).Memory;
         bool isLive = await cache.GetAsync(key, cancellationToken) is not null;
-        if (!isLive && !cache.Map.MayHaveChanged(StoredKeys.Of(key), time.GetElapsedTime(missedAt)))
+        if (!isLive && !cache.Map.MayHaveChangedSince(StoredKeys.Of(key), missedAt, time))
         {
             return false;
         }

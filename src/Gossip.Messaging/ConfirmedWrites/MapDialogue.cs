@@ -85,11 +85,13 @@ internal sealed class MapDialogue(MapState map, MapLink link)
         }
 
         map.Follow(reader.ReadTime());
+        bool isCurrent = !reader.IsAtEnd && reader.ReadByte() != 0;
+        link.ClockBefore.Answered(reader.IsAtEnd ? null : reader.ReadTime());
         _awaitsAnswer = false;
         AnsweredTerm = _askedTerm;
         if (AnsweredTerm is not null)
         {
-            link.Coverage.Answered(_askedAt, isCurrent: reader.Rest is [not 0, ..]);
+            link.Coverage.Answered(_askedAt, isCurrent);
         }
     }
 
@@ -127,6 +129,7 @@ internal sealed class MapDialogue(MapState map, MapLink link)
             MapWriter answer = MapWriter.Start(MapMessage.Answer, map.Name, 64);
             answer.Write(map.Now);
             answer.Write(isCurrent);
+            answer.Write(link.ClockBefore.Own);
             link.Send(answer.Written);
         }
 

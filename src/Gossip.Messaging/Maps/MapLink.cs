@@ -80,6 +80,8 @@ internal sealed class MapLink(Connection connection, MapState map)
     /// <summary>The last summary that the member sent.</summary>
     public MapSummary Summary { get; set; }
 
+    public ClockBeforeLink ClockBefore { get; } = new(map);
+
     /// <summary>The <see cref="MapEntry.Change"/> up to which the member has confirmed everything that this one had.</summary>
     public long Told { get; set; }
 

@@ -4,12 +4,18 @@ namespace Gossip.Messaging.Maps;
 internal sealed partial class MapReplica
 {
     /// <inheritdoc cref="ReplicatedMap{T}.MayHaveChanged"/>
-    public bool MayHaveChanged(string key, TimeSpan within)
+    /// <param name="key">The key.</param>
+    /// <param name="within">Says how far to look back. It is called after the clocks are read, so a pause only looks further back.</param>
+    public bool MayHaveChanged(string key, Func<TimeSpan> within)
     {
-        // A new member whose clock is ahead moves the time for stamps. Until they met it, the others stamped by their earlier clocks.
-        long since = Math.Min(_map.TimeAt(Clock.Age), Clock.EarliestOfOthers) - within.Ticks;
         lock (_gate)
         {
+            // A new member whose clock is ahead moves the time for stamps. Until they met it, the others stamped by earlier clocks.
+            long age = Clock.Age;
+            long now = Math.Min(_map.TimeAt(age), Clock.EarliestOfOthers);
+            long back = within().Ticks;
+            long beforeLinks = _links.All.Min(link => link.ClockBefore.EarliestAt(age - back)) ?? long.MaxValue;
+            long since = Math.Min(now - back, beforeLinks);
             MapEntry? last = _map.Contents.Shared.Find(key, MapEntry.HashKey(key));
             return (last?.Stamp.Time ?? _map.History.Forgotten) >= since;
         }
