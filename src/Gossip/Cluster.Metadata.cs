@@ -10,8 +10,13 @@ public sealed partial class Cluster
     /// changes a part of the metadata.
     /// </summary>
     /// <param name="metadata">0 to 512 bytes, less the bytes of the tags; copied.</param>
-    /// <param name="cancellationToken">Stops waiting; the change is still made.</param>
-    /// <returns>A task that completes when the news has been sent to at least one member, if there are any.</returns>
+    /// <param name="cancellationToken">
+    /// Stops waiting for the update to be sent; the change is still made. It does not end the wait for an earlier change.
+    /// </param>
+    /// <returns>
+    /// A task that completes when the update has been sent to at least one member, if there are any. If
+    /// <see cref="GossipOptions.GossipInterval"/> is zero, it does not wait for that, and a later probe carries the update.
+    /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">The tags and the metadata together are longer than 512 bytes.</exception>
     /// <exception cref="InvalidOperationException">This node has left.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -31,7 +36,9 @@ public sealed partial class Cluster
     /// Returns the new metadata, 0 to 512 bytes less the bytes of the tags, for the current one. Called once, after all earlier
     /// updates. Later ones wait for it, so it must not wait for one of them.
     /// </param>
-    /// <param name="cancellationToken">Stops waiting; the change is still made.</param>
+    /// <param name="cancellationToken">
+    /// Stops waiting for the update to be sent; the change is still made. It does not end the wait for an earlier change.
+    /// </param>
     /// <inheritdoc cref="UpdateMetadataAsync" path="/returns|/exception"/>
     public Task ChangeMetadataAsync(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> change, CancellationToken cancellationToken = default)
     {
@@ -48,7 +55,9 @@ public sealed partial class Cluster
     /// Changes a copy of the current tags: <c>tags => tags["role"] = "web"</c>. Called once, after all earlier updates. Later ones
     /// wait for it, so it must not wait for one of them.
     /// </param>
-    /// <param name="cancellationToken">Stops waiting; the change is still made.</param>
+    /// <param name="cancellationToken">
+    /// Stops waiting for the update to be sent; the change is still made. It does not end the wait for an earlier change.
+    /// </param>
     /// <inheritdoc cref="UpdateMetadataAsync" path="/returns|/exception"/>
     public Task ChangeTagsAsync(Action<IDictionary<string, string>> change, CancellationToken cancellationToken = default)
     {

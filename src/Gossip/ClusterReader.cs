@@ -58,7 +58,8 @@ public sealed class ClusterReader
     /// </returns>
     /// <exception cref="FormatException">The address is malformed.</exception>
     /// <exception cref="TransportException">
-    /// The node does not exist, does not answer, or has another key or label. The message gives the address and the reason.
+    /// The node does not exist, does not answer, or has another key or label. The message gives the address and the reason. While a node
+    /// has <see cref="GossipOptions.VerifyIncoming"/> and <see cref="GossipOptions.VerifyOutgoing"/> off, a reader needs no key for it.
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<IReadOnlyList<Member>> ReadAsync(string address, CancellationToken cancellationToken = default) =>

@@ -25,8 +25,8 @@ public sealed class UserMessage
 
     /// <summary>
     /// The address that the message came from. For a broadcast, that is the member that relayed it. <see cref="MemberSnapshot.TryFind"/>
-    /// finds the member. The exception is a reliable message from a memberlist peer, or from a node that is no member:
-    /// it can have the temporary port of its connection.
+    /// usually finds the member. It does not for a packet whose sender advertises another address than the one that the packet has left
+    /// from. A reliable message from a memberlist peer, or from a node that is no member, can have the temporary port of its connection.
     /// </summary>
     public IPEndPoint Source => Origin.ForApplication();
 

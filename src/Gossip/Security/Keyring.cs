@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Gossip.Security;
 
 /// <summary>
-/// The keys that a cluster encrypts its traffic with (AES-GCM). The primary key encrypts everything that is sent, and every key can decrypt
+/// The keys that a cluster encrypts its traffic with (AES-GCM). The primary key encrypts packets and new connections. Every key can decrypt
 /// what arrives. Keys may be changed from any thread while nodes use the keyring.
 /// </summary>
 /// <remarks>
@@ -140,7 +140,11 @@ public sealed class Keyring
         return true;
     }
 
-    /// <summary>Makes a key the primary key. Everything sent from now on is encrypted with it.</summary>
+    /// <summary>Makes a key the primary key. Packets and new connections are encrypted with it from now on.</summary>
+    /// <remarks>
+    /// A link between two members that is already open keeps its encryption until you <see cref="Remove"/> the former key. Until then, a
+    /// member that has only the former key can still read what arrives over that link, such as reliable messages.
+    /// </remarks>
     /// <param name="key">A key of the keyring.</param>
     /// <exception cref="InvalidOperationException">The key is not in the keyring.</exception>
     public void Use(ReadOnlySpan<byte> key)

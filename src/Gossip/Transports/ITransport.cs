@@ -30,7 +30,8 @@ public interface ITransport : IAsyncDisposable
     /// The endpoints that the transport listens on, in the order of binding and with real ports. Empty before <see cref="StartAsync"/>.
     /// </summary>
     /// <remarks>
-    /// May change while the transport listens. A node that chose its advertised address itself then announces the new one.
+    /// May change while the transport listens. A node that chose its advertised address itself then announces the new one. If it
+    /// listens on a loopback address, it keeps advertising its former endpoint.
     /// </remarks>
     IReadOnlyList<IPEndPoint> LocalEndPoints { get; }
 
@@ -66,6 +67,9 @@ public interface ITransport : IAsyncDisposable
     /// Sends one packet and returns immediately. The packet may be lost on the way. Never waits for the receiver, and never throws because
     /// of it.
     /// </summary>
+    /// <remarks>
+    /// Must not block. The node calls it on the thread that runs the protocol, so a call that blocks also stops the detection of failures.
+    /// </remarks>
     /// <param name="payload">
     /// The bytes. They are not used after the call returns. An empty packet arrives, too. The maximum length depends on the transport: at
     /// least <see cref="GossipLimits.PacketBufferSize"/>, at most 65,535. UDP over IPv4 carries 65,507.
@@ -85,7 +89,7 @@ public interface ITransport : IAsyncDisposable
     /// times. The other side then reads what was written, and after that the end, and its writes throw <see cref="IOException"/>. On this
     /// side, pending reads end, and later ones throw <see cref="ObjectDisposedException"/>. A write waits while the other side reads
     /// slowly. One read and one write may be in progress at a time. What is written before the other side has accepted the connection waits
-    /// for it there.
+    /// for it there. The node never flushes a stream, so a write must send its bytes without waiting for a flush.
     /// </returns>
     /// <exception cref="TransportException">
     /// The connection was refused or cannot be made, or the transport does not listen or was disposed in the meantime. The message names
