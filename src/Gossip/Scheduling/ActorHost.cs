@@ -58,11 +58,11 @@ internal sealed class ActorHost
 
     /// <summary>Runs work where the loops run, whatever the caller's context is.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> work) =>
-        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
+        Task.Factory.StartNew(_ => work(), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
 
     /// <inheritdoc cref="RunAsync{T}"/>
     public Task RunAsync(Func<Task> work) =>
-        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
+        Task.Factory.StartNew(_ => work(), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
 
     /// <summary>Runs work beside the loops, so that it continues while they are blocked.</summary>
     public Task RunAsideAsync(Func<Task> work) =>

@@ -26,6 +26,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     private static Strand? t_unfinished;
 
     private readonly ConcurrentQueue<Task> _tasks = new();
+    private readonly CallAdmission _calls = new();
     private volatile Action<IThreadPoolWorkItem> _queueToPool;
     private volatile Func<bool>? _isTurnOver;
 
@@ -90,6 +91,11 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
     /// </summary>
     protected override void QueueTask(Task task)
     {
+        if (!_calls.TryAdmit(task))
+        {
+            return;
+        }
+
         _tasks.Enqueue(task);
         if (t_receives && t_current is null)
         {
@@ -128,6 +134,7 @@ internal sealed class Strand : TaskScheduler, IThreadPoolWorkItem
             while (most > 0 && _tasks.TryDequeue(out Task? task))
             {
                 TryExecuteTask(task);
+                _calls.Replace(task, _tasks);
                 most = isTurnOver?.Invoke() == true ? 0 : most - 1;
             }
 

@@ -61,6 +61,29 @@ public sealed class StrandTests
     }
 
     [Test]
+    public void A_burst_of_calls_runs_in_order_and_delays_other_work_only_by_a_few()
+    {
+        const int Other = -1;
+        List<int> done = [];
+        var strand = new Strand(_ => { });
+        for (int burst = 0; burst < 2; burst++)
+        {
+            done.Clear();
+            Task[] calls = [.. Enumerable.Range(0, 10_000).Select(CallAsync)];
+            Task other = StartAsync(strand, () => done.Add(Other));
+
+            strand.Execute();
+
+            Assert.That(done.IndexOf(Other), Is.EqualTo(CallAdmission.Most));
+            Assert.That(done.Where(number => number != Other), Is.EqualTo(Enumerable.Range(0, calls.Length)));
+            Assert.That(other.IsCompletedSuccessfully);
+        }
+
+        Task CallAsync(int number) =>
+            Task.Factory.StartNew(_ => done.Add(number), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.None, strand);
+    }
+
+    [Test]
     public async Task An_await_returns_to_the_strand()
     {
         var strand = new Strand();
