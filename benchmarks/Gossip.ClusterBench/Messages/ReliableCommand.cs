@@ -6,9 +6,8 @@ using Gossip.ClusterBench.Broadcasts;
 namespace Gossip.ClusterBench.Messages;
 
 /// <summary>Lets one member send reliable messages to another. A message is in flight until the receiver's application has it.</summary>
-internal sealed class ReliableCommand(Cluster sender, Cluster receiver, int window)
+internal sealed class ReliableCommand(Cluster sender, Cluster receiver, int window, int bytes)
 {
-    private const int Bytes = 100;
     private const int WarmUpTurns = 2;
 
     /// <summary>One for each loop that sends. The first four bytes of a message are the number of its loop.</summary>
@@ -18,15 +17,17 @@ internal sealed class ReliableCommand(Cluster sender, Cluster receiver, int wind
     {
         var window = new Option<int>("--window") { Description = "How many messages are in flight.", DefaultValueFactory = _ => 1 };
         var turn = new Option<int>("--turn") { Description = "The milliseconds of each turn.", DefaultValueFactory = _ => 2000 };
-        var command = new Command("reliable", "Prints the rate of reliable messages between two members.") { window, turn };
-        command.SetAction((result, _) => MeasureAsync(result.GetValue(window), TimeSpan.FromMilliseconds(result.GetValue(turn))));
+        var bytes = new Option<int>("--bytes") { Description = "The length of each message.", DefaultValueFactory = _ => 100 };
+        var command = new Command("reliable", "Prints the rate of reliable messages between two members.") { window, bytes, turn };
+        command.SetAction((result, _) =>
+            MeasureAsync(result.GetValue(window), result.GetValue(bytes), TimeSpan.FromMilliseconds(result.GetValue(turn))));
         return command;
     }
 
-    private static async Task MeasureAsync(int window, TimeSpan duration)
+    private static async Task MeasureAsync(int window, int bytes, TimeSpan duration)
     {
         Cluster[] nodes = await BroadcastsCommand.StartAsync(2);
-        var bench = new ReliableCommand(nodes[0], nodes[1], window);
+        var bench = new ReliableCommand(nodes[0], nodes[1], window, bytes);
         Task reading = bench.ReadAsync();
         for (int turn = -WarmUpTurns; turn < Figures.Turns; turn++)
         {
@@ -37,7 +38,8 @@ internal sealed class ReliableCommand(Cluster sender, Cluster receiver, int wind
             double cost = (ProcessUsage.OfThis().Cpu - before).TotalMicroseconds / sent.Sum();
             if (turn >= 0)
             {
-                Console.WriteLine(FormattableString.Invariant($$"""{"window":{{window}},"per_s":{{rate:F0}},"cpu_us":{{cost:F2}}}"""));
+                Console.WriteLine(FormattableString.Invariant(
+                    $$"""{"window":{{window}},"bytes":{{bytes}},"per_s":{{rate:F0}},"cpu_us":{{cost:F2}}}"""));
             }
         }
 
@@ -48,7 +50,9 @@ internal sealed class ReliableCommand(Cluster sender, Cluster receiver, int wind
     private async Task<int> SendAsync(int loop, Stopwatch clock, TimeSpan duration)
     {
         NodeAddress address = receiver.LocalMember;
-        byte[] message = [.. BitConverter.GetBytes(loop), .. new byte[Bytes - sizeof(int)]];
+        byte[] message = new byte[bytes];
+        new Random(loop).NextBytes(message);
+        BitConverter.TryWriteBytes(message, loop);
         int sent = 0;
         do
         {

@@ -4,12 +4,11 @@ import (
 	"encoding/binary"
 	"flag"
 	"fmt"
+	"math/rand"
 	"time"
 
 	"github.com/hashicorp/memberlist"
 )
-
-const reliableBytes = 100
 
 // inbox tells each loop that sends when its message has arrived. The first four bytes of a message are the number of its loop.
 type inbox struct {
@@ -26,6 +25,7 @@ func (i *inbox) NotifyMsg(message []byte) {
 // reliable prints the rate of SendReliable between two members. A message is in flight until the receiver's delegate has it.
 func reliable(arguments []string) {
 	window := flag.Int("window", 1, "how many messages are in flight")
+	bytes := flag.Int("bytes", 100, "the length of each message")
 	milliseconds := flag.Int("turn", 2000, "the milliseconds of each turn")
 	exitOn(flag.CommandLine.Parse(arguments))
 	received := &inbox{}
@@ -44,7 +44,8 @@ func reliable(arguments []string) {
 
 	counts := make(chan int)
 	send := func(loop int, end time.Time) {
-		message, sent := make([]byte, reliableBytes), 0
+		message, sent := make([]byte, *bytes), 0
+		rand.New(rand.NewSource(int64(loop))).Read(message)
 		binary.LittleEndian.PutUint32(message, uint32(loop))
 		for ; sent == 0 || time.Now().Before(end); sent++ {
 			exitOn(sender.SendReliable(address, message))
@@ -62,7 +63,7 @@ func reliable(arguments []string) {
 		}
 		if turn >= 0 {
 			rate, cost := sent/time.Since(started).Seconds(), usageNow().since(before).cpu.Seconds()*1e6/sent
-			fmt.Printf("{\"window\":%d,\"per_s\":%.0f,\"cpu_us\":%.2f}\n", *window, rate, cost)
+			fmt.Printf("{\"window\":%d,\"bytes\":%d,\"per_s\":%.0f,\"cpu_us\":%.2f}\n", *window, *bytes, rate, cost)
 		}
 	}
 }
