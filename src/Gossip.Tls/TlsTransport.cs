@@ -67,6 +67,8 @@ public sealed class TlsTransport : IMeasuredTransport, ICertifiedTransport, ICom
 
     IReadOnlyList<IPEndPoint> ICertifiedTransport.BindEndPoints => _options.BindEndPoints;
 
+    int ICertifiedTransport.MaximumHandshakes => _options.MaximumHandshakes;
+
     /// <summary>The node's name, if certificates are checked for names. Assumes that the other nodes use the same rule.</summary>
     string? ICertifiedTransport.CertifiedName => _options.PeerIdentity == TlsPeerIdentity.NamesOfCertificate ? _options.NodeName : null;
 

@@ -34,7 +34,7 @@ public sealed partial class Cluster
     /// </remarks>
     /// <param name="address">
     /// The destination: a <see cref="Member"/>, or any address, with the name of the node if it is known
-    /// (<see cref="GossipOptions.RequireNodeNames"/>).
+    /// (<see cref="GossipOptions.RequireNodeNames"/>). An address that is no known member means whichever node is there.
     /// </param>
     /// <param name="message">
     /// At least one byte. Best effort: at most <see cref="BroadcastQueue.MaximumMessageLength"/> bytes. Reliable: at most 20 MiB; a
@@ -44,7 +44,8 @@ public sealed partial class Cluster
     /// <param name="cancellationToken">Cancels waiting and sending. A reliable message may have arrived nevertheless.</param>
     /// <returns>
     /// A task that completes, for best effort, when the network has accepted the packet, and for reliable delivery, when the receiver has
-    /// accepted the message. With a key, a best-effort message to a silent member can still be waiting for it then.
+    /// accepted the message; <see cref="Delivery.Reliable"/> names the exceptions. With a key, a best-effort message to a silent member can
+    /// still be waiting for it then.
     /// </returns>
     /// <exception cref="ArgumentException">The address has no endpoint, or has no name although one is required.</exception>
     /// <exception cref="ArgumentOutOfRangeException">

@@ -231,10 +231,9 @@ internal sealed class MessageParts
         Broadcasts = new BroadcastQueue(node, outbox, support, longest, numbers) { PacketCapacity = network.Sender.Capacity };
         Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
         var packets = new PacketMessages(node, network.Sender, network.Instances, network.Pinger, errands);
-        Sender = new MessageSender(node, network.Transport, packets, network.Codec, network.Instances, network.Pinger)
-        {
-            Links = network.Links,
-        };
+        var acknowledgers = new Acknowledgers(node, network.Transport, network.Codec, network.Links, errands);
+        var connections = new ConnectionSender(node, network.Transport, network.Codec, network.Instances, network.Pinger, acknowledgers);
+        Sender = new MessageSender(node, packets, connections, network.Links);
         network.Links.TryReceive = Receiver.TryReceive;
 
         ulong token = numbers();
@@ -271,7 +270,8 @@ internal sealed class ReceptionParts
             Differences = network.Differences,
             Repair = repair,
         };
-        var conversation = new StreamConversation(node, joining.PushPull, PushPullTurns, messages.Receiver, network.Instances, network.Codec)
+        var reliable = new MessageConversation(node, messages.Receiver, network.Instances, network.Codec, Streams);
+        var conversation = new StreamConversation(node, joining.PushPull, PushPullTurns, reliable, network.Instances, network.Codec)
         {
             Links = network.Links,
             Pull = joining.Pull,

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net;
 using Gossip.Detection;
 using Gossip.Scheduling;
@@ -7,8 +6,9 @@ using Gossip.Wire;
 
 namespace Gossip.Messaging;
 
-/// <summary>Sends a reliable message over a connection of its own. Only for the loops of the node.</summary>
-internal sealed class ConnectionSender(NodeContext node, ITransport transport, StreamCodec codec, Instances instances, Pinger pinger)
+/// <summary>Sends a reliable message over a connection, and judges its outcome. Only for the loops of the node.</summary>
+internal sealed class ConnectionSender(
+    NodeContext node, ITransport transport, StreamCodec codec, Instances instances, Pinger pinger, Acknowledgers acknowledgers)
 {
     /// <summary>
     /// The memory for all long messages that are being sent. Messages wait here, before there is a connection that could time out.
@@ -23,25 +23,25 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
     /// <summary>Sends a message, and completes when the receiver has accepted it.</summary>
     /// <param name="destination">The receiver.</param>
     /// <param name="payload">The message.</param>
-    /// <param name="asksShare">Whether the receiver should tell its share. With a key, it does that unasked.</param>
+    /// <param name="turn">Its turn. The connection that it holds is used. Afterwards it holds one if the receiver has offered that.</param>
     /// <param name="cancellationToken">Cancels sending.</param>
-    /// <returns>Its length on the wire, and the <see cref="AckMessage.Share"/> if the receiver has told it.</returns>
-    public async Task<(int WireLength, uint? Share)> SendAsync(
-        NodeAddress destination, ReadOnlyMemory<byte> payload, bool asksShare, CancellationToken cancellationToken)
+    /// <returns>The <see cref="MessageReceipt.Share"/> if the receiver has told it, and whether the connection was open already.</returns>
+    public async Task<(uint? Share, bool IsReused)> SendAsync(
+        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, CancellationToken cancellationToken)
     {
-        Allowance.Share share = await TakeMemoryAsync(destination, payload.Length, cancellationToken);
+        Allowance.Share share = await turn.WaitForAsync(TakeMemoryAsync(destination, payload.Length, cancellationToken));
         try
         {
-            Outcome outcome = await SendOnceAsync(destination, payload, asksShare, gone: Instances.None, cancellationToken);
+            Outcome outcome = await SendOnceAsync(destination, payload, turn, gone: Instances.None, cancellationToken);
             if (outcome.Gone is { } gone)
             {
                 // Another instance is there by now, and has said so.
                 instances.Forget();
-                outcome = await SendOnceAsync(destination, payload, asksShare, gone, cancellationToken);
+                outcome = await SendOnceAsync(destination, payload, turn, gone, cancellationToken);
             }
 
             return outcome.Gone is null
-                ? (outcome.WireLength, outcome.Share)
+                ? (outcome.Share, outcome.IsReused)
                 : throw new WireException("another node answers there each time.");
         }
         finally
@@ -87,56 +87,112 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
     }
 
     private async Task<Outcome> SendOnceAsync(
-        NodeAddress destination, ReadOnlyMemory<byte> payload, bool asksShare, ulong gone, CancellationToken cancellationToken)
+        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, ulong gone, CancellationToken cancellationToken)
     {
-        ulong instance = await FindAsync(destination, cancellationToken)
-            ?? throw new TransportException(
-                "it answers no ping. It is not there, or its cluster name (label), keys or versions differ from those of this node.");
-        if (instance == gone && instance != Instances.None)
+        Receiver receiver = await turn.WaitForAsync(FindAsync(destination, cancellationToken));
+        if (receiver.Instance == gone && gone != Instances.None)
         {
             // An attacker on the path may have made another node refuse a copy. The message itself may have arrived, and must not arrive
             // twice.
             throw new WireException("another node answered in its place.");
         }
 
-        await using Stream stream = await transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
-        using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
-        MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
-        DirectHeader? header = instance == Instances.None ? null : instances.NextTo(instance, Delivery.Reliable, payload.Length);
-        if (header is { } direct)
+        MessageConnection? offered = turn.TakeConnection();
+        MessageConnection connection = offered ?? await MessageConnection.OpenAsync(node, transport, codec, destination, cancellationToken);
+        MessageReceipt receipt = default;
+        try
         {
-            direct.Write(writer.Message);
+            receipt = await TransferAsync(connection, receiver, payload, turn.Lane, cancellationToken);
         }
-        else
+        finally
         {
-            UserMessageHeader.Write(writer.Message, payload.Length, instances.NameHash, asksWait: true, asksShare);
+            if (receipt.OffersMore)
+            {
+                turn.Keep(connection);
+            }
+            else
+            {
+                await connection.DisposeAsync();
+            }
         }
 
-        writer.Message.Write(payload.Span);
-        await writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken);
-        return await ReadOutcomeAsync(destination, reader, header, cancellationToken) with { WireLength = writer.SentLength };
+        if (receipt.Waited is { } waited)
+        {
+            _slow.Add(destination, waited);
+        }
+
+        return new Outcome(receipt.OtherInstance == Instances.None ? null : receiver.Instance, receipt.Share, IsReused: offered is not null);
     }
 
-    /// <summary>
-    /// Reads whether the receiver accepted the message. memberlist's protocol has no acknowledgement of messages, but a node that has
-    /// read one closes the connection in an orderly way. A node that refuses one breaks the connection, or sends the reason. For a node of
-    /// this library, an orderly end means nothing, because an attacker on the path can cause it.
-    /// </summary>
-    private async Task<Outcome> ReadOutcomeAsync(
-        NodeAddress destination, MessageStreamReader reader, DirectHeader? header, CancellationToken cancellationToken)
+    private async Task<MessageReceipt> TransferAsync(
+        MessageConnection connection, Receiver receiver, ReadOnlyMemory<byte> payload, SendLane lane, CancellationToken cancellationToken)
     {
-        if (!await reader.HasMoreAsync(cancellationToken))
+        if (receiver.Instance == Instances.None)
         {
-            return header is null ? default : throw new WireException("the connection ended without an acknowledgement.");
+            PlainHeader(receiver.Address, payload.Length, lane).Write(connection.Message);
+            await SendBodyAsync(connection, payload, endsWithMore: false, cancellationToken);
+            return await ReadReceiptAsync(connection, receiver, lane, sent: null, cancellationToken);
+        }
+
+        DirectHeader header = instances.NextTo(receiver.Instance, Delivery.Reliable, payload.Length);
+        instances.Hold(header);
+        try
+        {
+            header.Write(connection.Message);
+            bool endsWithMore = lane.HasWaitingCalls && node.Layers.SealingKeys is not null;
+            await SendBodyAsync(connection, payload, endsWithMore, cancellationToken);
+            return await ReadReceiptAsync(connection, receiver, lane, header, cancellationToken);
+        }
+        finally
+        {
+            instances.Release(header);
+        }
+    }
+
+    /// <summary>Only an address that is a known member, with its name, excludes other nodes.</summary>
+    private UserMessageHeader PlainHeader(in NodeAddress destination, int length, SendLane lane) => new(length)
+    {
+        Sender = instances.NameHash,
+        Receiver = node.Table.Find(destination)?.Name,
+        AsksAck = true,
+        AsksWait = true,
+        AsksShare = lane.IsInDemand,
+        HasMore = lane.HasWaitingCalls,
+    };
+
+    private ValueTask SendBodyAsync(
+        MessageConnection connection, ReadOnlyMemory<byte> payload, bool endsWithMore, CancellationToken cancellationToken)
+    {
+        Span<byte> body = connection.Message.GetSpan(payload.Length + 1);
+        payload.Span.CopyTo(body);
+        body[payload.Length] = DirectHeader.More;
+        connection.Message.Advance(endsWithMore ? payload.Length + 1 : payload.Length);
+        return connection.SendAsync(node.Options.EnableCompression && IsWorthCompressing(payload.Span), cancellationToken);
+    }
+
+    private static bool IsWorthCompressing(ReadOnlySpan<byte> payload) =>
+        !SendLane.IsLong(payload.Length) || CompressedMessage.MayShrink(payload);
+
+    /// <summary>Reads whether the receiver accepted the message. A node that refuses one sends the reason, or breaks the connection.</summary>
+    private async Task<MessageReceipt> ReadReceiptAsync(
+        MessageConnection connection, Receiver receiver, SendLane lane, DirectHeader? sent, CancellationToken cancellationToken)
+    {
+        MessageStreamReader reader = connection.Reader;
+        if (!await connection.HasAnswerAsync(node, lane, cancellationToken))
+        {
+            await JudgeOrderlyEndAsync(receiver, node.Time.GetElapsedTime(connection.Dialled), cancellationToken);
+            return default;
         }
 
         switch (await reader.ReadTypeAsync(cancellationToken))
         {
             case MessageType.Ack:
-                return ReadAck(destination, await reader.ReadBodyAsync(cancellationToken), header);
+                // An attacker on the path may have kept the receipt of another message.
+                bool isRead = MessageReceipt.TryRead(await reader.ReadBodyAsync(cancellationToken), out MessageReceipt receipt);
+                return isRead && receipt.Header == sent ? receipt : throw new WireException("it acknowledged another message.");
             case MessageType.Error:
                 WireException refusal = await reader.ReadRefusalAsync(cancellationToken);
-                bool isInboxFull = refusal.Message.EndsWith(ErrorMessage.InboxFull(header), StringComparison.Ordinal);
+                bool isInboxFull = refusal.Message.EndsWith(ErrorMessage.InboxFull(sent), StringComparison.Ordinal);
                 throw isInboxFull ? new WireException(refusal.Message) { Fault = WireFault.InboxFull } : refusal;
             case var other:
                 throw new WireException($"it answered with a message of type {other}.");
@@ -144,58 +200,54 @@ internal sealed class ConnectionSender(NodeContext node, ITransport transport, S
     }
 
     /// <summary>
-    /// Reads whether an acknowledgement accepts the message. An attacker on the path may have kept one for another message, which does
-    /// not count.
+    /// Throws unless an orderly end must do in place of a receipt. memberlist gives none: it closes a connection when it has read the
+    /// message. But it closes it in the same way when the time for the whole connection is over.
     /// </summary>
-    private Outcome ReadAck(in NodeAddress destination, ReadOnlyMemory<byte> body, DirectHeader? sent)
+    private async Task JudgeOrderlyEndAsync(Receiver receiver, TimeSpan took, CancellationToken cancellationToken)
     {
-        if (!AckMessage.TryRead(body, out AckMessage ack) || !Acknowledges(ack, sent))
+        if (receiver.Acknowledges)
         {
-            throw new WireException("it acknowledged another message.");
+            throw new WireException("the connection ended without an acknowledgement.");
         }
 
-        if (ack.WaitedMilliseconds is { } waited)
+        TimeSpan timeout = node.Options.StreamTimeout;
+        if (took >= timeout && !await acknowledgers.RunsGossipAsync(receiver.Address, cancellationToken))
         {
-            _slow.Add(destination, TimeSpan.FromMilliseconds(waited));
+            throw new WireException(
+                $"it closed the connection after {took.TotalSeconds:0.#} s, and {nameof(GossipOptions.StreamTimeout)} is "
+                + $"{timeout.TotalSeconds:0.###} s. memberlist does that without the message when its TCPTimeout is over. "
+                + "Send less at a time, or raise both settings to the same value.");
         }
-
-        return new Outcome(ack.Instance == Instances.None ? null : sent?.To ?? Instances.None, ack.Share);
     }
 
-    /// <summary>A message without a header is acknowledged only if it has waited, or has asked for the share.</summary>
-    private static bool Acknowledges(in AckMessage ack, DirectHeader? sent) => sent is null
-        ? ack.WaitedMilliseconds is not null || ack.Share is not null
-        : DirectHeader.TryRead(ack.Payload, out DirectHeader received) && received == sent;
-
-    /// <returns>
-    /// The instance number; <see cref="Instances.None"/> for a node that has none; <see langword="null"/> for a node that does not answer.
-    /// </returns>
-    private async ValueTask<ulong?> FindAsync(NodeAddress destination, CancellationToken cancellationToken)
+    private async ValueTask<Receiver> FindAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         // Without a key, an instance number proves nothing. A transport with certificates needs none.
         if (node.Options.Keyring is null)
         {
-            return Instances.None;
+            return new Receiver(destination, Instances.None, await acknowledgers.AcknowledgesAsync(destination, cancellationToken));
         }
 
         Member? listed = node.Table.FindAt(destination);
-        if (instances.TryFind(destination, listed, out ulong known))
+        if (!instances.TryFind(destination, listed, out ulong instance))
         {
-            return known;
-        }
-
-        ulong? found = await pinger.AskInstanceAsync(destination, overStream: true, cancellationToken);
-        if (found is { } instance)
-        {
+            instance = await pinger.AskInstanceAsync(destination, overStream: true, cancellationToken) ?? throw new TransportException(
+                "it answers no ping. It is not there, or its cluster name (label), keys or versions differ from those of this node.");
             instances.Learn(destination, listed, instance);
         }
 
-        return found;
+        return new Receiver(destination, instance, Acknowledges: instance != Instances.None);
     }
+
+    /// <summary>What is known of a destination.</summary>
+    /// <param name="Address">The destination.</param>
+    /// <param name="Instance">Its instance number; <see cref="Instances.None"/> without a key, and for another implementation.</param>
+    /// <param name="Acknowledges">Whether it acknowledges every message, so that nothing else is success.</param>
+    private readonly record struct Receiver(NodeAddress Address, ulong Instance, bool Acknowledges);
 
     /// <summary>The answer to a message.</summary>
     /// <param name="Gone">If it was not delivered, the instance that it was for and that no longer exists.</param>
-    /// <param name="Share">The <see cref="AckMessage.Share"/>.</param>
-    /// <param name="WireLength">The length of the message on the wire.</param>
-    private readonly record struct Outcome(ulong? Gone, uint? Share, int WireLength = 0);
+    /// <param name="Share">The <see cref="MessageReceipt.Share"/>.</param>
+    /// <param name="IsReused">Whether the connection had carried another message before.</param>
+    private readonly record struct Outcome(ulong? Gone, uint? Share, bool IsReused);
 }

@@ -25,7 +25,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, Str
     private const int PacketWindow = 1024;
 
     /// <summary>
-    /// The number of short messages over streams that may overtake a long one from the same sender, which can take many seconds.
+    /// The number of messages over streams that may overtake one of the same series. It is the same in all versions.
     /// </summary>
     private const int StreamWindow = 8192;
 
@@ -37,6 +37,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, Str
     private readonly Dictionary<ulong, AcceptedNumbers> _bySender = [];
     private readonly Dictionary<NodeAddress, Answer> _known = [];
     private readonly Dictionary<(ulong Receiver, Delivery Delivery), (ulong From, ulong Number)> _lastSent = [];
+    private readonly HashSet<(ulong From, ulong Number)> _inFlight = [];
 
     /// <summary>Creates a source of random numbers above 0. A node that has seen some of them cannot predict the next one.</summary>
     /// <param name="seed">The seed of a simulation; <see langword="null"/> for the system's generator.</param>
@@ -60,7 +61,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, Str
     /// <summary>
     /// Creates the header of the next message to an instance. The messages to each instance are counted separately, and so are streams,
     /// because packets overtake them by far. The number that stands for this node is drawn for each of these series, so that other nodes
-    /// cannot use up its numbers.
+    /// cannot use up its numbers. A new series begins before a message in flight would fall out of the receiver's window.
     /// </summary>
     public DirectHeader NextTo(ulong instance, Delivery delivery, int messageLength)
     {
@@ -71,7 +72,7 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, Str
             _lastSent.Clear();
         }
 
-        if (!_lastSent.TryGetValue((instance, delivery), out (ulong From, ulong Number) last))
+        if (!_lastSent.TryGetValue((instance, delivery), out (ulong From, ulong Number) last) || IsWindowFull(last))
         {
             ulong from = draw();
             last = (delivery == Delivery.Reliable ? (~from & ~(ulong)uint.MaxValue) | NameHash : from, 0);
@@ -81,6 +82,11 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, Str
         _lastSent[(instance, delivery)] = last;
         return new DirectHeader(instance, last.From, last.Number, messageLength);
     }
+
+    /// <summary>Keeps the number of a message over a stream within the receiver's window, until <see cref="Release"/>.</summary>
+    public void Hold(in DirectHeader header) => _inFlight.Add((header.From, header.Number));
+
+    public void Release(in DirectHeader header) => _inFlight.Remove((header.From, header.Number));
 
     /// <summary>Returns whether a message is for this run of this node, and has not arrived before.</summary>
     public DirectVerdict Accept(in DirectHeader header, IPEndPoint sender)
@@ -153,6 +159,9 @@ internal sealed class Instances(Func<ulong> draw, TimeProvider timeProvider, Str
         strand.AssertCurrent();
         _known.Clear();
     }
+
+    private bool IsWindowFull((ulong From, ulong Number) last) =>
+        last.Number >= StreamWindow && _inFlight.Contains((last.From, last.Number + 1 - StreamWindow));
 
     private void Forget(IPEndPoint endPoint)
     {

@@ -10,8 +10,11 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <summary>At first, after a failure, and towards a receiver with unknown limits. By default, it serves 128 times as many.</summary>
     public const int Least = 16;
 
-    /// <summary>For messages of 20 KB, this fills 300 Mbit/s at a round trip of 80 ms.</summary>
-    public const int Most = 512;
+    /// <summary>A single lane can use all connections that the node has for widening.</summary>
+    public const int Most = Least + ExtraConnections.Most;
+
+    /// <summary>A wider lane has at most this many bytes in flight. They fill 200 Mbit/s at 80 ms, and take 3.4 s at 5 Mbit/s.</summary>
+    public const int MostBytes = 2 << 20;
 
     /// <summary>memberlist has no limit of its own. Ten such senders stay below the default limit of this library.</summary>
     public const int MostOfMemberlist = 192;
@@ -22,36 +25,23 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <summary>At this many times, the lane itself causes a needless queue.</summary>
     private const double Queued = 1.5;
 
-    /// <summary>What the narrowest lane holds when its places are full.</summary>
-    private const long LeastBytes = Least * SendLane.BytesOfPlace;
-
-    /// <summary>By the logarithm of the length.</summary>
-    private readonly Dictionary<int, TimeSpan> _fastest = [];
+    /// <summary>By the logarithm of the length. A new connection costs a handshake and a slow start, so it is judged separately.</summary>
+    private readonly Dictionary<(int Size, bool IsReused), TimeSpan> _fastest = [];
 
     /// <summary>The places of the messages in a row that were slow although the lane was at its narrowest.</summary>
     private int _slowWhileNarrow;
 
     public int Places { get; private set; } = Least;
 
-    /// <summary>
-    /// The bytes that a wider lane may have in flight: what the line has shown that it carries in time. The next messages may be longer
-    /// than the earlier ones, or shrink less when they are compressed.
-    /// </summary>
-    public long Bytes { get; private set; } = LeastBytes;
-
-    /// <summary>Takes note of the bytes that the line has delivered in the time that a message took.</summary>
-    public void NoteRate(long wireBytes, TimeSpan took) =>
-        Bytes = (long)Math.Clamp((double)wireBytes * longest.Ticks / Math.Max(1, took.Ticks), LeastBytes, int.MaxValue);
-
     /// <summary>Takes note of a message that was accepted over a connection.</summary>
     /// <param name="length">Its length.</param>
-    /// <param name="took">The time since it got its turn.</param>
+    /// <param name="transfer">What its connection has shown.</param>
     /// <param name="isInDemand">Whether further calls wait for places.</param>
-    /// <param name="allowed">The places that the receiver allows.</param>
-    public void Accepted(int length, TimeSpan took, bool isInDemand, int allowed)
+    public void Accepted(int length, Transfer transfer, bool isInDemand)
     {
-        int size = int.Log2(length);
-        TimeSpan fastest = _fastest.GetValueOrDefault(size, took);
+        (TimeSpan took, bool isReused, int allowed) = transfer;
+        (int, bool) kind = (int.Log2(length), isReused);
+        TimeSpan fastest = _fastest.GetValueOrDefault(kind, took);
         bool hasQueued = took > Queued * fastest;
         _slowWhileNarrow = hasQueued && Places == Least ? _slowWhileNarrow + SendLane.PlacesOf(length) : 0;
 
@@ -59,7 +49,7 @@ internal sealed class LaneWidth(TimeSpan longest)
         bool hasPathChanged = _slowWhileNarrow > 2 * Least;
         if (took <= fastest || hasPathChanged)
         {
-            _fastest[size] = took;
+            _fastest[kind] = took;
         }
 
         int places = Places;
@@ -75,12 +65,11 @@ internal sealed class LaneWidth(TimeSpan longest)
         Places = Math.Clamp(places, Least, Math.Clamp(allowed, Least, Most));
     }
 
-    /// <summary>
-    /// Returns the time from the start of a message to that of the next. Messages that start together would use the line together, and
-    /// leave it idle during their handshakes.
-    /// </summary>
-    public TimeSpan GapAfter(int length) =>
-        Places == Least ? TimeSpan.Zero : _fastest.GetValueOrDefault(int.Log2(length)) * SendLane.PlacesOf(length) / Places;
-
     public void Failed() => Places = Least;
 }
+
+/// <summary>A message that was accepted over a connection.</summary>
+/// <param name="Took">The time from its turn until then.</param>
+/// <param name="IsReused">Whether the connection had carried another message before.</param>
+/// <param name="Allowed">The places that the receiver allows.</param>
+internal readonly record struct Transfer(TimeSpan Took, bool IsReused, int Allowed);

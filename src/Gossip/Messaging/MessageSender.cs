@@ -1,22 +1,17 @@
-using Gossip.Detection;
 using Gossip.Links;
-using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Messaging;
 
 /// <summary>
-/// Sends the application's messages to one node: in a packet, over the link with it, or over a stream of their own. If there is a key, a packet or
-/// stream to a node of this library is addressed to its instance, and a stream is acknowledged (<see cref="Instances"/>). Other nodes get
-/// messages as memberlist sends them.
+/// Sends the application's messages to one node: in a packet, over the link with it, or over a connection. If there is a key, a packet or
+/// stream to a node of this library is addressed to its instance (<see cref="Instances"/>). Other nodes get messages as memberlist sends
+/// them.
 /// </summary>
-internal sealed class MessageSender(
-    NodeContext node, ITransport transport, PacketMessages packets, StreamCodec codec, Instances instances, Pinger pinger)
+internal sealed class MessageSender(NodeContext node, PacketMessages packets, ConnectionSender connections, MemberLinks links)
 {
-    private readonly ConnectionSender _connections = new(node, transport, codec, instances, pinger);
     private readonly Dictionary<(NodeAddress Destination, bool IsLong), SendLane> _lanes = [];
-
-    public required MemberLinks Links { get; init; }
+    private readonly ExtraConnections _extra = new();
 
     /// <exception cref="DeliveryFailedException">The message did not arrive, or it is not certain that it did.</exception>
     public Task SendAsync(NodeAddress destination, ReadOnlyMemory<byte> payload, Delivery delivery, CancellationToken cancellationToken)
@@ -53,7 +48,7 @@ internal sealed class MessageSender(
     }
 
     private Task<bool> TrySendOverLinkAsync(Call call, CancellationToken cancellationToken) =>
-        Links.Find(call.Destination)?.Messages.TrySendAsync(call.Payload, call.Began, cancellationToken) ?? Task.FromResult(false);
+        links.Find(call.Destination)?.Messages.TrySendAsync(call.Payload, call.Began, cancellationToken) ?? Task.FromResult(false);
 
     private async Task SendInLaneAsync(Call call, CancellationToken cancellationToken)
     {
@@ -61,9 +56,7 @@ internal sealed class MessageSender(
         (NodeAddress, bool) key = (call.Destination, SendLane.IsLong(call.Payload.Length));
         if (!_lanes.TryGetValue(key, out SendLane? lane))
         {
-            // Three quarters of what the memory holds beside each destination's first message.
-            long mostBytes = node.Options.Limits.MaximumStreamMemory / 32 * 3;
-            _lanes[key] = lane = new SendLane(node.Options.StreamTimeout, mostBytes, node.Time);
+            _lanes[key] = lane = new SendLane(node.Options.StreamTimeout, _extra, node.Time);
         }
 
         lane.Calls++;
@@ -72,7 +65,8 @@ internal sealed class MessageSender(
             bool isAccepted = false;
             while (!isAccepted)
             {
-                isAccepted = await TrySendInTurnAsync(lane, call, cancellationToken);
+                await using var turn = new LaneTurn(lane, call.Payload.Length);
+                isAccepted = await TrySendInTurnAsync(turn, call, cancellationToken);
             }
         }
         finally
@@ -85,28 +79,23 @@ internal sealed class MessageSender(
     }
 
     /// <returns><see langword="false"/> if the message needs another turn: a slow reader has had room only for other messages.</returns>
-    private async Task<bool> TrySendInTurnAsync(SendLane lane, Call call, CancellationToken cancellationToken)
+    private async Task<bool> TrySendInTurnAsync(LaneTurn turn, Call call, CancellationToken cancellationToken)
     {
         node.Strand.AssertCurrent();
         (NodeAddress destination, ReadOnlyMemory<byte> payload, long called) = call;
-        bool hasWaited = await lane.EnterAsync(payload.Length, cancellationToken);
+        SendLane lane = turn.Lane;
+        bool hasWaited = await lane.EnterAsync(turn, cancellationToken);
         Transfer? transfer = null;
         try
         {
             node.Diagnostics.Broadcasts.MessageGotTurn(destination, node.Time.GetElapsedTime(called), node.Options.StreamTimeout);
 
             // The link may have been opened, or have caught up, meanwhile.
-            if (!hasWaited || !await TrySendOverLinkAsync(call, cancellationToken))
+            if (!hasWaited || !await turn.WaitForAsync(new ValueTask<bool>(TrySendOverLinkAsync(call, cancellationToken))))
             {
-                if (hasWaited)
-                {
-                    await lane.PaceAsync(payload.Length, cancellationToken);
-                }
-
                 long began = node.Time.GetTimestamp();
-                long delivered = lane.Delivered;
-                (int sent, uint? share) = await _connections.SendAsync(destination, payload, asksShare: lane.IsInDemand, cancellationToken);
-                transfer = new Transfer(sent, node.Time.GetElapsedTime(began), AllowedPlaces(destination, share), delivered);
+                (uint? share, bool isReused) = await connections.SendAsync(destination, payload, turn, cancellationToken);
+                transfer = new Transfer(node.Time.GetElapsedTime(began), isReused, AllowedPlaces(destination, share));
             }
         }
         catch (Exception exception)
@@ -126,7 +115,7 @@ internal sealed class MessageSender(
             throw;
         }
 
-        lane.Accepted(payload.Length, transfer);
+        lane.Accepted(turn, transfer);
         return true;
     }
 
@@ -138,7 +127,7 @@ internal sealed class MessageSender(
             return (int)Math.Min(places, LaneWidth.Most);
         }
 
-        return node.Table.FindAt(destination) is { } member && !Links.IsGossip(member) ? LaneWidth.MostOfMemberlist : LaneWidth.Least;
+        return node.Table.FindAt(destination) is { } member && !links.IsGossip(member) ? LaneWidth.MostOfMemberlist : LaneWidth.Least;
     }
 
     /// <summary>A reliable message, and when the application began its call.</summary>

@@ -11,9 +11,9 @@ namespace Gossip.Messaging;
 /// then, they fail together. Only for the loops of the node.
 /// </summary>
 /// <param name="streamTimeout">The node's timeout for streams.</param>
-/// <param name="mostBytes">The lane is not widened beyond this many bytes in flight.</param>
+/// <param name="extra">The connections for widening, which all lanes share.</param>
 /// <param name="time">The clock.</param>
-internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvider time)
+internal sealed class SendLane(TimeSpan streamTimeout, ExtraConnections extra, TimeProvider time)
 {
     /// <summary>A longer message takes several places, so that one destination cannot use up the memory for sending.</summary>
     public const int BytesOfPlace = 256 << 10;
@@ -24,14 +24,10 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     /// <summary>In stream timeouts. A little less than the half for which a full inbox keeps a message waiting.</summary>
     private const double Patience = 0.4;
 
-    /// <summary>A message waits for its start only if that is this far ahead. Timers are not exact enough for less.</summary>
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(5);
-
-    private readonly LinkedList<(int Length, TaskCompletionSource<Exception?> Turn)> _waiting = [];
+    private readonly LinkedList<(LaneTurn Turn, TaskCompletionSource<Exception?> Admitted)> _waiting = [];
     private readonly LaneWidth _width = new(longest: streamTimeout / 3);
     private int _taken;
     private long _bytes;
-    private long _nextStart = long.MinValue;
     private long _lastProgress = time.GetTimestamp();
     private long _lastAcceptedInAnyLane = long.MinValue;
     private int _failuresInRow;
@@ -40,15 +36,20 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     public int Calls { get; set; }
 
     /// <summary>Whether the destination has accepted a message lately, or the lane is too new to tell.</summary>
-    public bool IsMoving => _failuresInRow < MostFailures && time.GetElapsedTime(_lastProgress) < streamTimeout * Patience;
+    public bool IsMoving => _failuresInRow < MostFailures && SinceProgress < streamTimeout * Patience;
 
-    /// <summary>The bytes on the wire of all messages that were accepted over connections.</summary>
-    public long Delivered { get; private set; }
+    /// <summary>The time since the destination has accepted a message, or since the lane began. Any thread may read it.</summary>
+    public TimeSpan SinceProgress => time.GetElapsedTime(Volatile.Read(ref _lastProgress));
+
+    /// <summary>The number of messages that have their turn.</summary>
+    public int InFlight { get; private set; }
+
+    public bool HasWaitingCalls => _waiting.Count > 0;
 
     /// <summary>Whether calls wait for places, or would in the narrowest lane.</summary>
-    public bool IsInDemand => _waiting.Count > 0 || _taken > LaneWidth.Least;
+    public bool IsInDemand => HasWaitingCalls || _taken > LaneWidth.Least;
 
-    private bool IsIdle => _taken == 0;
+    private bool IsIdle => InFlight == 0;
 
     /// <summary>Short messages have a lane of their own, so that they never wait behind long ones.</summary>
     public static bool IsLong(int length) => length > LinkedMessages.Longest;
@@ -58,19 +59,19 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     /// <summary>Waits for a message's turn, which <see cref="Accepted"/>, <see cref="Failed"/> or <see cref="Cancelled"/> ends.</summary>
     /// <returns>Whether the message had to wait.</returns>
     /// <exception cref="IOException">The destination accepts nothing.</exception>
-    public async ValueTask<bool> EnterAsync(int length, CancellationToken cancellationToken)
+    public async ValueTask<bool> EnterAsync(LaneTurn turn, CancellationToken cancellationToken)
     {
-        if (_waiting.Count == 0 && Fits(length))
+        if (!HasWaitingCalls && Fits(turn.Length))
         {
-            Take(length);
+            Take(turn.Length);
             return false;
         }
 
-        TaskCompletionSource<Exception?> turn = Completions.New<Exception?>();
-        LinkedListNode<(int, TaskCompletionSource<Exception?>)> entry = _waiting.AddLast((length, turn));
+        TaskCompletionSource<Exception?> admitted = Completions.New<Exception?>();
+        LinkedListNode<(LaneTurn, TaskCompletionSource<Exception?>)> entry = _waiting.AddLast((turn, admitted));
         try
         {
-            return await turn.AwaitAsync(cancellationToken) is { } failure
+            return await admitted.AwaitAsync(cancellationToken) is { } failure
                 ? throw new IOException($"it has waited behind other messages, which failed: {failure.Message}", failure)
                 : true;
         }
@@ -84,34 +85,21 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
         }
     }
 
-    /// <summary>Spreads the connections of a backlog evenly over time.</summary>
-    public async ValueTask PaceAsync(int length, CancellationToken cancellationToken)
-    {
-        long now = time.GetTimestamp();
-        long start = Math.Max(now, _nextStart);
-        _nextStart = time.After(start, _width.GapAfter(length));
-        if (time.GetElapsedTime(now, start) >= s_shortestPause)
-        {
-            await time.DelayUntilAsync(start, cancellationToken);
-        }
-    }
-
-    /// <param name="length">The length of the message.</param>
+    /// <summary>Ends a turn. Its connection, if it holds one, passes to the next call that gets a turn now.</summary>
+    /// <param name="turn">The turn.</param>
     /// <param name="transfer">What its connection has shown; <see langword="null"/> if it went over the link.</param>
-    public void Accepted(int length, Transfer? transfer)
+    public void Accepted(LaneTurn turn, Transfer? transfer)
     {
-        if (transfer is var (wireLength, took, allowed, deliveredBefore))
+        if (transfer is { } shown)
         {
-            Delivered += wireLength;
-            _width.NoteRate(Delivered - deliveredBefore, took);
-            bool needsPlaces = _waiting.First is { } next && HasBytesFor(next.Value.Length);
-            _width.Accepted(length, took, needsPlaces, allowed);
+            bool needsPlaces = _waiting.First is { } next && MayWidenFor(next.Value.Turn.Length);
+            _width.Accepted(turn.Length, shown, needsPlaces);
         }
 
         _lastProgress = time.GetTimestamp();
         _failuresInRow = 0;
-        Free(length);
-        Admit();
+        Free(turn.Length);
+        Admit(ended: turn);
     }
 
     /// <summary>The destination has accepted a message of this node, in any lane or over the link.</summary>
@@ -136,9 +124,9 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
         Free(length);
         if (IsIdle && !IsMoving)
         {
-            foreach ((_, TaskCompletionSource<Exception?> turn) in _waiting)
+            foreach ((_, TaskCompletionSource<Exception?> admitted) in _waiting)
             {
-                turn.TrySetResult(failure);
+                admitted.TrySetResult(failure);
             }
 
             _waiting.Clear();
@@ -156,47 +144,52 @@ internal sealed class SendLane(TimeSpan streamTimeout, long mostBytes, TimeProvi
     private bool Fits(int length)
     {
         int places = _taken + PlacesOf(length);
-        return places <= LaneWidth.Least || (places <= _width.Places && HasBytesFor(length));
+        return places <= LaneWidth.Least || (places <= _width.Places && MayWidenFor(length));
     }
 
-    private bool HasBytesFor(int length) => _bytes + length <= Math.Min(mostBytes, _width.Bytes);
+    private bool MayWidenFor(int length) => _bytes + length <= LaneWidth.MostBytes && !extra.IsUsedUp;
 
     private void Take(int length)
     {
         _taken += PlacesOf(length);
         _bytes += length;
+        InFlight++;
+        if (InFlight > LaneWidth.Least)
+        {
+            extra.Taken++;
+        }
     }
 
     private void Free(int length)
     {
+        if (InFlight > LaneWidth.Least)
+        {
+            extra.Taken--;
+        }
+
+        InFlight--;
         _taken -= PlacesOf(length);
         _bytes -= length;
         Debug.Assert(_taken >= 0, "Each turn ends once.");
     }
 
-    private void Admit()
+    private void Admit(LaneTurn? ended = null)
     {
         if (_failuresInRow > 0 && !IsIdle)
         {
             return;
         }
 
-        while (_waiting.First is { } next && Fits(next.Value.Length))
+        while (_waiting.First is { Value: var (turn, admitted) } && Fits(turn.Length))
         {
             _waiting.RemoveFirst();
 
             // A call that was cancelled takes nothing.
-            if (next.Value.Turn.TrySetResult(null))
+            if (admitted.TrySetResult(null))
             {
-                Take(next.Value.Length);
+                Take(turn.Length);
+                turn.Keep(ended?.TakeConnection());
             }
         }
     }
 }
-
-/// <summary>A message that was accepted over a connection.</summary>
-/// <param name="WireLength">Its length after compression.</param>
-/// <param name="Took">The time from its start until then.</param>
-/// <param name="Allowed">The places that the receiver allows.</param>
-/// <param name="DeliveredBefore">The <see cref="SendLane.Delivered"/> at its start.</param>
-internal readonly record struct Transfer(int WireLength, TimeSpan Took, int Allowed, long DeliveredBefore);

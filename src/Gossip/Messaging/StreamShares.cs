@@ -1,3 +1,5 @@
+using Gossip.Transports;
+
 namespace Gossip.Messaging;
 
 /// <summary>
@@ -7,11 +9,11 @@ namespace Gossip.Messaging;
 internal sealed class StreamShares(GossipOptions options)
 {
     /// <summary>
-    /// The places for all lanes together: what a single address without a member may take of the connections, and the memory for messages
-    /// that arrive. The other connections are for new senders, and for everything else.
+    /// The places for all lanes together: what a single address without a member may take of the connections and of the handshakes, and the
+    /// memory for messages that arrive. The other connections are for new senders, and for everything else.
     /// </summary>
     private readonly int _places = (int)Math.Min(
-        Math.Min(options.Limits.MaximumStreams / 4, options.Limits.MaximumStreamsOfOneSource / 2),
+        Math.Min(Math.Min(options.Limits.MaximumStreams, HandshakesOf(options)) / 4, options.Limits.MaximumStreamsOfOneSource / 2),
         options.Limits.MaximumStreamMemory / 2 / SendLane.BytesOfPlace);
 
     /// <summary>When each lane was last heard of. With more lanes than places, none gets a share, so further ones need no entry.</summary>
@@ -38,6 +40,8 @@ internal sealed class StreamShares(GossipOptions options)
 
         return (uint)(_places / _lanes.Count);
     }
+
+    private static int HandshakesOf(GossipOptions options) => (options.Transport as ICertifiedTransport)?.MaximumHandshakes ?? int.MaxValue;
 
     private void Sweep(long now)
     {

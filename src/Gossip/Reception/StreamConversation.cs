@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using Gossip.Diagnostics;
 using Gossip.Links;
@@ -10,12 +9,10 @@ using Gossip.Wire;
 
 namespace Gossip.Reception;
 
-/// <summary>Serves one connection that another node opened: reads its one message and answers.</summary>
+/// <summary>Serves one connection that another node opened: reads its request and answers.</summary>
 internal sealed class StreamConversation(
-    NodeContext node, PushPullExchange pushPull, Allowance pushPulls, MessageReceiver messages, Instances instances, StreamCodec codec)
+    NodeContext node, PushPullExchange pushPull, Allowance pushPulls, MessageConversation messages, Instances instances, StreamCodec codec)
 {
-    private readonly StreamShares _shares = new(node.Options);
-
     public required MemberLinks Links { get; init; }
 
     public required MemberPull Pull { get; init; }
@@ -24,8 +21,8 @@ internal sealed class StreamConversation(
 
     /// <summary>
     /// Serves the connection and closes it. The end is orderly only if all went well, or if the other side has been told that it did not,
-    /// because a sender of messages takes an orderly end for success. Whatever the other side does ends only this connection. A stream that
-    /// becomes a link stays open.
+    /// because a sender that expects no receipt takes an orderly end for success. Whatever the other side does ends only this connection. A
+    /// stream that becomes a link stays open.
     /// </summary>
     public async Task ServeAsync(StreamConnection connection, CancellationToken cancellationToken)
     {
@@ -103,7 +100,9 @@ internal sealed class StreamConversation(
     /// <returns>Whether the stream stays open, and belongs to <see cref="Links"/> or <see cref="Streams"/>.</returns>
     private async Task<bool> ServeAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
     {
-        switch (await reader.ReadTypeAsync(cancellationToken))
+        long accepted = node.Time.GetTimestamp();
+        MessageType type = await reader.ReadTypeAsync(cancellationToken);
+        switch (type)
         {
             case MessageType.PushPull:
                 await InTurnAsync(reader, () => pushPull.AnswerAsync(connection, reader, cancellationToken), cancellationToken);
@@ -113,71 +112,14 @@ internal sealed class StreamConversation(
                 break;
             case MessageType.Ping:
                 return await AnswerPingAsync(connection, reader, cancellationToken);
-            case MessageType.User:
-                await TakePlainMessageAsync(connection, reader, cancellationToken);
+            case MessageType.User or MessageType.Direct:
+                await messages.ServeAsync(connection, reader, type, accepted, cancellationToken);
                 break;
-            case MessageType.Direct:
-                await TakeMessageAsync(connection, reader, cancellationToken);
-                break;
-            case var other:
-                throw new WireException($"A stream cannot begin with a message of type {other}.");
+            default:
+                throw new WireException($"A stream cannot begin with a message of type {type}.");
         }
 
         return false;
-    }
-
-    /// <summary>Receives a message as memberlist sends it. Only a sender that has asked is told of a wait, or of its share.</summary>
-    private async Task TakePlainMessageAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
-    {
-        ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(cancellationToken);
-        IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, reader.UserHeader.Sender);
-        TimeSpan? waited = await messages.ReceiveAsync(payload, sender, header: null, cancellationToken);
-        uint? share = reader.UserHeader is { AsksShare: true, Sender: { } hash } ? _shares.Grant(hash, payload.Length) : null;
-        if (share is not null || (waited is not null && reader.UserHeader.AsksWait))
-        {
-            await AcknowledgeAsync(connection.Stream, header: null, Instances.None, waited, share, cancellationToken);
-        }
-    }
-
-    /// <summary>
-    /// Receives a message that is for this node only, once. The answer repeats the header, which proves that this node could read it. If
-    /// the message was for another instance, the answer contains this node's.
-    /// </summary>
-    private async Task TakeMessageAsync(StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
-    {
-        DirectHeader header = await reader.ReadDirectHeaderAsync(cancellationToken);
-        IPEndPoint sender = StreamSenders.Find(node.Table.Snapshot, connection, (uint)header.From);
-        DirectVerdict verdict = instances.Accept(header, sender);
-        if (verdict != DirectVerdict.Accepted)
-        {
-            node.Diagnostics.Metrics.Dropped(verdict == DirectVerdict.Repeated ? DropReason.Repeated : DropReason.WrongNode, TrafficKind.User);
-        }
-
-        switch (verdict)
-        {
-            case DirectVerdict.Accepted:
-                ReadOnlyMemory<byte> payload = await reader.ReadDirectMessageAsync(header, cancellationToken);
-                TimeSpan? waited = await messages.ReceiveAsync(payload, sender, header, cancellationToken);
-                uint share = _shares.Grant((uint)header.From, payload.Length);
-                await AcknowledgeAsync(connection.Stream, header, Instances.None, waited, share, cancellationToken);
-                break;
-            case DirectVerdict.ForAnother:
-                await AcknowledgeAsync(connection.Stream, header, instances.Own, waited: null, share: null, cancellationToken);
-                await codec.DrainAsync(connection.Stream, cancellationToken);
-                break;
-            default:
-                throw new WireException("The message has arrived before.");
-        }
-    }
-
-    private async Task AcknowledgeAsync(
-        Stream stream, DirectHeader? header, ulong instance, TimeSpan? waited, uint? share, CancellationToken cancellationToken)
-    {
-        byte[] receipt = header is null ? [] : new byte[DirectHeader.Length];
-        header?.Write(receipt);
-        MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
-        AckMessage.Write(writer.Message, sequenceNumber: 0, receipt, instance, waited: waited, share: share);
-        await writer.SendAsync(stream, compress: false, cancellationToken);
     }
 
     private async Task InTurnAsync(MessageStreamReader reader, Func<Task> answer, CancellationToken cancellationToken)
@@ -240,7 +182,8 @@ internal sealed class StreamConversation(
 
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
         int port = ping.AsksInstance ? connection.Stream.Ports().Remote : 0;
-        AckMessage.Write(writer.Message, ping.SequenceNumber, default, ping.AsksInstance ? instances.Own : Instances.None, seenPort: port);
+        ulong instance = ping.AsksInstance ? instances.Own : Instances.None;
+        AckMessage.Write(writer.Message, ping.SequenceNumber, default, instance, seenPort: port, acknowledgesMessages: ping.AsksInstance);
         await writer.SendAsync(connection.Stream, compress: false, cancellationToken);
         return false;
     }

@@ -50,8 +50,8 @@ public interface ITransport : IAsyncDisposable
     /// </summary>
     /// <remarks>
     /// Bounded: if connections are not read, new ones are refused or broken off. Faults only if the transport cannot continue. An unread
-    /// connection should end with a reset, which makes the reads of the other side throw <see cref="IOException"/>, because a sender of a
-    /// message with <see cref="Delivery.Reliable"/> takes an orderly end for success.
+    /// connection should end with a reset, which makes the reads of the other side throw <see cref="IOException"/>, because some senders
+    /// of a message with <see cref="Delivery.Reliable"/> take an orderly end for success.
     /// </remarks>
     ChannelReader<StreamConnection> Connections { get; }
 
@@ -128,6 +128,9 @@ internal interface ICertifiedTransport
 
     /// <summary>The endpoints that it was told to listen on.</summary>
     IReadOnlyList<IPEndPoint> BindEndPoints { get; }
+
+    /// <summary>The number of handshakes that it serves concurrently. It resets further connections.</summary>
+    int MaximumHandshakes => int.MaxValue;
 
     /// <summary>Sends no more packets over its own connections with an endpoint, because the node there has restarted.</summary>
     void ForgetConnections(IPEndPoint endPoint);

@@ -35,6 +35,15 @@ internal sealed class SourceAdmission(int maximum, int maximumOfOneSource, Func<
         ? TryEnter(source, maximum, maximumOfOneSource)
         : TryEnterAsStranger(source, maximum - (maximum / 2)) || (isKnown(source) && TryEnter(source, maximum, maximumOfOneSource));
 
+    /// <summary>Whether less than a quarter of all places is taken, and less than a quarter of those of one address.</summary>
+    public bool IsMostlyFree(IPAddress source)
+    {
+        lock (_gate)
+        {
+            return 4 * _count < maximum && 4 * _bySource.GetValueOrDefault(source) < maximumOfOneSource;
+        }
+    }
+
     public void Leave(IPAddress source)
     {
         lock (_gate)

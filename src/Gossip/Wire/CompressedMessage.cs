@@ -8,6 +8,9 @@ internal ref struct CompressedMessage : IFields
 {
     private const byte LzwAlgorithm = 0;
 
+    /// <summary>In bytes. Text of this length shrinks already.</summary>
+    private const int SampleLength = 1024;
+
     /// <summary>The compressed message, including its type byte.</summary>
     public ReadOnlySpan<byte> Buffer;
 
@@ -45,6 +48,15 @@ internal ref struct CompressedMessage : IFields
         Scratch<byte>.For(message.Length).Return(buffer);
         return output.WrittenCount > 0 && output.WrittenCount < message.Length;
     }
+
+    /// <summary>Whether a sample from the start, the middle or the end of a long message shrinks.</summary>
+    public static bool MayShrink(ReadOnlySpan<byte> message)
+    {
+        int last = message.Length - SampleLength;
+        return Shrinks(message[..SampleLength]) || Shrinks(message.Slice(last / 2, SampleLength)) || Shrinks(message[last..]);
+    }
+
+    private static bool Shrinks(ReadOnlySpan<byte> sample) => Lzw.TryEncode(sample, stackalloc byte[SampleLength - 1], out _);
 }
 
 /// <summary>

@@ -101,6 +101,17 @@ internal sealed class IncomingBytes(
         ReleaseArriving(_inflated.Amount > 0 || bytes.Length <= StreamMemoryBudget.Free ? 0 : bytes.Length);
     }
 
+    /// <summary>Releases the message that has been read. The next one has its own memory and its own deadline.</summary>
+    /// <inheritdoc cref="StreamDeadline.Restart" path="/param"/>
+    public void Restart(int firstSteps)
+    {
+        Dispose();
+        _isComplete = false;
+        _hasReceived = false;
+        _asked = 0;
+        deadline.Restart(firstSteps);
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Text;
+using MessagePack;
 
 namespace Gossip.Wire;
 
@@ -14,6 +16,12 @@ namespace Gossip.Wire;
 internal readonly record struct DirectHeader(ulong To, ulong From, ulong Number, int MessageLength)
 {
     public const int Length = (3 * sizeof(ulong)) + sizeof(uint);
+
+    /// <summary>
+    /// After the message on a stream, this byte means <see cref="UserMessageHeader.HasMore"/>. It is sent only inside the encryption, where
+    /// earlier versions ignore it.
+    /// </summary>
+    public const byte More = 1;
 
     /// <returns>Whether the header is complete, and the announced length is within <see cref="WireLimits.MaximumUserMessage"/>.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out DirectHeader header)
@@ -60,43 +68,70 @@ internal record struct UserMessageHeader(int Length) : IFields
     /// <summary>A hash of the sender's name. An extension of this library; others ignore it.</summary>
     public uint? Sender;
 
-    /// <summary>Whether the sender takes an ack with <see cref="AckMessage.WaitedMilliseconds"/>. An extension of this library.</summary>
+    /// <summary>The name of the only node that may accept the message. An extension of this library.</summary>
+    public string? Receiver;
+
+    /// <summary>Whether the sender takes a <see cref="MessageReceipt"/> in any case. An extension of this library.</summary>
+    public bool AsksAck;
+
+    /// <summary>Whether the sender takes a receipt with <see cref="MessageReceipt.Waited"/>. An extension of this library.</summary>
     public bool AsksWait;
 
-    /// <summary>Whether the sender takes an ack with <see cref="AckMessage.Share"/>. An extension of this library.</summary>
+    /// <summary>Whether the sender takes a receipt with <see cref="MessageReceipt.Share"/>. An extension of this library.</summary>
     public bool AsksShare;
+
+    /// <summary>Whether further messages wait, which could use this connection. An extension of this library.</summary>
+    public bool HasMore;
 
     public static bool TryRead(ReadOnlyMemory<byte> body, out UserMessageHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("UserMsgLen"u8) ? reader.TryReadCount(WireLimits.MaximumUserMessage, out Length)
         : key.SequenceEqual("Sender"u8) ? reader.TryReadOptional(out Sender)
+        : key.SequenceEqual("To"u8) ? TryReadReceiver(ref reader)
+        : key.SequenceEqual("Ack"u8) ? reader.TryReadBoolean(out AsksAck)
+        : key.SequenceEqual("More"u8) ? reader.TryReadBoolean(out HasMore)
         : key.SequenceEqual("Wait"u8) ? reader.TryReadBoolean(out AsksWait)
         : key.SequenceEqual("Share"u8) ? reader.TryReadBoolean(out AsksShare)
         : reader.TrySkip();
 
-    /// <summary>Encodes a header. The message must follow.</summary>
-    public static void Write(IBufferWriter<byte> output, int length, uint? sender = null, bool asksWait = false, bool asksShare = false)
+    /// <summary>Encodes the header. The message must follow.</summary>
+    public readonly void Write(IBufferWriter<byte> output)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(length, WireLimits.MaximumUserMessage);
-        var writer = FieldWriter.Start(output, MessageType.User, (sender is null ? 1 : 2) + (asksWait ? 1 : 0) + (asksShare ? 1 : 0));
-        if (sender is { } hash)
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Length, WireLimits.MaximumUserMessage);
+        int flags = (AsksAck ? 1 : 0) + (HasMore ? 1 : 0) + (AsksShare ? 1 : 0) + (AsksWait ? 1 : 0);
+        var writer = FieldWriter.Start(output, MessageType.User, 1 + flags + (Sender is null ? 0 : 1) + (Receiver is null ? 0 : 1));
+        WriteIfSet(ref writer, "Ack"u8, AsksAck);
+        WriteIfSet(ref writer, "More"u8, HasMore);
+        if (Sender is { } hash)
         {
             writer.Write("Sender"u8, hash);
         }
 
-        if (asksShare)
+        WriteIfSet(ref writer, "Share"u8, AsksShare);
+        if (Receiver is not null)
         {
-            writer.Write("Share"u8, true);
+            writer.Write("To"u8, Receiver);
         }
 
-        writer.WriteCount("UserMsgLen"u8, length);
-        if (asksWait)
-        {
-            writer.Write("Wait"u8, true);
-        }
-
+        writer.WriteCount("UserMsgLen"u8, Length);
+        WriteIfSet(ref writer, "Wait"u8, AsksWait);
         writer.Flush();
+    }
+
+    private static void WriteIfSet(ref MessagePackWriter writer, ReadOnlySpan<byte> key, bool isSet)
+    {
+        if (isSet)
+        {
+            writer.Write(key, true);
+        }
+    }
+
+    private bool TryReadReceiver(scoped ref FieldReader reader)
+    {
+        bool isRead = reader.TryReadName(out ReadOnlySpan<byte> name);
+        Receiver = name.IsEmpty ? null : Encoding.UTF8.GetString(name);
+        return isRead;
     }
 }
 

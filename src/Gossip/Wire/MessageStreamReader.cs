@@ -27,11 +27,32 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
     /// <summary>The header of the application message that was read last.</summary>
     public UserMessageHeader UserHeader { get; private set; }
 
+    /// <summary>Whether <see cref="DirectHeader.More"/> follows the message that was read last.</summary>
+    public bool EndsWithMore => incoming.Unread.Span is [DirectHeader.More, ..];
+
     /// <summary>Creates a share of a limited resource for the peer, which is a member or a stranger.</summary>
     public Allowance.Share Share(long amount) => incoming.Share(amount);
 
     /// <inheritdoc cref="IncomingBytes.HasMoreAsync"/>
     public ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken) => incoming.HasMoreAsync("an answer", cancellationToken);
+
+    /// <inheritdoc cref="IncomingBytes.Restart"/>
+    public void BeginNext(int firstSteps = 1) => incoming.Restart(firstSteps);
+
+    /// <summary>Waits for a further message that the peer is free not to send.</summary>
+    /// <returns><see langword="false"/> if the connection ends or stays silent before the first byte.</returns>
+    public async ValueTask<bool> HasNextAsync(CancellationToken cancellationToken)
+    {
+        BeginNext();
+        try
+        {
+            return await incoming.HasMoreAsync("the next message", cancellationToken);
+        }
+        catch (Exception nothing) when (nothing is WireException { Fault: WireFault.Silence } or TimeoutException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Reads the type of the next message. An encrypted or compressed message is read completely, and the type inside is returned.</summary>
     /// <returns>A type of the protocol, but never a layer of streams: label, encrypted or compressed.</returns>

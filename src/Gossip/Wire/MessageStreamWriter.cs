@@ -6,11 +6,10 @@ namespace Gossip.Wire;
 /// <summary>Sends messages on a stream. Has one owner, and can be used for several messages in turn.</summary>
 internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider timeProvider, StreamRole role, LayerSettings settings)
 {
+    private bool _owesLabel = role == StreamRole.Dialler && !settings.Label.IsEmpty;
+
     /// <summary>The buffer in which the caller writes a message, with its type byte. Another one after the message was sent.</summary>
     public ArrayBufferWriter<byte> Message { get; private set; } = new();
-
-    /// <summary>The length of the latest message after its compression and encryption.</summary>
-    public int SentLength { get; private set; }
 
     /// <summary>Sends the message in <see cref="Message"/>.</summary>
     /// <inheritdoc cref="SendAsync(Stream, ReadOnlyMemory{byte}, bool, CancellationToken)"/>
@@ -45,10 +44,10 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
     {
         // Sending may take long, so only one copy of the message is kept.
         message = message.Length > Aside.LongMessage ? await Aside.CallAsync(() => AddLayers(message, compress)) : AddLayers(message, compress);
-        SentLength = message.Length;
         var deadline = new StreamDeadline(stepTimeout, timeProvider);
-        if (role == StreamRole.Dialler && !settings.Label.IsEmpty)
+        if (_owesLabel)
         {
+            _owesLabel = false;
             await deadline.WriteAsync(stream, LabelLayer.Encode(settings.Label.Span), cancellationToken);
         }
 

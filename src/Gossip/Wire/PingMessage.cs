@@ -196,11 +196,8 @@ internal ref struct AckMessage : IFields
     /// <summary>The node that offers the batch <see cref="Digest"/>, in an ack that answers no ping. An extension of this library; others ignore it.</summary>
     public ReadOnlySpan<byte> OfferedBy;
 
-    /// <summary>How long a reliable message has waited for room in the inbox, if it had to. An extension of this library.</summary>
-    public uint? WaitedMilliseconds;
-
-    /// <summary>The places that the sender of a reliable message may use for connections. An extension of this library.</summary>
-    public uint? Share;
+    /// <summary>Streams only: whether the node honours <see cref="UserMessageHeader.AsksAck"/>. An extension of this library.</summary>
+    public bool AcknowledgesMessages;
 
     /// <summary>The instance of the answering node if the ping asked for it, otherwise 0. An extension of this library; others ignore it.</summary>
     public readonly ulong Instance => _instance.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64BigEndian(_instance) : 0;
@@ -220,25 +217,19 @@ internal ref struct AckMessage : IFields
         : key.SequenceEqual("Seen"u8) ? reader.TryReadInteger(out SeenPort)
         : key.SequenceEqual("Offer"u8) ? reader.TryReadName(out OfferedBy)
         : key.SequenceEqual("Witness"u8) ? reader.TryReadBoolean(out IsWitness)
-        : key.SequenceEqual("Wait"u8) ? reader.TryReadOptional(out WaitedMilliseconds)
-        : key.SequenceEqual("Share"u8) ? reader.TryReadOptional(out Share)
+        : key.SequenceEqual("Acks"u8) ? reader.TryReadBoolean(out AcknowledgesMessages)
         : reader.TrySkip();
 
     /// <summary>Encodes an ack. A <see langword="default"/> payload is written as nil. An instance of 0 is omitted.</summary>
     public static void Write(
         IBufferWriter<byte> output, uint sequenceNumber, ReadOnlySpan<byte> payload = default, ulong instance = 0, uint? digest = null,
-        MaskedDigest? masked = null, int seenPort = 0, TimeSpan? waited = null, uint? share = null)
+        MaskedDigest? masked = null, int seenPort = 0, bool acknowledgesMessages = false)
     {
         int fields = (instance == 0 ? 2 : 3) + (digest is null ? 0 : 1) + (masked is null ? 0 : 2) + (seenPort == 0 ? 0 : 1);
-        var writer = FieldWriter.Start(output, MessageType.Ack, fields + (waited is null ? 0 : 1) + (share is null ? 0 : 1));
-        if (share is { } places)
+        var writer = FieldWriter.Start(output, MessageType.Ack, fields + (acknowledgesMessages ? 1 : 0));
+        if (acknowledgesMessages)
         {
-            writer.Write("Share"u8, places);
-        }
-
-        if (waited is { } time)
-        {
-            writer.Write("Wait"u8, (uint)time.TotalMilliseconds);
+            writer.Write("Acks"u8, true);
         }
 
         if (seenPort != 0)

@@ -16,9 +16,21 @@ internal sealed class StreamDeadline(TimeSpan stepTimeout, TimeProvider timeProv
     /// <summary>The maximum wait for a resource of this node, in step timeouts.</summary>
     private const double LocalWait = 0.9;
 
+    private static readonly TimeSpan s_longestTimer = TimeSpan.FromDays(49);
+
     private long? _started;
     private long _stepStarted;
     private int _stepRemaining = 1;
+    private int _firstSteps = 1;
+
+    /// <summary>Gives the next message the whole time again.</summary>
+    /// <param name="firstSteps">The step timeouts that its first byte may take.</param>
+    public void Restart(int firstSteps)
+    {
+        _firstSteps = firstSteps;
+        _started = null;
+        _stepRemaining = 1;
+    }
 
     /// <summary>Reads the available bytes: at least one, unless the stream has ended.</summary>
     /// <exception cref="TimeoutException">Too few bytes arrived in time.</exception>
@@ -90,7 +102,7 @@ internal sealed class StreamDeadline(TimeSpan stepTimeout, TimeProvider timeProv
         if (_started is not { } started)
         {
             _started = _stepStarted = timeProvider.GetTimestamp();
-            return stepTimeout;
+            return _firstSteps * stepTimeout < s_longestTimer ? _firstSteps * stepTimeout : s_longestTimer;
         }
 
         TimeSpan ofStep = stepTimeout - timeProvider.GetElapsedTime(_stepStarted);

@@ -46,7 +46,7 @@ internal static class RecordTargets
         UserMessageHeader.TryRead(body, out UserMessageHeader header);
         Promise.Holds(header.Length is >= 0 and <= WireLimits.MaximumUserMessage, "A length is within its limit");
         var output = new ArrayBufferWriter<byte>();
-        UserMessageHeader.Write(output, header.Length, header.Sender, header.AsksWait, header.AsksShare);
+        header.Write(output);
         Promise.Holds(UserMessageHeader.TryRead(output.WrittenMemory[1..], out UserMessageHeader again) && again == header, "Encoded again it says the same");
     }
 

@@ -80,6 +80,22 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
+    public void No_call_times_out_when_a_full_line_becomes_much_slower([Values(Length, 150_000)] int length)
+    {
+        using VirtualCluster cluster = Start(senders: 1, new(), megabits: 200);
+        Member receiver = cluster.Nodes[0].Cluster.LocalMember;
+        byte[] message = new byte[length];
+        cluster.Read(cluster.Nodes[0]);
+        Cluster sender = cluster.Nodes[1].Cluster;
+        Task[] sends = [.. Enumerable.Range(0, 70_000_000 / length).Select(_ => sender.SendAsync(receiver, message, Delivery.Reliable))];
+        Assert.That(cluster.RunUntil(() => sends[^(20_000_000 / length)].IsCompleted, Enough));
+
+        cluster.Network.Line!.ChangeTo(megabits: 5);
+
+        AssertAllSucceed(cluster, sends);
+    }
+
+    [Test]
     public void Messages_that_shrink_well_do_not_widen_a_lane_beyond_what_others_need()
     {
         using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, compresses: true);

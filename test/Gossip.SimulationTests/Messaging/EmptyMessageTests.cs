@@ -19,7 +19,7 @@ public sealed class EmptyMessageTests
         if (delivery == Delivery.Reliable)
         {
             var empty = new ArrayBufferWriter<byte>();
-            UserMessageHeader.Write(empty, 0);
+            new UserMessageHeader(0).Write(empty);
             Assert.That(cluster.Converse(cluster.Stranger(), node, empty.WrittenSpan.ToArray()), Is.Empty);
         }
         else

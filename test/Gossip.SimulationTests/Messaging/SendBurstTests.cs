@@ -30,7 +30,8 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
 
         AssertAllSucceed(cluster, sends);
         Assert.That(received.Select(NumberOf).Order(), Is.EqualTo(Enumerable.Range(0, Count)));
-        Assert.That(cluster.Network.Statistics.Connections - before, Is.EqualTo(isLinked && length < 16_384 ? 0 : Count));
+        long connections = cluster.Network.Statistics.Connections - before;
+        Assert.That(connections, isLinked && length < 16_384 ? Is.Zero : Is.InRange(LaneWidth.Least, 3 * LaneWidth.Least));
     }
 
     [Test]

@@ -128,6 +128,17 @@ public sealed class SendTests
     }
 
     [Test]
+    public void A_reliable_message_arrives_with_the_longest_stream_timeout()
+    {
+        using VirtualCluster cluster = Joined(2, options => options with { StreamTimeout = TimeSpan.FromDays(24) });
+        List<UserMessage> received = cluster.Read(cluster.Nodes[1]);
+
+        cluster.Send(cluster.Nodes[0], cluster.Nodes[1].Cluster.LocalMember, Noise(20_000), Delivery.Reliable);
+
+        Assert.That(received, Has.Count.EqualTo(1));
+    }
+
+    [Test]
     public void A_cancelled_send_throws_with_its_token([Values] bool beforehand)
     {
         using VirtualCluster cluster = Joined(1);

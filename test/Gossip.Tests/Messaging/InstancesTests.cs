@@ -34,6 +34,33 @@ public sealed class InstancesTests
     }
 
     [Test]
+    public void A_message_in_flight_is_accepted_however_many_overtake_it([Values(8191, 8192, 50_000)] int overtaking)
+    {
+        var sender = new Instances(Instances.Numbers(seed: 1), _time);
+        DirectHeader stalled = sender.NextTo(_receiver.Own, Delivery.Reliable, 1);
+        sender.Hold(stalled);
+
+        DirectHeader[] later = [.. Enumerable.Range(0, overtaking).Select(_ => sender.NextTo(_receiver.Own, Delivery.Reliable, 1))];
+
+        Assert.That(later.Append(stalled).Count(header => _receiver.Accept(header, Source) != DirectVerdict.Accepted), Is.Zero);
+        Assert.That(later.Count(header => header.From == stalled.From), Is.EqualTo(8191), "the series lasts as long as it can");
+        Assert.That(_receiver.Accept(stalled, Source), Is.EqualTo(DirectVerdict.Repeated));
+    }
+
+    [Test]
+    public void A_message_that_has_ended_starts_no_new_series()
+    {
+        var sender = new Instances(Instances.Numbers(seed: 1), _time);
+        DirectHeader ended = sender.NextTo(_receiver.Own, Delivery.Reliable, 1);
+        sender.Hold(ended);
+        sender.Release(ended);
+
+        IEnumerable<ulong> series = Enumerable.Range(0, 10_000).Select(_ => sender.NextTo(_receiver.Own, Delivery.Reliable, 1).From);
+
+        Assert.That(series.Distinct(), Is.EqualTo([ended.From]));
+    }
+
+    [Test]
     public void A_message_is_for_one_instance_only()
     {
         DirectHeader header = _sender.NextTo(_receiver.Own, Delivery.Reliable, 1);

@@ -53,27 +53,17 @@ internal sealed class LaneWidthTests
     }
 
     [Test]
-    public void Only_a_wide_lane_spaces_the_starts_of_its_messages()
-    {
-        LaneWidth width = New();
-        Accept(width, 1, _ => 240, isInDemand: false);
-        Assert.That(width.GapAfter(20_000), Is.EqualTo(TimeSpan.Zero));
-
-        Accept(width, 1000, _ => 240, allowed: 120);
-
-        Assert.That(width.GapAfter(20_000), Is.EqualTo(TimeSpan.FromMilliseconds(2)));
-    }
-
-    [TestCase(5_000_000, 1000, 15_000_000)]
-    [TestCase(20_000, 240, 4 << 20)]
-    [TestCase(1, 0, 30_000_000)]
-    public void A_lane_holds_only_the_bytes_that_the_line_has_shown_it_carries(long wireBytes, int milliseconds, long bytes)
+    public void The_handshake_of_a_new_connection_is_not_taken_for_a_queue()
     {
         LaneWidth width = New();
 
-        width.NoteRate(wireBytes, TimeSpan.FromMilliseconds(milliseconds));
+        for (int message = 0; message < 10; message++)
+        {
+            width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(80), IsReused: true, LaneWidth.Most), isInDemand: true);
+            width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(240), IsReused: false, LaneWidth.Most), isInDemand: true);
+        }
 
-        Assert.That(width.Bytes, Is.EqualTo(bytes));
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + 20));
     }
 
     [Test]
@@ -94,7 +84,7 @@ internal sealed class LaneWidthTests
     {
         for (int message = 0; message < count; message++)
         {
-            width.Accepted(20_000, TimeSpan.FromMilliseconds(milliseconds(width.Places)), isInDemand, allowed);
+            width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(milliseconds(width.Places)), IsReused: false, allowed), isInDemand);
         }
     }
 }

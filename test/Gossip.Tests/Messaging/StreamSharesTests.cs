@@ -1,4 +1,5 @@
 using Gossip.Messaging;
+using Gossip.Transports.Tls;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Messaging;
@@ -21,6 +22,15 @@ internal sealed class StreamSharesTests
         };
 
         Assert.That(New(limits).Grant(sender: 1, 20_000), Is.EqualTo(share));
+    }
+
+    [Test]
+    public async Task The_share_respects_the_limit_of_TLS_handshakes()
+    {
+        using var authority = new TestAuthority();
+        await using var transport = new TlsTransport(authority.Options("node") with { MaximumHandshakes = 64 });
+
+        Assert.That(new StreamShares(GossipOptions.Lan() with { Transport = transport }).Grant(sender: 1, 20_000), Is.EqualTo(16));
     }
 
     [Test]

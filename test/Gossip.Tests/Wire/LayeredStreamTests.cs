@@ -207,7 +207,7 @@ public sealed class LayeredStreamTests
     private static async Task<byte[]> SendAsync(LayerSettings settings, StreamRole role = StreamRole.Dialler, bool compress = false)
     {
         MessageStreamWriter writer = Writer(settings, role);
-        UserMessageHeader.Write(writer.Message, Payload.Length);
+        new UserMessageHeader(Payload.Length).Write(writer.Message);
         writer.Message.Write(Payload);
         using var sent = new MemoryStream();
         await writer.SendAsync(sent, compress, default);

@@ -94,7 +94,7 @@ public sealed class MessagePropertyTests
             PushPullHeader.Write(output, nodes, length, join);
             bool pushPull = PushPullHeader.TryRead(output.WrittenMemory[1..], out PushPullHeader h) && h == new PushPullHeader(nodes, length, join);
             output.ResetWrittenCount();
-            UserMessageHeader.Write(output, length);
+            new UserMessageHeader(length).Write(output);
             return pushPull && UserMessageHeader.TryRead(output.WrittenMemory[1..], out UserMessageHeader u) && u.Length == length;
         });
 }

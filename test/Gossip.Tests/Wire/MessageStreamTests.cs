@@ -70,7 +70,7 @@ public sealed class MessageStreamTests
     {
         WireVector vector = WireVectors.Named("user-stream");
         MessageStreamWriter writer = Writer();
-        UserMessageHeader.Write(writer.Message, vector.Hex("payload").Length);
+        new UserMessageHeader(vector.Hex("payload").Length).Write(writer.Message);
         writer.Message.Write(vector.Hex("payload"));
         Assert.That(writer.Message.WrittenSpan.ToArray(), Is.EqualTo(vector.Bytes));
         using MessageStreamReader reader = Reader(vector.Bytes, bytesPerRead: 1);

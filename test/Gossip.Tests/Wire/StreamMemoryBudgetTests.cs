@@ -130,7 +130,7 @@ public sealed class StreamMemoryBudgetTests
     private static byte[] UserMessage(int length)
     {
         var buffer = new ArrayBufferWriter<byte>();
-        UserMessageHeader.Write(buffer, length);
+        new UserMessageHeader(length).Write(buffer);
         return [.. buffer.WrittenSpan, .. new byte[length]];
     }
 }

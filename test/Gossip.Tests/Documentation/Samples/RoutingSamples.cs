@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Threading.Channels;
 using Gossip.Transports;
 
@@ -46,8 +47,15 @@ public sealed class FedTransport(ITransport shared) : ITransport
 
         while (_connections.Reader.TryRead(out StreamConnection? connection))
         {
-            await connection.Stream.DisposeAsync();
+            await RefuseAsync(connection.Stream);
         }
+    }
+
+    /// <summary>Resets a connection. Some senders take an orderly end for the delivery of their message.</summary>
+    public static ValueTask RefuseAsync(Stream stream)
+    {
+        (stream as NetworkStream)?.Socket.Close(timeout: 0);
+        return stream.DisposeAsync();
     }
 }
 #endregion
@@ -71,7 +79,7 @@ internal static class RoutingSamples
         (string label, Stream stream) = await LabelHeader.RemoveFromStreamAsync(accepted, timeout);
         if (label != "shop" || !shop.TryAdd(stream, source))
         {
-            await stream.DisposeAsync();
+            await FedTransport.RefuseAsync(accepted);
         }
         #endregion
     }
