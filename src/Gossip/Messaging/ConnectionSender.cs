@@ -25,8 +25,8 @@ internal sealed class ConnectionSender(
     /// <param name="payload">The message.</param>
     /// <param name="turn">Its turn. The connection that it holds is used. Afterwards it holds one if the receiver has offered that.</param>
     /// <param name="cancellationToken">Cancels sending.</param>
-    /// <returns>The <see cref="MessageReceipt.Share"/> if the receiver has told it, and whether the connection was open already.</returns>
-    public async Task<(uint? Share, bool IsReused)> SendAsync(
+    /// <returns>The <see cref="MessageReceipt.Share"/> if the receiver has told it, and the place of the message on its connection.</returns>
+    public async Task<(uint? Share, ConnectionUse Use)> SendAsync(
         NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, CancellationToken cancellationToken)
     {
         Allowance.Share share = await turn.WaitForAsync(TakeMemoryAsync(destination, payload.Length, cancellationToken));
@@ -41,7 +41,7 @@ internal sealed class ConnectionSender(
             }
 
             return outcome.Gone is null
-                ? (outcome.Share, outcome.IsReused)
+                ? (outcome.Share, outcome.Use)
                 : throw new WireException("another node answers there each time.");
         }
         finally
@@ -121,7 +121,9 @@ internal sealed class ConnectionSender(
             _slow.Add(destination, waited);
         }
 
-        return new Outcome(receipt.OtherInstance == Instances.None ? null : receiver.Instance, receipt.Share, IsReused: offered is not null);
+        ConnectionUse useIfNew = receipt.OffersMore ? ConnectionUse.First : ConnectionUse.Only;
+        ulong? missed = receipt.OtherInstance == Instances.None ? null : receiver.Instance;
+        return new Outcome(missed, receipt.Share, offered is null ? useIfNew : ConnectionUse.Later);
     }
 
     private async Task<MessageReceipt> TransferAsync(
@@ -248,6 +250,6 @@ internal sealed class ConnectionSender(
     /// <summary>The answer to a message.</summary>
     /// <param name="Gone">If it was not delivered, the instance that it was for and that no longer exists.</param>
     /// <param name="Share">The <see cref="MessageReceipt.Share"/>.</param>
-    /// <param name="IsReused">Whether the connection had carried another message before.</param>
-    private readonly record struct Outcome(ulong? Gone, uint? Share, bool IsReused);
+    /// <param name="Use">The place of the message on its connection.</param>
+    private readonly record struct Outcome(ulong? Gone, uint? Share, ConnectionUse Use);
 }

@@ -26,7 +26,7 @@ internal sealed class LaneWidth(TimeSpan longest)
     private const double Queued = 1.5;
 
     /// <summary>By the logarithm of the length. A new connection costs a handshake and a slow start, so it is judged separately.</summary>
-    private readonly Dictionary<(int Size, bool IsReused), TimeSpan> _fastest = [];
+    private readonly Dictionary<(int Size, ConnectionUse Use), TimeSpan> _fastest = [];
 
     /// <summary>The places of the messages in a row that were slow although the lane was at its narrowest.</summary>
     private int _slowWhileNarrow;
@@ -39,8 +39,27 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <param name="isInDemand">Whether further calls wait for places.</param>
     public void Accepted(int length, Transfer transfer, bool isInDemand)
     {
-        (TimeSpan took, bool isReused, int allowed) = transfer;
-        (int, bool) kind = (int.Log2(length), isReused);
+        (TimeSpan took, ConnectionUse use, int allowed) = transfer;
+        int places = Places;
+        if (took > longest)
+        {
+            places -= SendLane.PlacesOf(length);
+        }
+        else if (use != ConnectionUse.First)
+        {
+            places += Judge(length, transfer, isInDemand) * SendLane.PlacesOf(length);
+        }
+
+        Places = Math.Clamp(places, Least, Math.Clamp(allowed, Least, Most));
+    }
+
+    public void Failed() => Places = Least;
+
+    /// <returns>1 if the lane should widen, -1 if it should narrow, and otherwise 0.</returns>
+    private int Judge(int length, Transfer transfer, bool isInDemand)
+    {
+        TimeSpan took = transfer.Took;
+        (int, ConnectionUse) kind = (int.Log2(length), transfer.Use);
         TimeSpan fastest = _fastest.GetValueOrDefault(kind, took);
         bool hasQueued = took > Queued * fastest;
         _slowWhileNarrow = hasQueued && Places == Least ? _slowWhileNarrow + SendLane.PlacesOf(length) : 0;
@@ -52,24 +71,28 @@ internal sealed class LaneWidth(TimeSpan longest)
             _fastest[kind] = took;
         }
 
-        int places = Places;
-        if (hasQueued || took > longest)
+        if (hasQueued)
         {
-            places -= SendLane.PlacesOf(length);
-        }
-        else if (isInDemand && took <= Full * fastest)
-        {
-            places += SendLane.PlacesOf(length);
+            return -1;
         }
 
-        Places = Math.Clamp(places, Least, Math.Clamp(allowed, Least, Most));
+        return isInDemand && took <= Full * fastest ? 1 : 0;
     }
-
-    public void Failed() => Places = Least;
 }
 
 /// <summary>A message that was accepted over a connection.</summary>
 /// <param name="Took">The time from its turn until then.</param>
-/// <param name="IsReused">Whether the connection had carried another message before.</param>
+/// <param name="Use">Its place on the connection.</param>
 /// <param name="Allowed">The places that the receiver allows.</param>
-internal readonly record struct Transfer(TimeSpan Took, bool IsReused, int Allowed);
+internal readonly record struct Transfer(TimeSpan Took, ConnectionUse Use, int Allowed);
+
+/// <summary>The place of a message on its connection.</summary>
+internal enum ConnectionUse
+{
+    /// <summary>The connection was opened for it, and was not offered for another.</summary>
+    Only,
+
+    /// <summary>It has paid for the handshake and the slow start. The later ones say more about the line.</summary>
+    First,
+    Later,
+}

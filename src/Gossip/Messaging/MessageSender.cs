@@ -94,8 +94,8 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
             if (!hasWaited || !await turn.WaitForAsync(new ValueTask<bool>(TrySendOverLinkAsync(call, cancellationToken))))
             {
                 long began = node.Time.GetTimestamp();
-                (uint? share, bool isReused) = await connections.SendAsync(destination, payload, turn, cancellationToken);
-                transfer = new Transfer(node.Time.GetElapsedTime(began), isReused, AllowedPlaces(destination, share));
+                (uint? share, ConnectionUse use) = await connections.SendAsync(destination, payload, turn, cancellationToken);
+                transfer = new Transfer(node.Time.GetElapsedTime(began), use, AllowedPlaces(destination, share));
             }
         }
         catch (Exception exception)

@@ -52,18 +52,22 @@ internal sealed class LaneWidthTests
         Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
     }
 
-    [Test]
-    public void The_handshake_of_a_new_connection_is_not_taken_for_a_queue()
+    [TestCase(ConnectionUse.Only, 240, 1)]
+    [TestCase(ConnectionUse.First, 240, 0)]
+    [TestCase(ConnectionUse.First, 3000, 0)]
+    [TestCase(ConnectionUse.First, 3001, -1)]
+    [TestCase(ConnectionUse.Later, 96, 1)]
+    [TestCase(ConnectionUse.Later, 97, 0)]
+    [TestCase(ConnectionUse.Later, 120, 0)]
+    [TestCase(ConnectionUse.Later, 121, -1)]
+    public void A_message_is_compared_only_with_others_of_its_place_on_a_connection(ConnectionUse use, int milliseconds, int change)
     {
         LaneWidth width = New();
+        width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(80), ConnectionUse.Later, LaneWidth.Most), isInDemand: true);
 
-        for (int message = 0; message < 10; message++)
-        {
-            width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(80), IsReused: true, LaneWidth.Most), isInDemand: true);
-            width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(240), IsReused: false, LaneWidth.Most), isInDemand: true);
-        }
+        width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(milliseconds), use, LaneWidth.Most), isInDemand: true);
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + 20));
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + 1 + change));
     }
 
     [Test]
@@ -84,7 +88,8 @@ internal sealed class LaneWidthTests
     {
         for (int message = 0; message < count; message++)
         {
-            width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(milliseconds(width.Places)), IsReused: false, allowed), isInDemand);
+            TimeSpan took = TimeSpan.FromMilliseconds(milliseconds(width.Places));
+            width.Accepted(20_000, new Transfer(took, ConnectionUse.Only, allowed), isInDemand);
         }
     }
 }

@@ -94,7 +94,7 @@ internal sealed class SendLaneTests
         {
             for (int message = 0; message < count; message++)
             {
-                _lane.Accepted(_open.Dequeue(), new Transfer(TimeSpan.FromMilliseconds(80), IsReused: true, LaneWidth.Most));
+                _lane.Accepted(_open.Dequeue(), new Transfer(TimeSpan.FromMilliseconds(80), ConnectionUse.Later, LaneWidth.Most));
             }
         }
     }
