@@ -43,6 +43,9 @@ internal static class History
     /// <summary>Version 0.12, whose reliable sends wait for a slow reader.</summary>
     public const string TwelfthRelease = "4169824567461747ee17f87e15fb9e225216aa59";
 
+    /// <summary>Version 0.13, whose reliable messages share a link with topics.</summary>
+    public const string ThirteenthRelease = "06980d0d438ad8d6c3657359e781d3785ed9ce71";
+
     /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
     public static IEnumerable<(Version Version, string Commit)> Releases =>
         from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")
