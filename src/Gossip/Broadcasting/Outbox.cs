@@ -206,8 +206,13 @@ internal sealed class Outbox
 
     private void EndGossip(KeptBroadcast broadcast, BroadcastOutcome outcome)
     {
+        bool isStranded = broadcast.Gossiping is { IsStranded: true };
         broadcast.Gossiping = null;
-        if (outcome == BroadcastOutcome.Dropped)
+        if (isStranded)
+        {
+            broadcast.Outcome = outcome; // the gossiper reports it, with its cause
+        }
+        else if (outcome == BroadcastOutcome.Dropped)
         {
             CountAsDropped(broadcast);
         }

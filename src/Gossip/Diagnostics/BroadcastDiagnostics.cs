@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Diagnostics;
@@ -36,6 +37,31 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
         if (throttle.Allows(LogCause.BroadcastsDropped, out LeftOut leftOut))
         {
             BroadcastsDropped(count, leftOut);
+        }
+    }
+
+    /// <summary>Reports the broadcasts that were dropped because no packet has had room for them for a time.</summary>
+    public void Stranded(int count, TimeSpan waited)
+    {
+        if (count == 0)
+        {
+            return;
+        }
+
+        metrics.BroadcastsDropped(count);
+        if (throttle.Allows(LogCause.BroadcastsStranded, out LeftOut leftOut))
+        {
+            BroadcastsStranded(count, waited, leftOut);
+        }
+    }
+
+    /// <summary>Reports a message that the relay wants to pass on, and that is too long for this node's packets.</summary>
+    public void NotRelayed(IPEndPoint source, int length, int maximum)
+    {
+        metrics.Dropped(DropReason.TooLongToRelay, TrafficKind.User);
+        if (throttle.Allows(LogCause.TooLongToRelay, out LeftOut leftOut))
+        {
+            TooLongToRelay(length, source, maximum, leftOut);
         }
     }
 
@@ -131,6 +157,14 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     [LoggerMessage(66, LogLevel.Warning, "The member at {Address} has not confirmed broadcasts that this node can no longer repair. "
         + "With RelayOnce, other members would repair them{LeftOut}")]
     private partial void BroadcastsUnconfirmed(IPEndPoint address, LeftOut leftOut);
+
+    [LoggerMessage(98, LogLevel.Warning, "Dropped {Count} broadcasts, because GossipInterval is zero and no probe has had room for them "
+        + "for {Wait}. They are too long to fit beside a probe, or there are no probes. Set GossipInterval above zero{LeftOut}")]
+    private partial void BroadcastsStranded(int count, RoundedTime wait, LeftOut leftOut);
+
+    [LoggerMessage(99, LogLevel.Warning, "A message of {Length} bytes from {Source} is too long to relay, so other members may miss it. "
+        + "This node's broadcasts have at most {Maximum} bytes. Give all nodes the same Limits.PacketBufferSize{LeftOut}")]
+    private partial void TooLongToRelay(int length, IPEndPoint source, int maximum, LeftOut leftOut);
 
     [LoggerMessage(80, LogLevel.Warning, "Member {Member} has been slowing this node's broadcasts for {Wait}, because its inbox is full. "
         + "Its application reads messages more slowly than they are sent{LeftOut}")]

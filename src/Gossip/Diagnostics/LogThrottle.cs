@@ -169,6 +169,8 @@ internal enum LogCause
     BroadcastsDropped,
     BroadcastsMissed,
     BroadcastsUnconfirmed,
+    BroadcastsStranded,
+    TooLongToRelay,
     SlowedByMember,
     ReaderSlowsSenders,
     ReaderIsBehind,

@@ -18,6 +18,12 @@ internal sealed class Broadcast
 
     public required BroadcastPlace Place { get; set; }
 
+    /// <summary>For how long no packet has had room for it (<see cref="TransmitLimitedQueue.DropStranded"/>).</summary>
+    public TimeSpan TimeWithoutRoom { get; set; }
+
+    /// <summary>Whether it was dropped for that reason.</summary>
+    public bool IsStranded { get; set; }
+
     public bool IsAccusation => Message is [(byte)MessageType.Suspect or (byte)MessageType.Dead, ..];
 
     /// <summary>Whether it is already in the packet that is being written.</summary>

@@ -23,6 +23,12 @@ internal static class GossipRule
     }
 
     /// <summary>
+    /// Returns for how long a node that does not gossip keeps a message that fits beside no probe. Slow probes get their turn too.
+    /// </summary>
+    public static TimeSpan LongestWaitForRoom(GossipOptions options) =>
+        TimeSpan.FromSeconds(Math.Max(30, 10 * options.ProbeInterval.TotalSeconds));
+
+    /// <summary>
     /// Returns the wait for the first tick, so that nodes that have heard the same update do not all send at the same time.
     /// </summary>
     /// <param name="interval">The time between ticks.</param>

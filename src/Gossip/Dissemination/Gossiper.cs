@@ -73,10 +73,26 @@ internal sealed class Gossiper(
             queues.Messages.Prune(0, BroadcastOutcome.NoMembers);
         }
 
+        if (node.Options.GossipInterval == TimeSpan.Zero && !expectsMembers())
+        {
+            DropStrandedMessages();
+        }
+
         if (GossipRule.Sends(node.Options, yields, hasMessages: queues.Messages.Count > 0))
         {
             SendTo(receivers);
         }
+    }
+
+    /// <summary>
+    /// Without gossip, a message has to fit beside a ping or an ack, and there may be none. Ticks count, and not the clock, so that a pause
+    /// of this process drops nothing.
+    /// </summary>
+    private void DropStrandedMessages()
+    {
+        TimeSpan limit = GossipRule.LongestWaitForRoom(node.Options);
+        int dropped = queues.Messages.DropStranded(_interval, limit);
+        node.Diagnostics.Broadcasts.Stranded(dropped, limit);
     }
 
     private void SendTo(Member[] receivers)

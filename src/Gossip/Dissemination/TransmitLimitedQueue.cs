@@ -17,6 +17,9 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     private readonly List<Broadcast> _taken = [];
     private long _lastId;
 
+    /// <summary>The most room that a packet has had since the last <see cref="DropStranded"/>, in bytes.</summary>
+    private int _largestRoom;
+
     public Lock Gate => _gate;
 
     public int Count => _inOrder.Count;
@@ -113,6 +116,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     {
         lock (_gate)
         {
+            _largestRoom = Math.Max(_largestRoom, packet.RemainingToFill);
             int left = maximumBytes;
             for (int i = FindFitting(0, packet); i < _inOrder.Count && _inOrder[i].Message.Length <= left; i = FindFitting(i + 1, packet))
             {
@@ -131,6 +135,31 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
 
             _taken.Clear();
             return maximumBytes - left;
+        }
+    }
+
+    /// <summary>Drops the messages for which no packet has room. One that only waits behind others stays.</summary>
+    /// <param name="elapsed">The time that counts since the last call.</param>
+    /// <param name="limit">For how long a message may find no room.</param>
+    /// <returns>The number of dropped messages.</returns>
+    public int DropStranded(TimeSpan elapsed, TimeSpan limit)
+    {
+        lock (_gate)
+        {
+            foreach (Broadcast broadcast in _inOrder)
+            {
+                broadcast.TimeWithoutRoom = broadcast.Message.Length <= _largestRoom ? TimeSpan.Zero : broadcast.TimeWithoutRoom + elapsed;
+            }
+
+            _largestRoom = 0;
+            List<Broadcast> stranded = _inOrder.FindAll(broadcast => broadcast.TimeWithoutRoom > limit);
+            foreach (Broadcast broadcast in stranded)
+            {
+                broadcast.IsStranded = true;
+                End(broadcast, BroadcastOutcome.Dropped);
+            }
+
+            return stranded.Count;
         }
     }
 

@@ -214,7 +214,7 @@ internal sealed class MessageReceiver
         }
         else
         {
-            _diagnostics.Metrics.Dropped(DropReason.TooLongToRelay, TrafficKind.User);
+            _diagnostics.Broadcasts.NotRelayed(message.Origin, message.Payload.Length, _broadcasts.MaximumMessageLength);
         }
     }
 

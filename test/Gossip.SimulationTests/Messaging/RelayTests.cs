@@ -129,4 +129,21 @@ public sealed class RelayTests
         Assert.That(received, Has.Count.EqualTo(1));
         Assert.That(drops["too_long_to_relay"], Is.EqualTo(1));
     }
+
+    [Test]
+    public void A_relay_warns_of_a_broadcast_that_is_too_long_for_its_packets([Values] bool isTooLong)
+    {
+        using var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode from = cluster.AddNode(configure: options => options with { Limits = new() { PacketBufferSize = 8000 } });
+        VirtualNode relay = cluster.AddNode(configure: options => options with { MessageRelay = new RelayOnce(), LoggerFactory = log });
+        cluster.JoinAll();
+        int length = relay.Cluster.Broadcasts.MaximumMessageLength + (isTooLong ? 1 : 0);
+
+        cluster.Run(() => from.Cluster.BroadcastAsync(Noise(length)));
+        cluster.Advance(TimeSpan.FromSeconds(1));
+
+        string warning = $"{length} bytes from {from.EndPoint} is too long to relay";
+        Assert.That(log.Lines, Has.Exactly(isTooLong ? 1 : 0).Contains(warning));
+    }
 }
