@@ -264,6 +264,53 @@ public sealed class TransmitLimitedQueueTests
     }
 
     [Test]
+    public void Only_the_accusations_that_are_still_queued_are_counted()
+    {
+        _queue.Enqueue("b", [(byte)MessageType.Suspect]);
+        _queue.Enqueue("c", [(byte)MessageType.Dead]);
+        Assert.That(_queue.AccusationCount, Is.EqualTo(2));
+
+        _queue.Enqueue("b", [(byte)MessageType.Alive]);
+        Assert.That(_queue.AccusationCount, Is.EqualTo(1));
+
+        _queue.Prune(0);
+        Assert.That(_queue.AccusationCount, Is.Zero);
+    }
+
+    [TestCase(19, ExpectedResult = 0)]
+    [TestCase(20, ExpectedResult = 20)]
+    public int A_message_is_sent_as_soon_as_the_allowed_bytes_cover_it(int maximumBytes)
+    {
+        Enqueue("b", 20);
+        _writer.Begin(PacketSize);
+
+        return _queue.Fill(_writer, Often, maximumBytes);
+    }
+
+    [Test]
+    public void A_queue_that_has_become_empty_does_not_keep_the_room_of_its_peak()
+    {
+        long first = BytesToFillAndEmpty(keep: 1);
+        long withRoom = BytesToFillAndEmpty(keep: 0);
+        long afterEmpty = BytesToFillAndEmpty(keep: 0);
+
+        Assert.That(afterEmpty - withRoom, Is.GreaterThan((first - withRoom) / 2), "it has to grow again");
+
+        long BytesToFillAndEmpty(int keep)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 2_000; i++)
+            {
+                Enqueue($"member {i}", 20);
+            }
+
+            long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+            _queue.Prune(keep);
+            return allocated;
+        }
+    }
+
+    [Test]
     public void The_message_is_copied()
     {
         byte[] message = Message("before", 20);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Gossip.Members;
 using static Gossip.Tests.Members.RuleFixture;
 
 namespace Gossip.Tests.Members;
@@ -209,5 +210,31 @@ public sealed class AliveRuleTests
 
         Assert.That(node.Knows("c"), Is.False);
         Assert.That(node.Happened(), Is.EqualTo(["c refused: TableFull", "tell alive b 2"]));
+    }
+
+    [Test]
+    public void Metadata_may_not_grow_beyond_what_a_push_pull_holds()
+    {
+        RuleFixture node = new RuleFixture(tableLength: 1800).With("b", "c", "d", "e");
+        string metadata = new('m', 512);
+        node.Hear(Alive("b", incarnation: 2, metadata: metadata), Alive("c", incarnation: 2, metadata: metadata));
+        node.Happened();
+
+        node.Hear(Alive("d", incarnation: 2, metadata: metadata), Alive("e", incarnation: 2));
+
+        Assert.That(node.Happened(), Is.EqualTo(["d refused: TableFull", "tell alive e 2"]));
+        Assert.That((node["c"].Metadata.Length, node["d"].Metadata.Length), Is.EqualTo((512, 0)));
+    }
+
+    [Test]
+    public void In_a_join_storm_a_node_announces_its_own_move_and_no_other_arrival()
+    {
+        var node = new RuleFixture();
+        node.Effects.IsInJoinStorm = true;
+
+        node.Hear(Alive("b"));
+        node.Do(new MembershipCommand.Move(At("z"), new TaskCompletionSource()));
+
+        Assert.That(node.Happened().Where(line => line.StartsWith("tell", StringComparison.Ordinal)), Is.EqualTo(["tell alive a 2"]));
     }
 }

@@ -29,6 +29,23 @@ public sealed class NameConflictTests
     }
 
     [Test]
+    public void Without_probes_a_settled_claim_is_not_verified_for_two_probe_timeouts()
+    {
+        RuleFixture node = new RuleFixture(options => options.ProbeInterval = TimeSpan.Zero).With("b");
+        node.Hear(Alive("b", incarnation: 2, at: Elsewhere));
+        node.Settle("b", ClaimOutcome.BothAnswer);
+        node.Happened();
+
+        node.Time.Advance(node.Options.ProbeTimeout);
+        node.Hear(Alive("b", incarnation: 3, at: Elsewhere));
+        Assert.That(node.Happened(), Is.Empty);
+
+        node.Time.Advance(node.Options.ProbeTimeout);
+        node.Hear(Alive("b", incarnation: 4, at: Elsewhere));
+        Assert.That(node.Happened(), Is.EqualTo([$"ask b at {At("b")}, claimed at {Elsewhere}"]));
+    }
+
+    [Test]
     public void A_conflict_names_the_holder_and_the_claimant()
     {
         RuleFixture node = new RuleFixture().With("b");

@@ -17,6 +17,17 @@ public sealed class NewsOfOurselvesTests
         Assert.That(node.Announcement, Is.EquivalentTo(["tell alive a 1", "a to be probed", "MemberJoined a"]));
     }
 
+    [TestCase(1u, 0, 1)]
+    [TestCase(7u, 1, 0)]
+    public void An_accusation_of_a_higher_incarnation_is_a_return_and_no_doubt(uint incarnation, int returns, int doubts)
+    {
+        RuleFixture node = new RuleFixture().With("b");
+
+        node.HearSuspect("a", incarnation, from: "b");
+
+        Assert.That((node.Effects.AnnouncedReturns, node.Local.Accusations), Is.EqualTo((returns, doubts)));
+    }
+
     [Test]
     public void An_echo_of_our_last_news_is_ignored()
     {

@@ -86,9 +86,10 @@ internal sealed class RecordedEffects : IMembershipEffects
         _lines.Add("refuted");
     }
 
-    public void Returned()
-    {
-    }
+    /// <summary>How often the node has asked that others hear of its return.</summary>
+    public int AnnouncedReturns { get; private set; }
+
+    public void Returned() => AnnouncedReturns++;
 
     public void Moved(IPEndPoint before, IPEndPoint endPoint) => _lines.Add($"moved from {before} to {endPoint}");
 

@@ -14,12 +14,12 @@ internal sealed class RuleFixture
 
     private readonly Dictionary<string, Suspicion> _suspicions = new(StringComparer.Ordinal);
 
-    public RuleFixture(Action<GossipOptions>? configure = null, string metadata = "")
+    public RuleFixture(Action<GossipOptions>? configure = null, string metadata = "", long tableLength = long.MaxValue)
     {
         Options = GossipOptions.Lan() with { NodeName = "a", TimeProvider = Time };
         configure?.Invoke(Options);
         Local = new LocalNode("a", At("a"), Encoding.UTF8.GetBytes(metadata), Versions);
-        Table = new MemberTable(Options.Limits.MaximumMembers);
+        Table = new MemberTable(Options.Limits.MaximumMembers, maximumLength: tableLength);
         Rules = new MembershipRules(Table, Local, Effects, Options);
         Do(new MembershipCommand.Announce(new TaskCompletionSource()));
         Announcement = Effects.Take();

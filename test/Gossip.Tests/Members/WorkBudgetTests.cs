@@ -156,6 +156,29 @@ public sealed class WorkBudgetTests
         Assert.That(SpendAll(budget), Is.EqualTo(63));
     }
 
+    [Test]
+    public void Tokens_from_before_a_sign_of_overload_count_at_the_full_rate()
+    {
+        WorkBudget budget = NewBudget(3);
+        SpendAll(budget);
+        Advance(2);
+
+        budget.NoteLateness(TimeSpan.FromSeconds(0.5));
+
+        Assert.That(SpendAll(budget), Is.EqualTo(16));
+    }
+
+    [Test]
+    public void Tokens_that_a_sign_of_overload_has_taken_must_be_earned_again()
+    {
+        WorkBudget budget = NewBudget(33);
+        budget.NoteLateness(TimeSpan.FromSeconds(0.5));
+
+        _time.Advance(TimeSpan.FromMilliseconds(450));
+
+        Assert.That(SpendAll(budget), Is.EqualTo(16), "at a quarter of the rate, the next token takes longer");
+    }
+
     private static int SpendAll(WorkBudget budget) => Enumerable.Range(0, 1000).Count(_ => budget.TrySpend(WorkBudget.CostOfCheck));
 
     private WorkBudget NewBudget(int members) => NodeLoadTests.NewLoad(_time, members, ProtocolRules.All).Budget;
