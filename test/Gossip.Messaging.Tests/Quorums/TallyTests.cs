@@ -24,4 +24,20 @@ public sealed class TallyTests
         tally.AddMissing(new Birth(otherBirth), (ulong)otherInstance);
         return tally.IsMajority;
     }
+
+    [Test]
+    public void No_vote_is_needed_if_none_is_missing() => Assert.That(default(Tally).IsMajority);
+
+    [TestCase(1, 7)]
+    [TestCase(7, 1)]
+    public void The_oldest_decides_a_tie_in_whatever_order_it_is_counted(int first, int second)
+    {
+        var tally = default(Tally);
+        tally.AddSelf(new Seniority(new Birth(5), 5));
+        tally.AddInTouch(new Birth(6), 6);
+        tally.AddMissing(new Birth(first), (ulong)first);
+        tally.AddMissing(new Birth(second), (ulong)second);
+
+        Assert.That(tally.IsMajority, Is.False);
+    }
 }
