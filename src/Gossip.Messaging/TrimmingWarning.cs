@@ -6,11 +6,27 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.Messaging;
 
 /// <summary>
-/// Warns once when a trimmed application gives a type of its own to the default serializer. That finds properties by reflection, and
-/// silently skips those that the trimmer has removed. Many types are complete all the same, so none is refused.
+/// Warns once when a trimmed application gives the default serializer a type that is not known to work. That finds properties and its own
+/// formatters by reflection. It silently skips the properties that the trimmer has removed, and throws without a formatter. Many types work
+/// all the same, so none is refused.
 /// </summary>
 internal sealed partial class TrimmingWarning(IMessageSerializer inner, ILogger logger) : IMessageSerializer
 {
+    /// <summary>These have been seen to work in a fully trimmed program, also as nullable values.</summary>
+    private static readonly Type[] SafeValues =
+    [
+        typeof(bool), typeof(char), typeof(byte), typeof(sbyte), typeof(short), typeof(ushort), typeof(int), typeof(uint), typeof(long),
+        typeof(ulong), typeof(float), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset),
+        typeof(TimeSpan),
+    ];
+
+    /// <summary>These have too, exactly as they are. A similar type can fail: a list of <see cref="Guid"/> does.</summary>
+    private static readonly Type[] OtherSafeTypes =
+    [
+        typeof(DateOnly), typeof(TimeOnly), typeof(Uri), typeof(Version), typeof(int[]), typeof(long[]), typeof(double[]), typeof(string[]),
+        typeof(Guid[]), typeof(List<int>), typeof(List<string>),
+    ];
+
     private int _hasWarned;
 
     /// <summary>Returns the serializer to use: with the warning if it is the default one and the application is trimmed.</summary>
@@ -31,16 +47,13 @@ internal sealed partial class TrimmingWarning(IMessageSerializer inner, ILogger 
 
     private void Note<T>()
     {
-        if (Verdict<T>.MayLoseProperties && Interlocked.Exchange(ref _hasWarned, 1) == 0)
+        if (Verdict<T>.MayFail && Interlocked.Exchange(ref _hasWarned, 1) == 0)
         {
             SerializerIsTrimmed(typeof(T).ToString());
         }
     }
 
-    /// <summary>MessagePack has its own code for enums, and for the framework's values and collections.</summary>
-    private static bool IsOwn(Type type) => type.IsArray
-        ? IsOwn(type.GetElementType()!)
-        : !type.IsEnum && (type.Namespace?.Split('.')[0] != nameof(System) || type.GenericTypeArguments.Any(IsOwn));
+    private static bool IsSafe(Type type) => SafeValues.Contains(Nullable.GetUnderlyingType(type) ?? type) || OtherSafeTypes.Contains(type);
 
     /// <summary>The runtime does not say whether it runs trimmed code, but a method that nothing calls shows it.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "It finds out whether the methods were trimmed.")]
@@ -50,13 +63,13 @@ internal sealed partial class TrimmingWarning(IMessageSerializer inner, ILogger 
     [LoggerMessage(
         214,
         LogLevel.Warning,
-        "This application is trimmed, and uses the default serializer for {Type}. Properties that its code never reads or never sets can "
+        "This application is trimmed, and uses the default serializer for {Type}. Sending or reading it may fail, and its properties may "
             + "arrive empty, without an error. Set MessengerOptions.Serializer to a JsonMessageSerializer on all members")]
     private partial void SerializerIsTrimmed(string type);
 
     private static class Verdict<T>
     {
-        public static readonly bool MayLoseProperties = IsOwn(typeof(T));
+        public static readonly bool MayFail = !IsSafe(typeof(T));
     }
 
     private static class Unused

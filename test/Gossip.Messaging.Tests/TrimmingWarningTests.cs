@@ -27,15 +27,33 @@ public sealed class TrimmingWarningTests
     }
 
     [Test]
-    public void Enums_and_types_of_the_framework_cause_no_warning()
+    public void Types_that_are_known_to_work_when_trimmed_cause_no_warning()
     {
         using var log = new RecordedLog();
         var serializer = new TrimmingWarning(new MessagePackMessages(), log);
 
-        Copy(serializer, MemberState.Alive);
-        Copy(serializer, new Dictionary<string, Guid[]> { ["ids"] = [Guid.Empty] });
+        Copy(serializer, 1);
+        Copy<Guid?>(serializer, Guid.Empty);
+        Copy(serializer, new List<string> { "tea" });
 
         Assert.That(log.Lines, Is.Empty);
+    }
+
+    [Test]
+    public void Enums_tuples_objects_and_other_collections_are_warned_of()
+    {
+        AssertWarns(DayOfWeek.Monday);
+        AssertWarns((1, 2));
+        AssertWarns(new List<Guid> { Guid.Empty });
+        AssertWarns(new Dictionary<string, int> { ["tea"] = 1 });
+        AssertWarns<object>(new Order("tea"));
+
+        static void AssertWarns<T>(T value)
+        {
+            using var log = new RecordedLog();
+            Copy(new TrimmingWarning(new MessagePackMessages(), log), value);
+            Assert.That(log.Lines, Has.Exactly(1).Contains($"{typeof(T)}. Sending or reading it may fail"));
+        }
     }
 
     private static T Copy<T>(TrimmingWarning serializer, T value)
