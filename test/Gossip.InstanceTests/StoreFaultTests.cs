@@ -78,7 +78,7 @@ internal sealed class StoreFaultTests
     /// <summary>The visitors rest while the listing hangs, because their writes would time out.</summary>
     [TestCase("stick:MarkerRead bare:c wait:20 works:abc")]
     [TestCase("stick:EntryRead bare:c wait:20 works:abc")]
-    [TestCase("rest stick:Listing bare:c wait:100")]
+    [TestCase("rest stick:Listing bare:c wait:340")]
     public async Task A_move_ends_after_one_read_has_hung(string steps)
     {
         string trace = await TraceAsync($"none 1 store {Two} keep:a {steps} recall:c");

@@ -14,7 +14,7 @@ internal sealed class StoreListing(Func<CancellationToken, IAsyncEnumerable<List
     private static readonly TimeSpan LongestLimit = TimeSpan.FromDays(1);
 
     /// <summary>For each entry. A scan of a large store can take long to find the next key with its prefix.</summary>
-    private TimeSpan _limit = TimeSpan.FromMinutes(1);
+    private TimeSpan _limit = TimeSpan.FromMinutes(5);
 
     /// <exception cref="MoveRefusedException">The listing hangs.</exception>
     public async IAsyncEnumerable<ListedEntry> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
