@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Gossip.Caching.Distributed;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Caching.Distributed;
@@ -9,22 +10,22 @@ namespace Gossip.Caching.Tests.Samples;
 /// <summary>The code of docs/operations/redis.md.</summary>
 internal static class RedisSamples
 {
-    public static void AddList(WebApplicationBuilder builder, IConnectionMultiplexer redis)
+    public static void AddList(WebApplicationBuilder builder, IConnectionMultiplexer redis, string prefix = "")
     {
         #region redis: list the entries
-        const string Prefix = ""; // RedisCacheOptions.InstanceName
+        string pattern = Regex.Replace(prefix, @"[*?\[\]\\]", @"\$0") + "*"; // escapes Redis's wildcards
         builder.Services.Configure<GossipDistributedCacheOptions>(options => options.ListStore = (_, _) => ListAsync());
 
         async IAsyncEnumerable<KeyValuePair<string, DistributedCacheEntryOptions>> ListAsync()
         {
             await foreach (RedisKey[] keys in FindPrimaries().ToAsyncEnumerable()
-                .SelectMany(server => server.KeysAsync(pattern: $"{Prefix}*")).Chunk(500))
+                .SelectMany(server => server.KeysAsync(pattern: pattern)).Chunk(500))
             {
                 foreach ((RedisKey key, DistributedCacheEntryOptions? expiry) in keys.Zip(await Task.WhenAll(keys.Select(ExpiryAsync))))
                 {
                     if (expiry is not null)
                     {
-                        yield return new($"{key}"[Prefix.Length..], expiry);
+                        yield return new($"{key}"[prefix.Length..], expiry);
                     }
                 }
             }

@@ -26,12 +26,37 @@ internal sealed class RedisListTests
             await cache.SetAsync($"{offset}", [1], new() { AbsoluteExpiration = end.ToOffset(TimeSpan.FromHours(offset)) });
         }
 
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
-        RedisSamples.AddList(builder, redis);
-        await using ServiceProvider services = builder.Services.BuildServiceProvider();
-        List<KeyValuePair<string, DistributedCacheEntryOptions>> listed =
-            await services.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value.ListStore!(services, default).ToListAsync();
+        List<KeyValuePair<string, DistributedCacheEntryOptions>> listed = await ListAsync(redis, prefix: "");
 
         Assert.That(listed.Select(entry => entry.Value.AbsoluteExpiration - end), Has.Exactly(3).InRange(-Patience.Limit, Patience.Limit));
+    }
+
+    [Test]
+    [RequiresPeer("redis-server")]
+    public async Task A_prefix_with_wildcards_lists_its_own_keys_and_no_others()
+    {
+        string[] prefixes = ["[prod]shop:", @"CORP\shop:", "a?:", "a*:", "ab:", "pshop:"];
+        await using RedisServer server = await RedisServer.StartAsync();
+        await using ConnectionMultiplexer redis =
+            await ConnectionMultiplexer.ConnectAsync($"{server.Address},abortConnect=false,syncTimeout={Patience.Limit.TotalMilliseconds}");
+        foreach (string prefix in prefixes)
+        {
+            await redis.GetDatabase().HashSetAsync($"{prefix}cart", [new("absexp", -1), new("sldexp", TimeSpan.TicksPerHour)]);
+        }
+
+        foreach (string prefix in prefixes)
+        {
+            Assert.That((await ListAsync(redis, prefix)).Select(entry => entry.Key), Is.EqualTo(["cart"]), prefix);
+        }
+    }
+
+    private static async Task<List<KeyValuePair<string, DistributedCacheEntryOptions>>> ListAsync(
+        IConnectionMultiplexer redis, string prefix)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        RedisSamples.AddList(builder, redis, prefix);
+        await using ServiceProvider services = builder.Services.BuildServiceProvider();
+        GossipDistributedCacheOptions options = services.GetRequiredService<IOptions<GossipDistributedCacheOptions>>().Value;
+        return await options.ListStore!(services, default).ToListAsync();
     }
 }
