@@ -35,7 +35,7 @@ internal sealed class DatabaseConnectionTests
 
     [Test]
     [Category("Medium")]
-    public async Task A_silent_first_host_of_MySQL_is_named_as_what_prevents_a_failover()
+    public async Task A_silent_host_of_MySQL_is_logged_with_what_the_driver_does_with_several()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -47,6 +47,8 @@ internal sealed class DatabaseConnectionTests
 
         Assert.That(instance.Logged(121)[0].Text, Does.Contain("Opening a connection has timed out").And.Contain("prevents a failover"));
         Assert.That((await instance.HealthAsync()).Description, Does.Contain("prevents a failover"));
+        Assert.That(instance.Logged(121)[0].Text, Does.Contain("each in turn, also to replicas").And.Contain("LoadBalance=FailOver"));
+        Assert.That(new MySqlConnectionStringBuilder(source.ConnectionString).LoadBalance, Is.EqualTo(MySqlLoadBalance.RoundRobin));
     }
 
     [Test]
