@@ -11,7 +11,7 @@ namespace Shop;
 /// <summary>One instance of the shop. It needs nothing but the other instances.</summary>
 internal static class Instance
 {
-    public static async Task RunAsync(WebApplicationBuilder builder)
+    public static async Task RunAsync(WebApplicationBuilder builder, CancellationToken stop)
     {
         // The instances find each other, and share the logins, the carts in the session, the chat and the evictions of the cached price list.
         GossipBuilder gossip = builder.AddGossip();
@@ -53,7 +53,7 @@ internal static class Instance
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
         app.MapHealthChecks("/health");
         app.MapGossip("/cluster");
-        await app.RunAsync();
+        await app.RunAsync(stop);
     }
 
     /// <summary>Returns the command that ends a process without warning, as a crash would.</summary>

@@ -5,10 +5,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(
 
 // In Development, this program is the front: a proxy, which starts three instances. Elsewhere, your platform does both.
 bool isStartedByFront = args is ["instance", ..];
-if (isStartedByFront)
-{
-    builder.Services.AddHostedService<EndWithFront>();
-}
+CancellationToken stop = isStartedByFront ? EndWithFront.Watch() : CancellationToken.None;
 
 // Hot reload changes only the process that "dotnet watch" has started, so that one must serve the pages itself.
 bool isWatched = Environment.GetEnvironmentVariable("DOTNET_WATCH") == "1";
@@ -19,4 +16,4 @@ if (isWatched)
 }
 
 bool isFront = !isStartedByFront && !isWatched && builder.Configuration.GetValue("Front", builder.Environment.IsDevelopment());
-await (isFront ? Front.RunAsync(builder, args) : Instance.RunAsync(builder));
+await (isFront ? Front.RunAsync(builder, args) : Instance.RunAsync(builder, stop));

@@ -128,6 +128,18 @@ internal sealed class ShopTests
         return connection;
     }
 
+    [Test]
+    public async Task The_dashboard_finds_nothing_in_the_shop_that_is_not_shared()
+    {
+        await using Chromium browser = await Chromium.StartAsync(width: 900, height: 420);
+        await using ShopProcess shop = await ShopProcess.StartAsync();
+
+        await browser.OpenAsync($"{shop.Address}/cluster");
+        await browser.WaitUntilAsync("document.getElementById('parts')?.innerText.includes('Sessions') === true", Patience.Limit);
+
+        Assert.That(await browser.EvaluateAsync("document.getElementById('parts').innerText"), Does.Not.Contain("Not shared"));
+    }
+
     private static Task WaitUntilConnectedAsync(Chromium visitor) => visitor.WaitUntilAsync(
         "(connection.invoke('Server').then(() => window.hasAnswer = true, () => {}), window.hasAnswer === true)", Patience.Limit);
 
