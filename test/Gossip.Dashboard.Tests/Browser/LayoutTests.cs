@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Gossip.Dashboard.Tests.Browser;
 
 /// <summary>The page with few and with many members, on a desk and on a phone. Each test attaches a picture, to look at after a change.</summary>
@@ -24,5 +26,20 @@ internal sealed class LayoutTests
         Assert.That(await browser.EvaluateAsync("document.documentElement.scrollWidth <= innerWidth"), Is.EqualTo("true"), "scrolls sideways");
         Assert.That(await browser.EvaluateAsync("document.querySelector('.scroll').scrollWidth <= document.querySelector('.scroll').clientWidth"), Is.EqualTo("true"));
         Assert.That(browser.Complaints, Is.Empty);
+    }
+
+    [Test]
+    public async Task An_address_stays_on_one_line([Values(800, 901, 1100, 1271, 1600)] int width)
+    {
+        var node = new MadeUpNode(3);
+        node.Members = MemberSnapshot.Of(node.Members.Select(member => new Member(
+            member.Name, IPEndPoint.Parse($"192.168.100.10{member.Name[^1]}:38835"), "svc1;shop=http:43959"u8.ToArray(), member.State)));
+        await using Site site = await Site.StartAsync(node, isReal: true);
+        await using Chromium browser = await Chromium.StartAsync(width, 844, isDark: false);
+        await browser.OpenAsync(site.Address);
+        await browser.WaitUntilAsync("document.querySelectorAll('#members tr').length === 3 && reports.size >= 2", Patience.Limit);
+
+        const string Lines = "({ address }) => Math.round(address.offsetHeight / parseFloat(getComputedStyle(address).lineHeight))";
+        Assert.That(await browser.EvaluateAsync($"Math.max(...[...rows.values()].map({Lines}))"), Is.EqualTo("1"));
     }
 }
