@@ -291,8 +291,8 @@ public enum BroadcastOutcome
     /// <summary>
     /// It was removed by <see cref="BroadcastQueue.Prune"/> or <see cref="BroadcastQueue.Clear"/>, the queue was full
     /// (<see cref="GossipLimits.BroadcastQueueDepth"/>), no member confirmed it while it was kept, or the node shut down.
-    /// With a <see cref="GossipOptions.GossipInterval"/> of zero, it is also dropped if no probe has room for it for 30 s, or for ten
-    /// probe intervals if that is longer.
+    /// If <see cref="GossipOptions.GossipInterval"/> and <see cref="GossipOptions.ProbeInterval"/> are both zero, it is also dropped
+    /// when no packet has had room for it for 30 s.
     /// </summary>
     Dropped,
 

@@ -206,9 +206,9 @@ internal sealed class Outbox
 
     private void EndGossip(KeptBroadcast broadcast, BroadcastOutcome outcome)
     {
-        bool isStranded = broadcast.Gossiping is { IsStranded: true };
+        bool isGivenUp = broadcast.Gossiping is { IsStranded: true } && _options.ProbeInterval == TimeSpan.Zero;
         broadcast.Gossiping = null;
-        if (isStranded)
+        if (outcome == BroadcastOutcome.Dropped && isGivenUp)
         {
             broadcast.Outcome = outcome; // the gossiper reports it, with its cause
         }

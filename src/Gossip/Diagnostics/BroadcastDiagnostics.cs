@@ -43,11 +43,6 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     /// <summary>Reports the broadcasts that were dropped because no packet has had room for them for a time.</summary>
     public void Stranded(int count, TimeSpan waited)
     {
-        if (count == 0)
-        {
-            return;
-        }
-
         metrics.BroadcastsDropped(count);
         if (throttle.Allows(LogCause.BroadcastsStranded, out LeftOut leftOut))
         {
@@ -158,8 +153,8 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
         + "With RelayOnce, other members would repair them{LeftOut}")]
     private partial void BroadcastsUnconfirmed(IPEndPoint address, LeftOut leftOut);
 
-    [LoggerMessage(98, LogLevel.Warning, "Dropped {Count} broadcasts, because GossipInterval is zero and no probe has had room for them "
-        + "for {Wait}. They are too long to fit beside a probe, or there are no probes. Set GossipInterval above zero{LeftOut}")]
+    [LoggerMessage(98, LogLevel.Warning, "Dropped {Count} broadcasts, because GossipInterval and ProbeInterval are zero, and no packet "
+        + "has had room for them for {Wait}. Set GossipInterval above zero{LeftOut}")]
     private partial void BroadcastsStranded(int count, RoundedTime wait, LeftOut leftOut);
 
     [LoggerMessage(99, LogLevel.Warning, "A message of {Length} bytes from {Source} is too long to relay, so other members may miss it. "

@@ -18,10 +18,10 @@ internal sealed class Broadcast
 
     public required BroadcastPlace Place { get; set; }
 
-    /// <summary>For how long no packet has had room for it (<see cref="TransmitLimitedQueue.DropStranded"/>).</summary>
+    /// <summary>For how long no packet has had room for it (<see cref="TransmitLimitedQueue.MarkStranded"/>).</summary>
     public TimeSpan TimeWithoutRoom { get; set; }
 
-    /// <summary>Whether it was dropped for that reason.</summary>
+    /// <summary>Whether it has waited too long for room. It then stays stranded.</summary>
     public bool IsStranded { get; set; }
 
     public bool IsAccusation => Message is [(byte)MessageType.Suspect or (byte)MessageType.Dead, ..];

@@ -23,10 +23,11 @@ internal static class GossipRule
     }
 
     /// <summary>
-    /// Returns for how long a node that does not gossip keeps a message that fits beside no probe. Slow probes get their turn too.
+    /// Returns for how long a message of a node that does not gossip waits for room beside a ping or an ack. That is long enough for the
+    /// slowed probes of an unhealthy node. Without probes of its own, the node waits for those of others.
     /// </summary>
     public static TimeSpan LongestWaitForRoom(GossipOptions options) =>
-        TimeSpan.FromSeconds(Math.Max(30, 10 * options.ProbeInterval.TotalSeconds));
+        TimeSpan.FromSeconds(options.ProbeInterval > TimeSpan.Zero ? 10 * Math.Max(1, options.ProbeInterval.TotalSeconds) : 30);
 
     /// <summary>
     /// Returns the wait for the first tick, so that nodes that have heard the same update do not all send at the same time.

@@ -75,7 +75,7 @@ internal sealed class Gossiper(
 
         if (node.Options.GossipInterval == TimeSpan.Zero && !expectsMembers())
         {
-            DropStrandedMessages();
+            SettleStranded(receivers);
         }
 
         if (GossipRule.Sends(node.Options, yields, hasMessages: queues.Messages.Count > 0))
@@ -85,14 +85,25 @@ internal sealed class Gossiper(
     }
 
     /// <summary>
-    /// Without gossip, a message has to fit beside a ping or an ack, and there may be none. Ticks count, and not the clock, so that a pause
-    /// of this process drops nothing.
+    /// Without gossip, a message travels beside pings and acks. One that is too long for that gets packets of its own, unless this node
+    /// sends no probes either. Ticks count, and not the clock, so that a pause of this process strands nothing.
     /// </summary>
-    private void DropStrandedMessages()
+    private void SettleStranded(Member[] receivers)
     {
         TimeSpan limit = GossipRule.LongestWaitForRoom(node.Options);
-        int dropped = queues.Messages.DropStranded(_interval, limit);
-        node.Diagnostics.Broadcasts.Stranded(dropped, limit);
+        if (!queues.Messages.MarkStranded(_interval, limit))
+        {
+            return;
+        }
+
+        if (node.Options.ProbeInterval > TimeSpan.Zero)
+        {
+            SendTo(receivers);
+        }
+        else
+        {
+            node.Diagnostics.Broadcasts.Stranded(queues.Messages.DropStranded(), limit);
+        }
     }
 
     private void SendTo(Member[] receivers)

@@ -23,7 +23,7 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
 
     private readonly PacketWriter _writer = new(node.Options.Limits.PacketBufferSize, node.Layers);
 
-    /// <summary>Without gossip, a long message never has a packet of its own, and has to fit beside a ping.</summary>
+    /// <summary>Without gossip, a long message has to fit beside a ping, or waits long for a packet of its own.</summary>
     private readonly int _fillSize =
         node.Options.GossipInterval > TimeSpan.Zero ? node.Options.Limits.PacketFillSize : node.Options.Limits.PacketBufferSize;
 

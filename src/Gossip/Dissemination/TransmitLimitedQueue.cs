@@ -17,7 +17,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     private readonly List<Broadcast> _taken = [];
     private long _lastId;
 
-    /// <summary>The most room that a packet has had since the last <see cref="DropStranded"/>, in bytes.</summary>
+    /// <summary>The most room that a packet has had since the last <see cref="MarkStranded"/>, in bytes.</summary>
     private int _largestRoom;
 
     public Lock Gate => _gate;
@@ -138,27 +138,33 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
         }
     }
 
-    /// <summary>Drops the messages for which no packet has room. One that only waits behind others stays.</summary>
+    /// <summary>Marks the messages for which no packet has had room. One that only waits behind others is not stranded.</summary>
     /// <param name="elapsed">The time that counts since the last call.</param>
     /// <param name="limit">For how long a message may find no room.</param>
-    /// <returns>The number of dropped messages.</returns>
-    public int DropStranded(TimeSpan elapsed, TimeSpan limit)
+    /// <returns>Whether any message is stranded.</returns>
+    public bool MarkStranded(TimeSpan elapsed, TimeSpan limit)
     {
         lock (_gate)
         {
             foreach (Broadcast broadcast in _inOrder)
             {
                 broadcast.TimeWithoutRoom = broadcast.Message.Length <= _largestRoom ? TimeSpan.Zero : broadcast.TimeWithoutRoom + elapsed;
+                broadcast.IsStranded |= broadcast.TimeWithoutRoom > limit;
             }
 
             _largestRoom = 0;
-            List<Broadcast> stranded = _inOrder.FindAll(broadcast => broadcast.TimeWithoutRoom > limit);
-            foreach (Broadcast broadcast in stranded)
-            {
-                broadcast.IsStranded = true;
-                End(broadcast, BroadcastOutcome.Dropped);
-            }
+            return _inOrder.Exists(static broadcast => broadcast.IsStranded);
+        }
+    }
 
+    /// <summary>Drops the messages that are marked as stranded.</summary>
+    /// <returns>Their number.</returns>
+    public int DropStranded()
+    {
+        lock (_gate)
+        {
+            List<Broadcast> stranded = _inOrder.FindAll(static broadcast => broadcast.IsStranded);
+            stranded.ForEach(broadcast => End(broadcast, BroadcastOutcome.Dropped));
             return stranded.Count;
         }
     }
