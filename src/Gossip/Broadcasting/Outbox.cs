@@ -206,8 +206,13 @@ internal sealed class Outbox
 
     private void EndGossip(KeptBroadcast broadcast, BroadcastOutcome outcome)
     {
+        bool isGivenUp = broadcast.Gossiping is { IsStranded: true } && _options.ProbeInterval == TimeSpan.Zero;
         broadcast.Gossiping = null;
-        if (outcome == BroadcastOutcome.Dropped)
+        if (outcome == BroadcastOutcome.Dropped && isGivenUp)
+        {
+            broadcast.Outcome = outcome; // the gossiper reports it, with its cause
+        }
+        else if (outcome == BroadcastOutcome.Dropped)
         {
             CountAsDropped(broadcast);
         }

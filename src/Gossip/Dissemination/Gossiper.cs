@@ -73,9 +73,36 @@ internal sealed class Gossiper(
             queues.Messages.Prune(0, BroadcastOutcome.NoMembers);
         }
 
+        if (node.Options.GossipInterval == TimeSpan.Zero && !expectsMembers())
+        {
+            SettleStranded(receivers);
+        }
+
         if (GossipRule.Sends(node.Options, yields, hasMessages: queues.Messages.Count > 0))
         {
             SendTo(receivers);
+        }
+    }
+
+    /// <summary>
+    /// Without gossip, a message travels beside pings and acks. One that is too long for that gets packets of its own, unless this node
+    /// sends no probes either. Ticks count, and not the clock, so that a pause of this process strands nothing.
+    /// </summary>
+    private void SettleStranded(Member[] receivers)
+    {
+        TimeSpan limit = GossipRule.LongestWaitForRoom(node.Options);
+        if (!queues.Messages.MarkStranded(_interval, limit))
+        {
+            return;
+        }
+
+        if (node.Options.ProbeInterval > TimeSpan.Zero)
+        {
+            SendTo(receivers);
+        }
+        else
+        {
+            node.Diagnostics.Broadcasts.Stranded(queues.Messages.DropStranded(), limit);
         }
     }
 

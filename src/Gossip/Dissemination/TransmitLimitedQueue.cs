@@ -17,6 +17,9 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     private readonly List<Broadcast> _taken = [];
     private long _lastId;
 
+    /// <summary>The most room that a packet has had since the last <see cref="MarkStranded"/>, in bytes.</summary>
+    private int _largestRoom;
+
     public Lock Gate => _gate;
 
     public int Count => _inOrder.Count;
@@ -113,6 +116,7 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
     {
         lock (_gate)
         {
+            _largestRoom = Math.Max(_largestRoom, packet.RemainingToFill);
             int left = maximumBytes;
             for (int i = FindFitting(0, packet); i < _inOrder.Count && _inOrder[i].Message.Length <= left; i = FindFitting(i + 1, packet))
             {
@@ -131,6 +135,37 @@ internal sealed class TransmitLimitedQueue(Signal? filled = null)
 
             _taken.Clear();
             return maximumBytes - left;
+        }
+    }
+
+    /// <summary>Marks the messages for which no packet has had room. One that only waits behind others is not stranded.</summary>
+    /// <param name="elapsed">The time that counts since the last call.</param>
+    /// <param name="limit">For how long a message may find no room.</param>
+    /// <returns>Whether any message is stranded.</returns>
+    public bool MarkStranded(TimeSpan elapsed, TimeSpan limit)
+    {
+        lock (_gate)
+        {
+            foreach (Broadcast broadcast in _inOrder)
+            {
+                broadcast.TimeWithoutRoom = broadcast.Message.Length <= _largestRoom ? TimeSpan.Zero : broadcast.TimeWithoutRoom + elapsed;
+                broadcast.IsStranded |= broadcast.TimeWithoutRoom > limit;
+            }
+
+            _largestRoom = 0;
+            return _inOrder.Exists(static broadcast => broadcast.IsStranded);
+        }
+    }
+
+    /// <summary>Drops the messages that are marked as stranded.</summary>
+    /// <returns>Their number.</returns>
+    public int DropStranded()
+    {
+        lock (_gate)
+        {
+            List<Broadcast> stranded = _inOrder.FindAll(static broadcast => broadcast.IsStranded);
+            stranded.ForEach(broadcast => End(broadcast, BroadcastOutcome.Dropped));
+            return stranded.Count;
         }
     }
 
