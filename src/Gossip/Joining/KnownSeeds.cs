@@ -1,6 +1,5 @@
 using System.Net;
 using Gossip.Diagnostics;
-using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
 
@@ -15,20 +14,18 @@ internal sealed class KnownSeeds(NodeContext node)
     /// <summary>The maximum number of seeds from the options, and from the provider.</summary>
     public const int Maximum = 1024;
 
-    /// <summary>The maximum number of seeds of joins that are remembered. The latest ones stay.</summary>
+    /// <summary>The maximum number of seeds of joins that are remembered, and of identified ones. The latest ones stay.</summary>
     private const int MaximumOfJoins = 64;
 
     private readonly string[] _configured = [.. node.Options.Seeds];
     private readonly (ISeedProvider Provider, ApplicationCalls Calls)[] _providers =
         [.. CombinedSeedProvider.PartsOf(node.Options.SeedProvider).Select(provider => (provider, new ApplicationCalls(node.Time, mostOverdue: 4)))];
 
-    /// <summary>The seeds of joins, with the timestamp at which they were last known to be right.</summary>
-    private IReadOnlyList<(string Text, long Seen)> _ofJoins = [];
-    private IReadOnlyList<(Member Member, long Seen)> _joinedThrough = [];
+    /// <summary>The seeds of joins, the oldest first.</summary>
+    private readonly List<Seed> _ofJoins = [];
 
-    /// <summary>The members at any address of a successful join, also at those that a host name led to.</summary>
-    private IReadOnlyList<(Member Member, long Seen)> _reached = [];
-    private IReadOnlyList<string> _ofSuccessfulJoins = [];
+    /// <summary>The seeds of the options and of the watched providers, as of the last look of the quick search.</summary>
+    private Dictionary<string, Seed> _listed = [];
     private HashSet<string> _watched = [];
 
     /// <summary>The port of seeds without one: this node's own port when it started, or the one for which it took a spare port.</summary>
@@ -38,7 +35,7 @@ internal sealed class KnownSeeds(NodeContext node)
     /// The members at the addresses that this node was told to join through. Such an address was right at that time. Later it may belong to
     /// another node, possibly of another cluster.
     /// </summary>
-    public IEnumerable<Member> JoinedThrough => _joinedThrough.Select(joined => joined.Member);
+    public IEnumerable<Member> JoinedThrough => OfJoins.Select(seed => seed.Identity).OfType<Member>().Reverse();
 
     public bool IsSearchWanted => _configured.Length > 0 || node.Options.SeedProvider is not null || node.Options.PeerStore is not null;
 
@@ -48,69 +45,52 @@ internal sealed class KnownSeeds(NodeContext node)
     /// <summary>Whether a label or a key keeps other clusters away, so that any node at the address of a seed may be joined.</summary>
     private bool IsAnyNodeWelcome => node.Options.Label.Length > 0 || node.Options.Keyring is not null;
 
-    private IEnumerable<string> OfJoins => _ofJoins.Where(seed => IsRemembered(seed.Text, seed.Seen)).Select(seed => seed.Text);
+    /// <summary>Whether the quick search may find a node that is no member through the seed of a join.</summary>
+    public bool MissesSeedOfJoin => OfJoins.Any(seed => seed.MayLeadToStranger(node.Table.Snapshot));
+
+    private IEnumerable<Seed> OfJoins => _ofJoins.Where(IsRemembered);
 
     /// <summary>Remembers the seeds of a join: names for good, addresses as long as lost members after a member was last seen there.</summary>
-    public void Remember(IReadOnlyList<string> seeds)
+    public void Remember(IReadOnlyList<string> texts)
     {
-        long now = node.Time.GetTimestamp();
-        _ofJoins = [.. _ofJoins.Where(seed => IsRemembered(seed.Text, seed.Seen)).ExceptBy(seeds, seed => seed.Text)
-            .Concat(seeds.Distinct(StringComparer.Ordinal).Where(IsUsable).Select(seed => (seed, now))).TakeLast(MaximumOfJoins)];
+        _ofJoins.RemoveAll(seed => !IsRemembered(seed));
+        foreach (string text in texts.Distinct(StringComparer.Ordinal).Where(IsUsable).TakeLast(MaximumOfJoins))
+        {
+            Seed seed = _ofJoins.Find(known => known.Text == text) ?? new Seed(text, AddressOf(text), SeedKind.Given);
+            seed.NoteGiven(node.Time.GetTimestamp());
+            _ofJoins.Remove(seed);
+            _ofJoins.Add(seed);
+        }
+
+        Seed[] oldest = [.. _ofJoins.GroupBy(seed => seed.Identity is null).SelectMany(seeds => seeds.SkipLast(MaximumOfJoins))];
+        _ofJoins.RemoveAll(oldest.Contains);
     }
 
     /// <summary>Remembers what to look for after a loss: the seeds of a successful join, or the members at their addresses.</summary>
-    public void RememberSuccess(IReadOnlyList<string> seeds, IEnumerable<NodeAddress> addresses)
+    public void RememberSuccess(IReadOnlyList<string> texts, IEnumerable<NodeAddress> addresses)
     {
-        if (IsAnyNodeWelcome)
+        Member[] reached = [.. addresses.Select(address => FindLiveAt(address.EndPoint)).OfType<Member>()];
+        foreach (Seed seed in _ofJoins.IntersectBy(texts, seed => seed.Text))
         {
-            _ofSuccessfulJoins = [.. OfJoins.Intersect(_ofSuccessfulJoins.Concat(seeds), StringComparer.Ordinal)];
-            return;
+            seed.NoteSuccess(reached, IsAnyNodeWelcome);
         }
-
-        long now = node.Time.GetTimestamp();
-        IEnumerable<Member> members = addresses.Select(address => FindLiveAt(address.EndPoint)).OfType<Member>();
-        _reached = [.. members.Select(member => (Member: member, Seen: now)).Concat(_reached)
-            .DistinctBy(reached => reached.Member.ListedEndPoint).Take(MaximumOfJoins)];
     }
 
-    /// <summary>
-    /// Finds the members at the addresses that this node was told to join through. From then on, each of these addresses stands for its
-    /// member, unless a label or a key keeps other clusters away. Behind NAT, no member advertises the address; it remains a seed, whichever node
-    /// answers there.
-    /// </summary>
+    /// <summary>Finds the members at the addresses of joins, and forgets those that have been gone for long.</summary>
     public void Identify()
     {
-        bool isAnyNode = IsAnyNodeWelcome;
-        long now = node.Time.GetTimestamp();
-        MemberSnapshot members = node.Table.Snapshot;
-        foreach ((string seed, _) in _ofJoins)
-        {
-            if (AddressOf(seed) is { } endPoint && members.TryFind(endPoint, out Member? member))
-            {
-                _ofJoins = [.. _ofJoins.Where(other => other.Text != seed), .. isAnyNode ? [(seed, now)] : Array.Empty<(string, long)>()];
-                _joinedThrough = isAnyNode
-                    ? _joinedThrough
-                    : [(member, now), .. _joinedThrough.Where(old => !old.Member.ListedEndPoint.Equals(endPoint)).Take(MaximumOfJoins - 1)];
-            }
-        }
-
-        _joinedThrough = Refresh(_joinedThrough, now);
-        _reached = Refresh(_reached, now);
+        _ofJoins.ForEach(seed => seed.Identify(node.Table.Snapshot, IsAnyNodeWelcome, node.Time.GetTimestamp()));
+        _ofJoins.RemoveAll(seed => seed.Identity is not null && !IsRemembered(seed));
     }
 
-    /// <summary>Returns the members that this node joined through and that have failed or left, unless another has their address.</summary>
-    public IEnumerable<Member> FindMissingMembers() => JoinedThrough.Concat(_reached.Select(reached => reached.Member))
-        .Where(member => !IsLive(member.Name) && FindLiveAt(member.ListedEndPoint) is null)
-        .DistinctBy(member => member.ListedAddress);
-
-    /// <summary>Returns the seeds of successful joins, without the addresses of live members. Empty without a label or a key.</summary>
-    public IEnumerable<string> FindUnknownOfJoins() => OfJoins.Intersect(_ofSuccessfulJoins, StringComparer.Ordinal).Where(IsUnknown);
+    /// <summary>Returns the record of a seed at which any node may be joined.</summary>
+    public Seed RecordOf(string text) => _listed.GetValueOrDefault(text) ?? new Seed(text, AddressOf(text), SeedKind.Listed);
 
     /// <summary>Returns whether a text is a seed, and has the node name that may be required.</summary>
     public bool IsUsable(string text) => SeedAddress.TryParse(text, DefaultPort, out SeedAddress? seed) && (seed.NodeName.Length > 0 || !node.Options.RequireNodeNames);
 
-    /// <summary>Returns the current seeds, each once, and the failures of the provider. Some of the seeds may not be usable.</summary>
-    public async ValueTask<(string[] Seeds, JoinFailure[] Failures)> AskAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the seeds at which a search joins any node, each once, and the providers' failures. Some may not be usable.</summary>
+    public async ValueTask<(string[] Seeds, JoinFailure[] Failures)> AskAsync(SeedSearch search, CancellationToken cancellationToken)
     {
         (string[] provided, Exception[] failures) = await AskAsync(static _ => true, cancellationToken);
         foreach (Exception failure in failures)
@@ -122,16 +102,19 @@ internal sealed class KnownSeeds(NodeContext node)
             }
         }
 
+        IEnumerable<string> ofJoins = OfJoins.Where(seed => !seed.IsAskedByName(search)).Select(seed => seed.Text);
         return (
-            [.. _configured.Union(OfJoins, StringComparer.Ordinal).Union(provided.Take(Maximum), StringComparer.Ordinal)],
+            [.. _configured.Union(ofJoins, StringComparer.Ordinal).Union(provided.Take(Maximum), StringComparer.Ordinal)],
             [.. failures.Select(failure => new JoinFailure(nameof(GossipOptions.SeedProvider), failure))]);
     }
 
-    /// <summary>Returns the seeds that may be asked for every second, without the addresses of live members.</summary>
-    public async ValueTask<string[]> FindUnknownAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the seeds of the quick search that may lead to a node that is no member. It asks only watched providers.</summary>
+    public async ValueTask<Seed[]> FindUnknownAsync(bool withJoins, CancellationToken cancellationToken)
     {
         (string[] watched, _) = await AskAsync(static provider => provider.IsWatched, cancellationToken);
-        return [.. _configured.Union(watched.Take(Maximum), StringComparer.Ordinal).Where(IsUnknown)];
+        Seed[] listed = [.. _configured.Union(watched.Take(Maximum), StringComparer.Ordinal).Where(IsUsable).Select(RecordOf)];
+        _listed = listed.ToDictionary(seed => seed.Text);
+        return [.. listed.UnionBy(withJoins ? OfJoins : [], seed => seed.Text).Where(seed => seed.MayLeadToStranger(node.Table.Snapshot))];
     }
 
     /// <summary>
@@ -158,20 +141,11 @@ internal sealed class KnownSeeds(NodeContext node)
         return reason is null ? null : new JoinFailure(address.ToString(), new TransportException(reason) { IsRefusal = !isAllowed });
     }
 
-    private bool IsUnknown(string seed) => IsUsable(seed) && (AddressOf(seed) is not { } address || FindLiveAt(address) is null);
-
-    private bool IsLive(string name) => node.Table.TryFind(name, out MemberRecord? record) && record.Current.IsLive;
-
     private Member? FindLiveAt(IPEndPoint endPoint) => node.Table.Snapshot.TryFind(endPoint, out Member? member) ? member : null;
 
-    /// <summary>Forgets the members that have been gone for long, and notes that the live ones were seen now.</summary>
-    private (Member Member, long Seen)[] Refresh(IReadOnlyList<(Member Member, long Seen)> members, long now) =>
-        [.. members.Where(known => IsRemembered(known.Seen)).Select(known => IsLive(known.Member.Name) ? (known.Member, now) : known)];
-
-    private bool IsRemembered(string seed, long seen) => AddressOf(seed) is null || IsRemembered(seen);
-
     /// <summary>A node that is alone forgets nothing: it may have been cut off for long.</summary>
-    private bool IsRemembered(long seen) => node.Table.Snapshot.Count == 1 || node.Time.GetElapsedTime(seen) < node.Options.Limits.RememberLostMembers;
+    private bool IsRemembered(Seed seed) => seed.Address is null || node.Table.Snapshot.Count == 1
+        || node.Time.GetElapsedTime(seed.Seen) < node.Options.Limits.RememberLostMembers;
 
     /// <summary>Returns the address of a seed, or <see langword="null"/> if the seed is a name.</summary>
     private IPEndPoint? AddressOf(string text) =>

@@ -1,4 +1,3 @@
-using Gossip.Members;
 using Gossip.Scheduling;
 
 namespace Gossip.Joining;
@@ -6,9 +5,7 @@ namespace Gossip.Joining;
 /// <content>
 /// Looks for seeds that are no members, for some minutes after a member was lost. A restarted seed may know no address but its own, so the others have to
 /// find it. The same goes for the start of an instance with sessions: those that start together can form separate groups before a name lists them all.
-/// The seeds of joins count only after a loss. Without a label or a key, their members are asked by name, because a node of another
-/// cluster may have the address by now.
-/// Looks overlap, because a silent address must not delay the next one.
+/// The seeds of joins count only after a loss. Looks overlap, because a silent address must not delay the next one.
 /// </content>
 internal sealed partial class MemberFinder
 {
@@ -33,7 +30,9 @@ internal sealed partial class MemberFinder
     /// <summary>When the last reason to look arose.</summary>
     private long LastReason => Math.Max(status.LastLoss ?? Never, Volatile.Read(ref _asked));
 
-    private bool IsHurried => IsSearching && IsWithin(s_lookingAtStart, Volatile.Read(ref _asked));
+    private bool IsHurried => IsSearching && IsStarting;
+
+    private bool IsStarting => IsWithin(s_lookingAtStart, Volatile.Read(ref _asked));
 
     private bool MayMissSeed => node.Options.HealInterval > s_lookInterval && HasOpenReason && (seeds.IsSearchWanted || MissesSeedOfJoin);
 
@@ -41,7 +40,7 @@ internal sealed partial class MemberFinder
 
     private bool HasLostMember => IsWithin(s_lookingForLost, status.LastLoss ?? Never);
 
-    private bool MissesSeedOfJoin => HasLostMember && (seeds.FindMissingMembers().Any() || seeds.FindUnknownOfJoins().Any());
+    private bool MissesSeedOfJoin => HasLostMember && seeds.MissesSeedOfJoin;
 
     /// <inheritdoc cref="IMessengerNode.LookForSeeds"/>
     public void LookForSeeds()
@@ -88,66 +87,15 @@ internal sealed partial class MemberFinder
     private async Task LookAsync(CancellationToken cancellationToken)
     {
         (long reason, bool wasHurried) = (LastReason, IsHurried);
-        string[] unknown = await seeds.FindUnknownAsync(cancellationToken);
-        Member[] missing = [];
-        if (HasLostMember)
-        {
-            unknown = [.. unknown.Union(seeds.FindUnknownOfJoins(), StringComparer.Ordinal)];
-            missing = [.. seeds.FindMissingMembers()];
-        }
-
-        _random.Shuffle(unknown);
-        _random.Shuffle(missing);
+        Seed[] unknown = await seeds.FindUnknownAsync(withJoins: HasLostMember, cancellationToken);
+        // The safety of sessions rests on the looks at the start, so no seed waits then.
+        Seed[] due = IsStarting ? unknown : Array.FindAll(unknown, seed => seed.Pace.TakeTurn(reason));
+        _random.Shuffle(due);
         bool[] areMissing = await Task.WhenAll(
-        [
-            .. unknown.Take(AskedConcurrently).Select(seed => LookAtAsync(seed, cancellationToken)),
-            .. missing.Take(AskedConcurrently).Select(member => LookForAsync(member, cancellationToken)),
-        ]);
-        if (!wasHurried && unknown.Length <= AskedConcurrently && !areMissing.Contains(true))
+            due.Take(AskedConcurrently).Select(seed => _dialler.TryAsync(seed, SeedSearch.Quick, _random, cancellationToken)));
+        if (!wasHurried && areMissing.Length == unknown.Length && !areMissing.Contains(true))
         {
             _settledReason = reason;
         }
-    }
-
-    /// <summary>Joins through a member again if it answers to its name. A failure is expected, and is left to healing to report.</summary>
-    /// <returns>Whether the member is still missing.</returns>
-    private async Task<bool> LookForAsync(Member member, CancellationToken cancellationToken)
-    {
-        if (await joiner.AnswersAsync(AbsentMember.Of(member), cancellationToken))
-        {
-            await joiner.TryMemberAsync(member.ListedAddress, join: true, cancellationToken);
-        }
-
-        return seeds.FindMissingMembers().Contains(member);
-    }
-
-    /// <summary>Tries one address of a seed. A failure is expected, and is left to the search and to healing to report.</summary>
-    /// <returns>Whether the seed may lead to a node that is no member.</returns>
-    private async Task<bool> LookAtAsync(string seed, CancellationToken cancellationToken)
-    {
-        try
-        {
-            NodeAddress[] addresses = [.. await joiner.ResolveAsync(seed, cancellationToken)];
-            MemberSnapshot before = node.Table.Snapshot;
-            NodeAddress[] strangers = Array.FindAll(addresses, address => !before.TryFind(address.EndPoint, out _) && !joiner.IsOwn(address));
-            if (strangers.Length == 0)
-            {
-                return addresses.Length == 0;
-            }
-
-            NodeAddress chosen = strangers[_random.Next(strangers.Length)];
-            string[] missed = [.. absent.FindLost(before).Select(member => member.Address.Name)];
-            if (await joiner.TryMemberAsync(chosen, join: true, cancellationToken) is null)
-            {
-                TellOfStrangers(chosen, before, missed);
-            }
-        }
-        catch (Exception exception)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            node.Diagnostics.TellUnexpected("looking for a seed", exception);
-        }
-
-        return true;
     }
 }

@@ -16,7 +16,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     private const int TriesPerInterval = 16;
 
     /// <summary>The number of absent members that a node that is alone asks concurrently.</summary>
-    private const int AskedConcurrently = 8;
+    public const int AskedConcurrently = 8;
 
     /// <summary>The number of them to join through: the others become known through these.</summary>
     private const int Enough = 3;
@@ -46,7 +46,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     private static readonly TimeSpan s_patienceWithCache = TimeSpan.FromSeconds(45);
 
     private readonly Random _random = node.NewRandom();
-    private readonly SilentSeeds _silentSeeds = new(node);
+    private readonly SeedDialler _dialler = new(node, absent, joiner);
     private readonly JoinBackoff _backoff = new(node.Options.JoinRetryDelay, node.Options.Limits.JoinRetryMaximumDelay, node.NewRandom());
 
     /// <summary>Whether the last attempt had an address to try.</summary>
@@ -132,7 +132,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     private async Task<IReadOnlyList<JoinFailure>> TryAllAsync(CancellationToken cancellationToken)
     {
         await seeds.HasNewAsync(cancellationToken); // this attempt may miss seeds that are new from here on
-        (string[] all, JoinFailure[] failures) = await seeds.AskAsync(cancellationToken);
+        (string[] all, JoinFailure[] failures) = await seeds.AskAsync(SeedSearch.Alone, cancellationToken);
         var tried = new List<NodeAddress>();
         JoinResult result = await joiner.TryAsync(all, address => !joiner.IsOwn(address) && Note(tried, address), cancellationToken);
         await SettleAsync(result, cancellationToken);
@@ -192,7 +192,7 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         {
             node.Diagnostics.Log.IsAlone(wait, leftOut);
         }
-        else if (state == JoinState.Joining && !isLasting && failures.All(MayPass))
+        else if (state == JoinState.Joining && !isLasting && failures.All(SeedDialler.MayPass))
         {
             if (node.Diagnostics.Throttle.Allows(LogCause.NoAnswerYet, out leftOut))
             {
@@ -204,10 +204,6 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
             node.Diagnostics.Log.JoinFailed(wait, failures.Count, failures[0].ToString(), leftOut);
         }
     }
-
-    /// <summary>Seeds and registries go on naming a node that has crashed, also when another one has its address.</summary>
-    private static bool MayPass(JoinFailure failure) =>
-        !failure.IsRefusal || failure.Error is MergeRefusedException { IsAnotherNode: true };
 
     /// <summary>Waits for the next attempt, or until there are other members or new seeds. Both make the waits start again.</summary>
     private async Task RestAsync(TimeSpan wait, CancellationToken cancellationToken)
@@ -273,11 +269,12 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         node.Diagnostics.Metrics.HealTried(answers);
         if (answers)
         {
-            await HealThroughAsync(member.Address, join: false, cancellationToken);
+            // A peer of an earlier run may belong to another cluster by now, so the merge policies have to be asked.
+            await _dialler.HealAsync(member.Address, join: !member.WasMet, isSeed: false, cancellationToken);
         }
         else if (MayBeReplaced(member))
         {
-            await HealThroughAsync(member.Address with { Name = "" }, join: true, cancellationToken);
+            await _dialler.HealAsync(member.Address with { Name = "" }, join: true, isSeed: true, cancellationToken);
         }
 
         return true;
@@ -296,91 +293,8 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
     /// <returns>Whether there was a seed to try.</returns>
     private async Task<bool> HealBySeedAsync(CancellationToken cancellationToken)
     {
-        string[] usable = [.. (await seeds.AskAsync(cancellationToken)).Seeds.Where(seeds.IsUsable)];
-        if (usable.Length == 0)
-        {
-            return false;
-        }
-
-        NodeAddress[] strangers;
-        MemberSnapshot before = node.Table.Snapshot;
-        try
-        {
-            string seed = usable[_random.Next(usable.Length)];
-            strangers = [.. (await joiner.ResolveAsync(seed, cancellationToken)).Where(address => !before.TryFind(address.EndPoint, out _))];
-        }
-        catch (Exception exception)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            node.Diagnostics.TellUnexpected("resolving a seed", exception);
-            node.Diagnostics.Metrics.HealTried(answered: false);
-            return true;
-        }
-
-        if (strangers.Length > 0)
-        {
-            NodeAddress address = strangers[_random.Next(strangers.Length)];
-            string[] missed = [.. absent.FindLost(before).Select(member => member.Address.Name)];
-            if (await HealThroughAsync(address, join: true, cancellationToken))
-            {
-                TellOfStrangers(address, before, missed);
-            }
-        }
-
-        return strangers.Length > 0;
-    }
-
-    private async Task<bool> HealThroughAsync(NodeAddress address, bool join, CancellationToken cancellationToken)
-    {
-        if (await joiner.TryMemberAsync(address, join, cancellationToken) is { } failure)
-        {
-            ReportHealFailure(address, failure, isSeed: join);
-            return false;
-        }
-
-        node.Diagnostics.Log.Healed(address.ToString());
-        return true;
-    }
-
-    private void ReportHealFailure(NodeAddress address, JoinFailure failure, bool isSeed)
-    {
-        // Such a name lists an instance before it listens, and after it has ended.
-        bool isAbsentSeed = isSeed && node.Options.SeedsListAll && MayPass(failure);
-        if (isAbsentSeed || IsKnownToHaveEnded(address, failure))
-        {
-            return;
-        }
-
-        if (isSeed && failure.Error is TimeoutException or TransportException { IsRefusal: false })
-        {
-            _silentSeeds.Report(address, failure.Error);
-        }
-        else
-        {
-            node.Diagnostics.PushPullFailed(address, failure.Error);
-        }
-    }
-
-    /// <summary>Seeds and registries go on naming a member that has crashed. That its port is closed, or reused, is no news.</summary>
-    private bool IsKnownToHaveEnded(NodeAddress address, JoinFailure failure)
-    {
-        MemberSnapshot members = node.Table.Snapshot;
-        bool isLost = absent.FindLost(members).Any(lost => lost.Address.EndPoint.Equals(address.EndPoint));
-        bool isBackElsewhere = members.Any(member => member.Name == address.Name && !member.ListedEndPoint.Equals(address.EndPoint));
-        bool isNotThere = failure.Error is TransportException { IsConnectionRefused: true }
-            or MergeRefusedException { IsAnotherNode: true };
-        return isNotThere && (isLost || isBackElsewhere);
-    }
-
-    /// <summary>
-    /// Warns that two clusters without a common member have become one. Without labels, nothing shows whether that was intended.
-    /// </summary>
-    private void TellOfStrangers(NodeAddress address, MemberSnapshot before, string[] missed)
-    {
-        string[] newcomers = [.. node.Table.Snapshot.Select(member => member.Name).Except(before.Select(member => member.Name))];
-        if (node.Options.Label.Length == 0 && before.Count > 1 && newcomers.Length > 1 && !newcomers.Intersect(missed).Any())
-        {
-            node.Diagnostics.Log.LedToStrangers(address.ToString(), newcomers.Length);
-        }
+        string[] usable = [.. (await seeds.AskAsync(SeedSearch.Healing, cancellationToken)).Seeds.Where(seeds.IsUsable)];
+        return usable.Length > 0
+            && await _dialler.TryAsync(seeds.RecordOf(usable[_random.Next(usable.Length)]), SeedSearch.Healing, _random, cancellationToken);
     }
 }

@@ -79,7 +79,7 @@ internal sealed class ProvisionalAddress(NodeContext node, AddressWatch watch, K
 
     private async Task<IPEndPoint[]> FindSeedsElsewhereAsync(IReadOnlyList<MachineAddress> machine, CancellationToken cancellationToken)
     {
-        (string[] all, _) = await seeds.AskAsync(cancellationToken);
+        (string[] all, _) = await seeds.AskAsync(SeedSearch.Alone, cancellationToken);
         using CancellationTokenSource deadline = node.Time.CreateTimeout(s_lookupTime);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         IEnumerable<NodeAddress>[] found = await Task.WhenAll(all.Where(seeds.IsUsable).Select(seed => ResolveAsync(seed, both.Token)));

@@ -180,6 +180,9 @@ internal sealed record AbsentMember(NodeAddress Address, bool AnswersStreamPings
     /// <summary>The timestamp at which news of it was last answered with its goodbye.</summary>
     public long Told { get; set; }
 
+    /// <summary>Whether this run has met it. A peer that an earlier run has saved has no incarnation.</summary>
+    public bool WasMet => Incarnation > 0;
+
     public static AbsentMember Of(Member member) => new(
         member.ListedAddress, member.Versions.ProtocolMaximum >= Detection.StreamPinger.LowestProtocol, member.Incarnation, member.StateChangedTimestamp);
 }

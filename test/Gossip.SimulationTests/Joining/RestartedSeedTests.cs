@@ -116,6 +116,46 @@ public sealed class RestartedSeedTests
     }
 
     [Test]
+    public void A_seed_that_has_left_and_still_runs_is_asked_less_and_less_often()
+    {
+        using var cluster = new VirtualCluster(seed: 1, s_rareHealing);
+        CountingTransport? transport = null;
+        VirtualNode first = cluster.AddNode("first");
+        VirtualNode other = cluster.AddNode(
+            "other", options => options with { Transport = transport = new CountingTransport(options.Transport!) });
+        cluster.Run(() => other.JoinAsync(first));
+        cluster.Run(() => first.Cluster.LeaveAsync());
+        int before = transport!.Dials;
+
+        cluster.Advance(15.Minutes());
+
+        Assert.That(transport.Dials - before, Is.EqualTo(8 * 3), "eight tries, each for the name, the members and the state");
+    }
+
+    [Test]
+    public void An_address_that_a_name_no_longer_gives_is_not_tried()
+    {
+        using var cluster = new VirtualCluster(seed: 1, s_rareHealing);
+        VirtualNode first = cluster.AddNode("first");
+        VirtualNode named = first;
+        VirtualNode other = cluster.AddNode(configure: options => options with
+        {
+            ResolveSeed = (_, _) => Task.FromResult(new ResolvedSeed([new SeedTarget(new NodeAddress("", named.EndPoint))], [])),
+        });
+        cluster.Run(() => other.Cluster.JoinAsync([HostName]));
+        first.Leave();
+        named = other;
+        cluster.Advance(10.Seconds());
+
+        first = cluster.Restart(first);
+        cluster.Advance(1.Minutes());
+        Assert.That(first.Cluster.AliveCount, Is.EqualTo(1));
+
+        named = first;
+        Assert.That(cluster.RunUntil(cluster.AllAgree, 3.Seconds()));
+    }
+
+    [Test]
     public void Without_healing_there_is_no_search()
     {
         using var cluster = VirtualCluster.Start(2, seed: 1, GossipOptions.Lan() with { HealInterval = TimeSpan.Zero });

@@ -15,7 +15,27 @@ public sealed class SeedTableTests
         double exchanges = cells.Average(cell => cell.Exchanges);
         int merged = cells.Count(cell => cell.HasMerged);
         TestContext.Out.WriteLine($"| {way} | {label} | {happening} | {seconds:0.0} s | {exchanges:0} exchanges | {merged} merged |");
+
+        Assert.That(seconds, Is.LessThan(IsFoundQuickly(way, happening) ? 1 : 15));
+        Assert.That(exchanges, Is.LessThan(AnswersInVain(way, happening) ? 75 : 30));
+        Assert.That(merged, Is.EqualTo(MergesAsDocumented(way, label, happening) ? Runs : 0));
     }
+
+    /// <summary>Otherwise it is left to healing, which comes every half minute.</summary>
+    private static bool IsFoundQuickly(SeedWay way, SeedEvent happening) => happening switch
+    {
+        SeedEvent.Restarts => way != SeedWay.Provider && !IsService(way),
+        SeedEvent.ShortPartition => way is not (SeedWay.Provider or SeedWay.RememberedPeers) && !IsService(way),
+        _ => happening != SeedEvent.LongPartition,
+    };
+
+    private static bool AnswersInVain(SeedWay way, SeedEvent happening) => IsService(way) || happening == SeedEvent.LeavesAndRuns;
+
+    /// <summary>Without a label, nothing tells a seed that has moved with its name and its address from one that has restarted.</summary>
+    private static bool MergesAsDocumented(SeedWay way, string label, SeedEvent happening) =>
+        happening == SeedEvent.Moves && label.Length == 0 && way is SeedWay.AddressInSeeds or SeedWay.AddressInJoin;
+
+    private static bool IsService(SeedWay way) => way is SeedWay.ServiceInSeeds or SeedWay.ServiceInJoin;
 
     private static SeedCell Run(SeedWay way, string label, SeedEvent happening, int seed)
     {

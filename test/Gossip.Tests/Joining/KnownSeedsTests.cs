@@ -18,7 +18,7 @@ public sealed class KnownSeedsTests
             known.Remember([$"pod-{i}.internal"]);
         }
 
-        (string[] seeds, _) = await known.AskAsync(CancellationToken.None);
+        (string[] seeds, _) = await known.AskAsync(SeedSearch.Alone, CancellationToken.None);
 
         Assert.That(seeds, Has.Length.EqualTo(64).And.Contains("pod-99.internal"));
     }
