@@ -158,8 +158,17 @@ internal sealed class Node
     /// <inheritdoc cref="Cluster.WaitForJoinAsync"/>
     public async Task WaitForJoinAsync(CancellationToken cancellationToken)
     {
-        await Joining.Status.WaitForJoinAsync(cancellationToken);
-        await Joining.PushPull.FirstMerge.WaitAsync(Joining.PushPull, cancellationToken);
+        FirstMerge first = Joining.PushPull.FirstMerge;
+        first.BeginCall();
+        try
+        {
+            await Joining.Status.WaitForJoinAsync(cancellationToken);
+            await first.WaitAsync(Joining.PushPull, cancellationToken);
+        }
+        finally
+        {
+            first.EndCall();
+        }
     }
 
     /// <summary>Sends the queued broadcasts, and leaves the cluster with a goodbye to the other members.</summary>

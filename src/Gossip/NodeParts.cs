@@ -183,6 +183,7 @@ internal sealed class JoiningParts
                 Storm = network.Storm,
                 Load = network.Load,
             },
+            FirstMerge = new FirstMerge(node, () => Status.HasTried, errands),
             Storm = network.Storm,
             Budget = network.Load.Budget,
             Acceptance = new AcceptanceCheck(node, network.Transport, network.Codec, errands),

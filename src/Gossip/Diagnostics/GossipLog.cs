@@ -161,6 +161,13 @@ internal sealed partial class GossipLog(ILogger logger)
     public partial void JoinNotListed(string seed, LeftOut leftOut);
 
     [LoggerMessage(
+        38,
+        LogLevel.Warning,
+        "This node has joined without the application's state: the members that it asked could not send theirs, or are still joining. "
+            + "Their logs say why. A later push/pull can still bring the state{LeftOut}")]
+    public partial void StateWithheld(LeftOut leftOut);
+
+    [LoggerMessage(
         8,
         LogLevel.Warning,
         "The transport has given a packet a ReceivedTimestamp that is not of this node's clock, so round trips end when a packet is "

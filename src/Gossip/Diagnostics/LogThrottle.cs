@@ -157,6 +157,7 @@ internal enum LogCause
     JoinFailed,
     JoinNotAccepted,
     JoinNotListed,
+    StateWithheld,
     TimestampsAreWrong,
     StateNearsLimit,
     NoAnswerYet,

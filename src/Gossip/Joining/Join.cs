@@ -26,6 +26,11 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLook
     /// <summary>The addresses that answered.</summary>
     public List<NodeAddress> Contacted { get; } = [];
 
+    /// <summary>The addresses that answered with the members, but withheld the application's state.</summary>
+    public List<NodeAddress> Withholding { get; } = [];
+
+    public JoinResult Result => new(Contacted.Count, Failures);
+
     /// <summary>Joins through the wanted addresses of one seed.</summary>
     public async Task TryAsync(string text, int defaultPort, Predicate<NodeAddress> isWanted, CancellationToken cancellationToken)
     {
@@ -115,7 +120,11 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLook
     {
         if (seed.Answers < EnoughAnswersOfOneSeed && seed.EarliestStageThatAnswered >= target.Stage)
         {
-            await exchange.DialAsync(target.Address, join: true, cancellationToken);
+            if (await exchange.DialAsync(target.Address, join: true, cancellationToken) == StateMark.Withheld)
+            {
+                Withholding.Add(target.Address);
+            }
+
             seed.Answers++;
             seed.EarliestStageThatAnswered = Math.Min(seed.EarliestStageThatAnswered, target.Stage);
             Contacted.Add(target.Address);

@@ -18,17 +18,30 @@ internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownS
     /// <exception cref="OperationCanceledException">The join was cancelled.</exception>
     public async Task<JoinResult> JoinAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
-        known.Remember(seeds);
         var addresses = new List<NodeAddress>();
-        JoinResult result = await TryAsync(seeds, Note, cancellationToken);
-        known.Identify();
-        if (result.Contacted == 0 && result.Failures.Count > 0)
+        exchange.FirstMerge.BeginCall();
+        try
         {
-            throw new JoinFailedException(result.Failures);
-        }
+            known.Remember(seeds);
+            Join join = await TryAsync(seeds, Note, cancellationToken);
+            known.Identify();
+            if (join.Contacted.Count == 0 && join.Failures.Count > 0)
+            {
+                throw new JoinFailedException(join.Failures);
+            }
 
-        known.RememberSuccess(seeds, addresses);
-        return result;
+            known.RememberSuccess(seeds, addresses);
+            if (join.Withholding.Count > 0 && join.Contacted.Except(join.Withholding).All(address => IsOwn(address)))
+            {
+                await exchange.FirstMerge.WaitAsync(exchange, cancellationToken);
+            }
+
+            return join.Result;
+        }
+        finally
+        {
+            exchange.FirstMerge.EndCall();
+        }
 
         bool Note(NodeAddress address)
         {
@@ -39,10 +52,13 @@ internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownS
 
     /// <summary>Joins through the wanted addresses of seeds. It is not an error if none of them answers.</summary>
     /// <exception cref="OperationCanceledException">The join was cancelled.</exception>
-    public async Task<JoinResult> TryAsync(IReadOnlyList<string> seeds, Predicate<NodeAddress> isWanted, CancellationToken cancellationToken)
+    public async Task<Join> TryAsync(IReadOnlyList<string> seeds, Predicate<NodeAddress> isWanted, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
         using GuardedActivity activity = node.Diagnostics.Activities.StartJoin(seeds.Count);
+        // A seed whose name is being resolved has not connected yet, and may still bring the state.
+        using ExchangesUnderWay.Exchange progress = exchange.FirstMerge.UnderWay.Begin();
+        progress.NoteConnecting();
         var join = new Join(node, exchange, _names, _random);
         string[] distinct = [.. seeds.Distinct(StringComparer.Ordinal)];
         _random.Shuffle(distinct);
@@ -52,7 +68,7 @@ internal sealed class Joiner(NodeContext node, PushPullExchange exchange, KnownS
             activity, node.Time.GetElapsedTime(started), contacted, join.Failures.Count, cancellationToken.IsCancellationRequested);
         cancellationToken.ThrowIfCancellationRequested();
         LogIfOnlyItself(join.Contacted);
-        return new JoinResult(contacted, join.Failures);
+        return join;
     }
 
     /// <summary>Such a join succeeds, because all nodes can have the same list of seeds.</summary>

@@ -10,8 +10,11 @@ internal sealed class ApplicationState(GossipOptions options, NodeDiagnostics di
 {
     private readonly ApplicationCalls _calls = new(options.TimeProvider, mostOverdue: 16);
 
-    /// <returns>The state; empty when the application has none, fails, or returns more than a push/pull can carry.</returns>
-    public async ValueTask<ReadOnlyMemory<byte>> GetLocalStateAsync(bool join, CancellationToken cancellationToken)
+    /// <summary>Reads the state. It is withheld if the application fails, or returns more than a push/pull can carry.</summary>
+    /// <param name="join">Whether one of the two nodes is joining through the other.</param>
+    /// <param name="mark">The mark of a state that is sent. It is from before the read, which may miss what is merged meanwhile.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public async ValueTask<MarkedState> GetLocalStateAsync(bool join, StateMark mark, CancellationToken cancellationToken)
     {
         if (options.StateExchange is not { } exchange)
         {
@@ -20,15 +23,17 @@ internal sealed class ApplicationState(GossipOptions options, NodeDiagnostics di
         }
 
         // Less than the other side waits, so that the members are exchanged in any case.
-        ReadOnlyMemory<byte> state = await RunAsync(token => exchange.GetLocalStateAsync(join, token), options.StreamTimeout / 2, cancellationToken);
-        diagnostics.StateSizes.NoteSent(table.Snapshot.EncodedLength, state.Length);
-        if (state.Length <= WireLimits.MaximumUserState)
+        MarkedState state = await RunAsync(ReadAsync, options.StreamTimeout / 2, cancellationToken) ?? MarkedState.Withheld;
+        diagnostics.StateSizes.NoteSent(table.Snapshot.EncodedLength, state.Bytes.Length);
+        if (state.Bytes.Length <= WireLimits.MaximumUserState)
         {
             return state;
         }
 
-        Withheld(state.Length, $"The maximum is {WireLimits.MaximumUserState:N0}.");
-        return default;
+        Withheld(state.Bytes.Length, $"The maximum is {WireLimits.MaximumUserState:N0}.");
+        return MarkedState.Withheld;
+
+        async ValueTask<MarkedState?> ReadAsync(CancellationToken token) => new(await exchange.GetLocalStateAsync(join, token), mark);
     }
 
     /// <summary>Reports that the state was not sent, so that the members could be.</summary>
@@ -65,4 +70,10 @@ internal sealed class ApplicationState(GossipOptions options, NodeDiagnostics di
             return default;
         }
     }
+}
+
+/// <summary>The application's state, as a push/pull carries it. The default is that of a node without one.</summary>
+internal readonly record struct MarkedState(ReadOnlyMemory<byte> Bytes, StateMark Mark)
+{
+    public static MarkedState Withheld => new(default, StateMark.Withheld);
 }

@@ -1,17 +1,32 @@
+using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Scheduling;
+using Gossip.Wire;
 
 namespace Gossip.Synchronization;
 
-/// <summary>Knows whether the application has merged another member's state since this node was last alone.</summary>
-internal sealed class FirstMerge(NodeContext node)
+/// <summary>
+/// Knows whether the application has merged another member's state since this node was last alone, and fetches one if it has not. A
+/// marked state is merged too, but ends the wait only when no better one is to be had: see <see cref="FirstStateRule"/>.
+/// </summary>
+/// <param name="node">The node.</param>
+/// <param name="hasTried">Returns whether the first attempt to join in the background has ended, or there is none.</param>
+/// <param name="errands">Runs the exchanges that fetch a state.</param>
+internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands errands)
 {
-    private readonly List<TaskCompletionSource> _waiting = [];
-    private int _dials;
+    /// <summary>The members that have sent a marked state, and so are not asked.</summary>
+    private readonly HashSet<string> _senders = new(StringComparer.Ordinal);
+    private ReceivedState _received;
+    private int _calls;
     private int _merges;
-    private bool _hasMerged;
     private bool _isDone;
+    private bool _hasHadState;
     private bool _hadOthers;
+
+    public ExchangesUnderWay UnderWay { get; } = new(node);
+
+    /// <summary>The mark of a state that is read now.</summary>
+    public StateMark Mark => FirstStateRule.MarkOf(_hasHadState, hasTried(), _calls);
 
     public void MembersChanged()
     {
@@ -19,48 +34,52 @@ internal sealed class FirstMerge(NodeContext node)
         bool hasOthers = node.Table.Snapshot.Count > 1;
         if (_hadOthers && !hasOthers)
         {
-            _hasMerged = false;
+            _received = ReceivedState.Nothing;
             _isDone = false;
+            _senders.Clear();
         }
 
         _hadOthers = hasOthers;
     }
 
-    public void BeginDial()
+    /// <summary>Notes that the application joins, or waits for a state, until <see cref="EndCall"/>.</summary>
+    public void BeginCall()
     {
         node.Strand.AssertCurrent();
-        _dials++;
+        _calls++;
     }
 
-    public void EndDial()
+    public void EndCall()
     {
         node.Strand.AssertCurrent();
-        _dials--;
-        Wake();
+        _calls--;
     }
 
     /// <summary>Runs the merge of a received state: first its members, which ends a join, and then the application's part.</summary>
-    public async Task TrackAsync(List<RemoteMember> received, Func<Task> mergeAsync)
+    public async Task TrackAsync(PushPullHeader header, List<RemoteMember> received, Func<Task> mergeAsync)
     {
-        node.Strand.AssertCurrent();
         bool isFromAnother = received.Exists(member => !node.Local.Is(member.News.Name));
+        string? sender = header.IsSenderFirst && isFromAnother ? received[0].News.Name : null;
+        using ExchangesUnderWay.Exchange exchange = UnderWay.Begin();
         _merges++;
         try
         {
             await mergeAsync();
-            _hasMerged |= isFromAnother;
+            if (isFromAnother)
+            {
+                NoteMerged(header.Mark, sender);
+            }
         }
         finally
         {
-            // Of several seeds, the quickest may be as new as this node, and have no state.
+            // Earlier versions mark nothing, and of several seeds, the quickest may be as new as this node.
             _merges--;
-            _isDone |= _hasMerged && _merges == 0;
-            Wake();
+            _isDone |= _received == ReceivedState.Unmarked && _merges == 0;
         }
     }
 
-    /// <summary>Waits for the merge, at most for the time of a connection and a merge.</summary>
-    /// <param name="exchange">Fetches the state if this node has heard of its members only by gossip, as after a restart.</param>
+    /// <summary>Waits for the merge, at most for the time of a connection and a merge. It does not wait for a member to appear.</summary>
+    /// <param name="exchange">Fetches the state if only marked ones have come, or this node knows its members only by gossip.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task WaitAsync(PushPullExchange exchange, CancellationToken cancellationToken)
     {
@@ -74,21 +93,13 @@ internal sealed class FirstMerge(NodeContext node)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            foreach (Member member in node.Table.Snapshot.Where(member => !node.Local.IsHere(member)))
-            {
-                await WaitForExchangesAsync(either.Token);
-                if (_isDone || node.Local.IsLeaving)
-                {
-                    return;
-                }
-
-                await exchange.TryDialAsync(member.ListedAddress, join: true, either.Token);
-            }
+            await FetchAsync(exchange, either.Token);
+            Conclude();
         }
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (!_hasMerged)
+            if (_received != ReceivedState.Unmarked)
             {
                 var timeout = new TimeoutException($"No member's state was merged within {limit}. WaitForJoinAsync returns without it.");
                 node.Diagnostics.PolicyFailed(nameof(IStateExchange), timeout);
@@ -96,20 +107,68 @@ internal sealed class FirstMerge(NodeContext node)
         }
     }
 
-    private async Task WaitForExchangesAsync(CancellationToken cancellationToken)
+    private void NoteMerged(StateMark mark, string? sender)
     {
-        node.Strand.AssertCurrent();
-        while (!_isDone && _dials + _merges > 0)
+        _received = FirstStateRule.After(_received, mark);
+        _senders.RemoveWhere(name => !node.Table.TryFind(name, out _));
+        if (_received == ReceivedState.Unmarked)
         {
-            TaskCompletionSource changed = Completions.New();
-            _waiting.Add(changed);
-            await changed.AwaitAsync(cancellationToken);
+            _hasHadState = true;
+            _senders.Clear();
+        }
+        else if (sender is not null && node.Options.StateExchange is not null)
+        {
+            _senders.Add(sender);
         }
     }
 
-    private void Wake()
+    private async Task FetchAsync(PushPullExchange exchange, CancellationToken cancellationToken)
     {
-        _waiting.ForEach(waiting => waiting.TrySetResult());
-        _waiting.Clear();
+        var asked = new HashSet<string>(StringComparer.Ordinal);
+        while (true)
+        {
+            await UnderWay.WaitAsync(() => _isDone, cancellationToken);
+            if (_isDone || node.Local.IsLeaving || ChooseMembers(asked) is not [_, ..] members)
+            {
+                return;
+            }
+
+            foreach (Member member in members)
+            {
+                asked.Add(member.Name);
+                Ask(member, exchange);
+            }
+        }
+    }
+
+    private Member[] ChooseMembers(HashSet<string> asked)
+    {
+        IEnumerable<Member> others = node.Table.Snapshot.Where(member => !node.Local.IsHere(member))
+            .ExceptBy(asked.Concat(_senders), member => member.Name);
+        return [.. FirstStateRule.BestFirst(others, node.Local.Run).Take(FirstStateRule.CountToAsk(_received, asked.Count))];
+    }
+
+    /// <summary>Unlike a seed, a member is known to run, so it is waited for however long it takes to connect.</summary>
+    private void Ask(Member member, PushPullExchange exchange)
+    {
+        ExchangesUnderWay.Exchange awaited = UnderWay.Begin();
+        errands.Start("asking a member for the state", async stopping =>
+        {
+            using (awaited)
+            {
+                await exchange.TryDialAsync(member.ListedAddress, join: true, stopping);
+            }
+        });
+    }
+
+    private void Conclude()
+    {
+        _isDone |= _received == ReceivedState.OfJoiningNodes;
+        _senders.Clear(); // a later wait may ask them again
+        bool lacksState = _received == ReceivedState.Withheld && !node.Local.IsLeaving;
+        if (lacksState && node.Diagnostics.Throttle.Allows(LogCause.StateWithheld, out LeftOut leftOut))
+        {
+            node.Diagnostics.Log.StateWithheld(leftOut);
+        }
     }
 }

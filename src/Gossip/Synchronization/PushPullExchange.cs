@@ -25,25 +25,27 @@ internal sealed class PushPullExchange(
 
     public required WorkBudget Budget { get; init; }
 
-    public FirstMerge FirstMerge { get; } = new(node);
+    public required FirstMerge FirstMerge { get; init; }
 
     /// <summary>The node that last answered an exchange started by this node.</summary>
     public NodeAddress? LastPartner { get; private set; }
 
     /// <summary>Starts an exchange with another node. The two are new to each other if one joins through the other.</summary>
+    /// <returns>The mark of the other node's state.</returns>
     /// <exception cref="TransportException">The node cannot be reached.</exception>
     /// <exception cref="TimeoutException">A step took longer than <see cref="GossipOptions.StreamTimeout"/>.</exception>
     /// <exception cref="WireException">The answer is invalid, or an error message.</exception>
     /// <exception cref="MergeRefusedException">The members of the two nodes are not compatible.</exception>
-    public async Task DialAsync(NodeAddress destination, bool join, CancellationToken cancellationToken)
+    public async Task<StateMark> DialAsync(NodeAddress destination, bool join, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();
         using GuardedActivity activity = node.Diagnostics.Activities.StartPushPull(destination, join);
-        FirstMerge.BeginDial();
+        using ExchangesUnderWay.Exchange progress = FirstMerge.UnderWay.Begin();
         try
         {
-            await DialCoreAsync(destination, join, activity, cancellationToken);
+            StateMark mark = await DialCoreAsync(destination, join, activity, progress, cancellationToken);
             node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Initiator, join, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
+            return mark;
         }
         catch (Exception exception)
         {
@@ -54,10 +56,6 @@ internal sealed class PushPullExchange(
 
             Fail(activity, ExchangeRole.Initiator, join, started, exception, cancellationToken);
             throw;
-        }
-        finally
-        {
-            FirstMerge.EndDial();
         }
     }
 
@@ -119,16 +117,17 @@ internal sealed class PushPullExchange(
         }
     }
 
-    private async Task DialCoreAsync(NodeAddress destination, bool join, GuardedActivity activity, CancellationToken cancellationToken)
+    private async Task<StateMark> DialCoreAsync(
+        NodeAddress destination, bool join, GuardedActivity activity, ExchangesUnderWay.Exchange progress, CancellationToken cancellationToken)
     {
         await addressWatch.LookAsync(destination.EndPoint);
         if (join && (destination.Name.Length > 0 || node.Options.MergePolicy is not null))
         {
-            await LookAsync(destination, cancellationToken);
+            await LookAsync(destination, progress, cancellationToken);
         }
 
-        ReadOnlyMemory<byte> localState = await _application.GetLocalStateAsync(join, cancellationToken);
-        await using Stream stream = await ConnectAsync(destination, cancellationToken);
+        MarkedState localState = await _application.GetLocalStateAsync(join, FirstMerge.Mark, cancellationToken);
+        await using Stream stream = await ConnectAsync(destination, progress, cancellationToken);
         using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
         await addressWatch.MeetAsync(stream);
         introductions.Add(destination);
@@ -145,7 +144,7 @@ internal sealed class PushPullExchange(
         members.ThrowIfNamesake(received, destination);
         members.LookForNamesake(received);
         SeedWait.Begin(destination, received);
-        await FirstMerge.TrackAsync(received, async () =>
+        await FirstMerge.TrackAsync(state.Header, received, async () =>
         {
             await members.MergeAnswerAsync(state, received, destination, asked, cancellationToken);
             NoteJoin(join && own.Members.Count > 1, asked);
@@ -160,17 +159,18 @@ internal sealed class PushPullExchange(
             LastPartner = destination;
             await _application.MergeRemoteStateAsync(state.UserState, join, cancellationToken);
         });
+        return state.Header.Mark;
     }
 
     private async Task AnswerCoreAsync(StreamConnection connection, MessageStreamReader reader, PushPullState state, CancellationToken cancellationToken)
     {
         bool join = state.Header.Join;
-        ReadOnlyMemory<byte> localState = default;
+        MarkedState localState = default;
         bool asksOnlyForMembers = !join && state.Header.NodeCount == 0 && state.UserState.IsEmpty;
         if (!asksOnlyForMembers)
         {
             node.Diagnostics.StateSizes.NoteReceived(state, connection.Source);
-            localState = await _application.GetLocalStateAsync(join, cancellationToken);
+            localState = await _application.GetLocalStateAsync(join, FirstMerge.Mark, cancellationToken);
         }
 
         var before = new OutgoingState(members.ToTell(), [], localState, Join: false);
@@ -185,7 +185,7 @@ internal sealed class PushPullExchange(
         }
 
         before = before with { Goodbyes = members.FindGoodbyes(received) };
-        await FirstMerge.TrackAsync(received, () => MergeAndAnswerAsync(connection, state, received, before, cancellationToken));
+        await FirstMerge.TrackAsync(state.Header, received, () => MergeAndAnswerAsync(connection, state, received, before, cancellationToken));
     }
 
     private async Task MergeAndAnswerAsync(
@@ -200,7 +200,7 @@ internal sealed class PushPullExchange(
         OutgoingState own = isWave || members.HasCorrected(before.Members, sender) ? before with { Members = members.ToTell() } : before;
         own = own with { IsAccepted = join ? members.HasAdmitted(received, sender) : null };
         // Sent even if the merge was refused: the other side finds the same fault in this state.
-        if (own is { IsAccepted: true, Goodbyes.Count: 0, UserState.IsEmpty: true })
+        if (own is { IsAccepted: true, Goodbyes.Count: 0, Application: { Bytes.IsEmpty: true, Mark: StateMark.None } })
         {
             ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members);
             await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
@@ -219,9 +219,9 @@ internal sealed class PushPullExchange(
     /// them as soon as it has them, so a later refusal would come too late. A push/pull without members reveals nothing, and returns the other
     /// side's.
     /// </summary>
-    private async Task LookAsync(NodeAddress destination, CancellationToken cancellationToken)
+    private async Task LookAsync(NodeAddress destination, ExchangesUnderWay.Exchange progress, CancellationToken cancellationToken)
     {
-        await using Stream stream = await ConnectAsync(destination, cancellationToken);
+        await using Stream stream = await ConnectAsync(destination, progress, cancellationToken);
         using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
         PushPullState state = await MemberPull.AskAsync(stream, reader, codec, cancellationToken);
         if (destination.Name.Length > 0)
@@ -232,8 +232,14 @@ internal sealed class PushPullExchange(
         await members.ThrowIfVetoedAsync(state, join: true);
     }
 
-    private ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken) =>
-        transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
+    private async ValueTask<Stream> ConnectAsync(
+        NodeAddress destination, ExchangesUnderWay.Exchange progress, CancellationToken cancellationToken)
+    {
+        progress.NoteConnecting();
+        Stream stream = await transport.ConnectAsync(destination, node.Options.StreamTimeout, node.Time, cancellationToken);
+        progress.NoteConnected();
+        return stream;
+    }
 
     public static async ValueTask<PushPullState> ReadAnswerAsync(MessageStreamReader reader, CancellationToken cancellationToken) =>
         await reader.ReadTypeAsync(cancellationToken) switch
@@ -248,28 +254,30 @@ internal sealed class PushPullExchange(
     /// while. This node's state exists twice while it is compressed or encrypted, and the received members are copied out of their state.
     /// </summary>
     private static long MemoryFor(PushPullState state, in OutgoingState own) =>
-        ((long)state.Header.NodeCount * Unsafe.SizeOf<RemoteMember>()) + (2L * state.NodeRecords.Length) + (2 * (own.Members.EncodedLength + own.UserState.Length));
+        ((long)state.Header.NodeCount * Unsafe.SizeOf<RemoteMember>()) + (2L * state.NodeRecords.Length)
+        + (2 * (own.Members.EncodedLength + own.Application.Bytes.Length));
 
     /// <summary>Sends the members, and the application's state if both fit into one message.</summary>
     private async ValueTask SendStateAsync(StreamRole role, OutgoingState state, Func<MessageStreamWriter, ValueTask> send)
     {
         MessageStreamWriter writer = codec.Writer(role);
-        LocalState.Write(
-            writer.Message, state.Members, state.Goodbyes, state.UserState.Span, state.Join, node.Local.Name, state.IsAccepted);
+        Write(state.Application);
         try
         {
             await send(writer);
         }
-        catch (WireException exception) when (exception.Fault == WireFault.TooLong && !state.UserState.IsEmpty)
+        catch (WireException exception) when (exception.Fault == WireFault.TooLong && !state.Application.Bytes.IsEmpty)
         {
-            _application.Withheld(state.UserState.Length, exception.Message);
-            LocalState.Write(writer.Message, state.Members, state.Goodbyes, default, state.Join, node.Local.Name, state.IsAccepted);
+            _application.Withheld(state.Application.Bytes.Length, exception.Message);
+            Write(MarkedState.Withheld);
             await send(writer);
         }
+
+        void Write(MarkedState own) => LocalState.Write(
+            writer.Message, state.Members, state.Goodbyes, own.Bytes.Span, state.Join, node.Local.Name, state.IsAccepted, own.Mark);
     }
 
-    private readonly record struct OutgoingState(
-        MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, ReadOnlyMemory<byte> UserState, bool Join)
+    private readonly record struct OutgoingState(MemberSnapshot Members, IReadOnlyList<Member> Goodbyes, MarkedState Application, bool Join)
     {
         public bool? IsAccepted { get; init; }
     }

@@ -30,10 +30,14 @@ internal record struct PushPullHeader(int NodeCount, int UserStateLength, bool J
     /// <summary>In the answer to a join, whether the node may be a member. An extension of this library; others ignore it.</summary>
     public bool? IsAccepted;
 
+    /// <summary>Why the application's state may lack what the cluster has. An extension of this library; others ignore it.</summary>
+    public StateMark Mark;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out PushPullHeader header) => FieldReader.TryRead(body.Span, out header, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
         key.SequenceEqual("Join"u8) ? reader.TryReadBoolean(out Join)
+        : key.SequenceEqual("Mark"u8) ? TryReadMark(ref reader)
         : key.SequenceEqual("Nodes"u8) ? reader.TryReadCount(WireLimits.MaximumPushPullNodes, out NodeCount)
         : key.SequenceEqual("Self"u8) ? reader.TryReadBoolean(out IsSenderFirst)
         : key.SequenceEqual("Taken"u8) ? reader.TryReadOptional(out IsAccepted)
@@ -42,12 +46,19 @@ internal record struct PushPullHeader(int NodeCount, int UserStateLength, bool J
 
     /// <summary>Encodes a header. The node records and the application state must follow.</summary>
     public static void Write(
-        IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join, bool isSenderFirst = false, bool? isAccepted = null)
+        IBufferWriter<byte> output, int nodeCount, int userStateLength, bool join, bool isSenderFirst = false, bool? isAccepted = null,
+        StateMark mark = StateMark.None)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodeCount, WireLimits.MaximumPushPullNodes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(userStateLength, WireLimits.MaximumUserState);
-        var writer = FieldWriter.Start(output, MessageType.PushPull, 3 + (isSenderFirst ? 1 : 0) + (isAccepted is null ? 0 : 1));
+        int extensions = (isSenderFirst ? 1 : 0) + (isAccepted is null ? 0 : 1) + (mark == StateMark.None ? 0 : 1);
+        var writer = FieldWriter.Start(output, MessageType.PushPull, 3 + extensions);
         writer.Write("Join"u8, join);
+        if (mark != StateMark.None)
+        {
+            writer.Write("Mark"u8, (byte)mark);
+        }
+
         writer.WriteCount("Nodes"u8, nodeCount);
         if (isSenderFirst)
         {
@@ -62,6 +73,26 @@ internal record struct PushPullHeader(int NodeCount, int UserStateLength, bool J
         writer.WriteCount("UserStateLen"u8, userStateLength);
         writer.Flush();
     }
+
+    private bool TryReadMark(scoped ref FieldReader reader)
+    {
+        bool isRead = reader.TryReadInteger(out byte mark);
+        Mark = (StateMark)mark;
+        return isRead;
+    }
+}
+
+/// <summary>What a sender says about the application's state in its push/pull.</summary>
+internal enum StateMark : byte
+{
+    /// <summary>Nothing, as Go and earlier versions always do.</summary>
+    None = 0,
+
+    /// <summary>The sender was itself still joining when it read the state.</summary>
+    Joining = 1,
+
+    /// <summary>The sender could not read or send its state, and sends none.</summary>
+    Withheld = 2,
 }
 
 /// <summary>One member in the state of a push/pull.</summary>
