@@ -78,17 +78,12 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLook
                 break;
             }
 
-            attempts.AddRange(stage.OrderBy(DrawPlace).Select(target => TryAsync(seed, target, cancellationToken)));
+            IEnumerable<SeedTarget> drawn = stage.OrderBy(target => ServiceHosts.DrawPlace(target.Weight, random));
+            attempts.AddRange(drawn.Select(target => TryAsync(seed, target, cancellationToken)));
         }
 
         await Task.WhenAll(attempts);
     }
-
-    /// <summary>
-    /// Draws a random place in the queue, so that not all nodes ask the same member first. Taking the smallest of exponentially distributed
-    /// numbers chooses in proportion to the weights.
-    /// </summary>
-    private double DrawPlace(SeedTarget target) => -Math.Log(1 - random.NextDouble()) / target.Weight;
 
     private async Task TryAsync(Progress seed, SeedTarget target, CancellationToken cancellationToken)
     {

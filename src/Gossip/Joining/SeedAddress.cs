@@ -38,7 +38,8 @@ internal sealed record SeedAddress(string Text, string NodeName, string Host, in
     {
         string address = text.Trim();
         string name = "";
-        if (address.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0)
+        // A node's name may contain slashes, and a host cannot. A URL is a mistake, and stays whole so that it is refused.
+        if (address.LastIndexOf('/') is var slash and >= 0 && !address.Contains("://", StringComparison.Ordinal))
         {
             name = address[..slash];
             address = address[(slash + 1)..];

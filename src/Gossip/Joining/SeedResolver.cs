@@ -9,12 +9,6 @@ namespace Gossip.Joining;
 /// </summary>
 internal sealed class SeedResolver(INameService names, AddressFamilyPreference preference)
 {
-    /// <summary>The maximum number of hosts of a service that are resolved. A join needs only a few.</summary>
-    internal const int MaximumServiceHosts = 32;
-
-    /// <summary>A host with weight 0 should have a very small chance compared with the others (RFC 2782).</summary>
-    private const double SmallestWeight = 0.01;
-
     public SeedResolver(GossipOptions options)
         : this(options.NameServers.Count == 0 ? new SystemNames() : new DnsNames(options.NameServers, []), options.AddressFamilyPreference)
     {
@@ -56,11 +50,9 @@ internal sealed class SeedResolver(INameService names, AddressFamilyPreference p
     {
         IReadOnlyList<ServiceRecord> records = await names.FindServiceAsync(seed.Host, cancellationToken);
         Check(seed.Host, records);
-        Host[] hosts = await Task.WhenAll(records
-            .Where(IsOffered)
-            .OrderBy(record => record.Priority)
-            .Take(MaximumServiceHosts)
-            .Select(record => ResolveHostAsync(record, cancellationToken)));
+        // The draw needs no seed, because no simulation asks a name server.
+        IEnumerable<ServiceRecord> chosen = ServiceHosts.Choose([.. records.Where(IsOffered)], new Random());
+        Host[] hosts = await Task.WhenAll(chosen.Select(record => ResolveHostAsync(record, cancellationToken)));
 
         TransportException[] failures = [.. hosts.Select(host => host.Failure).OfType<TransportException>()];
         SeedTarget[] targets = [.. hosts.SelectMany(host => TargetsOf(seed, host)).DistinctBy(target => target.Address)];
@@ -106,7 +98,7 @@ internal sealed class SeedResolver(INameService names, AddressFamilyPreference p
         {
             // Within one priority, the preferred family comes first.
             Stage = (host.Record.Priority * 2) + preference.Rank(address),
-            Weight = Math.Max(host.Record.Weight, SmallestWeight),
+            Weight = ServiceHosts.WeightOf(host.Record),
         };
 
     private static SeedTarget TargetOf(SeedAddress seed, IPAddress address, int port) =>

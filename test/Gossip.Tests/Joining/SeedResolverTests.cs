@@ -87,15 +87,16 @@ public sealed class SeedResolverTests
     }
 
     [Test]
-    public async Task Only_the_first_hosts_of_a_large_service_are_resolved()
+    public async Task Only_32_hosts_of_a_large_service_are_resolved_and_the_best_come_first()
     {
         ServiceRecord[] records = [.. Enumerable.Range(0, 1000).Select(i => new ServiceRecord($"host-{i}", 1, Priority: 1000 - i, Weight: 1))];
         _names.With("_gossip._udp", records).With("host-999", "10.0.0.1");
 
         await ResolveAsync("_gossip._udp");
 
-        string[] nearest = [.. Enumerable.Range(0, SeedResolver.MaximumServiceHosts).Select(i => $"host-{999 - i}")];
-        Assert.That(_names.Questions.Skip(1), Is.EqualTo(nearest));
+        string[] nearest = [.. Enumerable.Range(0, 24).Select(i => $"host-{999 - i}")];
+        Assert.That(_names.Questions.Skip(1).Take(24), Is.EqualTo(nearest));
+        Assert.That(_names.Questions, Has.Count.EqualTo(1 + 32).And.Unique);
     }
 
     [Test]
