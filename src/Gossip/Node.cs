@@ -114,7 +114,7 @@ internal sealed class Node
         host.Start("work queue", Network.Work.RunAsync);
         host.Start("member finder", Joining.Finder.RunAsync);
         host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
-        if (Joining.ProvisionalAddress.IsNeeded)
+        if (Local.BeganProvisional)
         {
             host.Start("provisional address", Joining.ProvisionalAddress.RunAsync);
         }
@@ -269,9 +269,11 @@ internal sealed class Node
     private static NodeContext ContextOf(GossipOptions options, ITransport transport)
     {
         var addresses = new AddressRule(options, (IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints);
-        IPEndPoint endPoint = addresses.AtStart(addresses.Guesses ? options.Machine.ListAddresses() : []);
+        IReadOnlyList<MachineAddress> machine = addresses.Guesses ? options.Machine.ListAddresses() : [];
+        IPEndPoint endPoint = addresses.AtStart(machine);
         var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider)
         {
+            BeganProvisional = addresses.IsProvisional(endPoint.Address, machine),
             Run = options.Run ?? NodeRun.Start(Instances.Numbers(options.RandomSeed + 2)(), options.TimeProvider.GetUtcNow()),
         };
         var table = new MemberTable(
@@ -292,7 +294,7 @@ internal sealed class Node
         }
 
         if (Context.Options is { AdvertiseEndPoint: null } and not { FollowsSeedsToIpv6: true, Seeds.Count: > 0 }
-            && Joining.ProvisionalAddress.IsNeeded && Network.AddressWatch.Rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
+            && Local.BeganProvisional && Network.AddressWatch.Rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
         {
             diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
         }

@@ -155,7 +155,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
         IPEndPoint present = Rule.Later(node.Local.EndPoint, facts);
         if (!present.Equals(node.Local.EndPoint))
         {
-            _moving = MoveAsync(present, isFormerKnown: true);
+            _moving = MoveAsync(present, isFormerKnown: node.Local.HasMet);
         }
     }
 

@@ -33,9 +33,13 @@ internal static class AdvertisedHost
     /// <summary>Returns whether a host has led to loopback without saying so, as a machine's own name does on Debian.</summary>
     public static bool IsUnexpectedLoopback(string host, IPAddress resolved)
     {
-        bool isLocalhost = host.TrimEnd('.').Split('.')[^1].Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        string[] labels = host.TrimEnd('.').Split('.');
+        bool isLocalhost = IsLocalhost(labels[0]) || IsLocalhost(labels[^1]);
         return IPAddress.IsLoopback(resolved) && !isLocalhost && !IPAddress.TryParse(host, out _);
     }
+
+    /// <summary>Red Hat's systems also have localhost4 and localhost6.</summary>
+    private static bool IsLocalhost(string label) => label.TrimEnd('4', '6').Equals("localhost", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Returns the first address of a family that this node listens on. Loopback comes last: many machines resolve their own name to it,

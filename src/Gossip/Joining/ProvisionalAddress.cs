@@ -7,9 +7,9 @@ using Gossip.Transports;
 namespace Gossip.Joining;
 
 /// <summary>
-/// Replaces the address of a node that has guessed loopback, because it started before its network. As long as a seed, a registry or a
-/// member is known to be on another machine, the node keeps guessing, since the right interface may come up last. The loop ends once a
-/// member on another machine has the address. A cluster on one machine stays on loopback.
+/// Replaces a provisional guess, which a node makes if it starts before its network. As long as a seed, a registry or a member is known
+/// to be on another machine, the node keeps guessing, since the right interface may come up last. The loop ends once a member on another
+/// machine has the address. A cluster on one machine keeps its first guess.
 /// </summary>
 internal sealed class ProvisionalAddress(NodeContext node, AddressWatch watch, KnownSeeds seeds, Joiner joiner, MemberFinder finder)
 {
@@ -18,9 +18,6 @@ internal sealed class ProvisionalAddress(NodeContext node, AddressWatch watch, K
 
     /// <summary>How long a look waits for the names of seeds, so that one that hangs does not hold up the others.</summary>
     private static readonly TimeSpan s_lookupTime = TimeSpan.FromSeconds(10);
-
-    /// <summary>Whether the node has guessed loopback. Only such a node runs the loop.</summary>
-    public bool IsNeeded => IsOnLoopback && watch.Rule.Guesses;
 
     private bool IsOnLoopback => IPAddress.IsLoopback(node.Local.EndPoint.Address);
 
@@ -40,9 +37,10 @@ internal sealed class ProvisionalAddress(NodeContext node, AddressWatch watch, K
     private async Task<bool> TrySettleAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<MachineAddress> machine = await Aside.CallAsync(node.Options.Machine.ListAddresses);
-        if (IsOnLoopback && IPAddress.IsLoopback(watch.Rule.AtStart(machine).Address))
+        IPAddress best = watch.Rule.AtStart(machine).Address;
+        if (best.Equals(node.Local.EndPoint.Address) && watch.Rule.IsProvisional(best, machine))
         {
-            return false;
+            return false; // the machine has nothing better yet, so the seeds need not be asked
         }
 
         IPEndPoint[] others = MembersElsewhere(machine) is [] ? await FindSeedsElsewhereAsync(machine, cancellationToken) : [];

@@ -45,6 +45,16 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
         return At(Guesses ? BestFirst(machine).FirstOrDefault(loopback) : Wanted);
     }
 
+    /// <summary>
+    /// Returns whether an address is a guess that a later interface may replace: loopback, a bridge of containers, or an address
+    /// outside the allowed networks.
+    /// </summary>
+    public bool IsProvisional(IPAddress guess, IReadOnlyList<MachineAddress> machine)
+    {
+        bool isBridge = machine.Any(own => IsContainerBridge(own) && NetworkAddresses.Canonical(own.Address).Equals(guess));
+        return Guesses && (IPAddress.IsLoopback(guess) || isBridge || !_networks.Allows(guess));
+    }
+
     /// <summary>Returns whether the guess is loopback only because the node listens on IPv4, and others need IPv6 to reach it.</summary>
     public bool MissesIpv6(IReadOnlyList<MachineAddress> machine) =>
         IPAddress.IsLoopback(AtStart(machine).Address)
@@ -83,7 +93,7 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
     }
 
     /// <summary>
-    /// Returns the endpoint of a node that began on loopback, and knows of another machine. That is the address from which most of the
+    /// Returns the endpoint of a node with a provisional guess that knows of another machine. That is the address from which most of the
     /// other nodes are reached, or else the one that it would start with now. It never leaves the allowed networks.
     /// </summary>
     /// <param name="before">The endpoint so far.</param>
@@ -120,12 +130,13 @@ internal sealed class AddressRule(GossipOptions options, IPEndPoint? configured,
 
     /// <summary>
     /// Such a bridge leads only to the containers of this machine, and often has the same address on every machine. Docker names that of
-    /// a further network after 12 hexadecimal digits of its id.
+    /// a further network after 12 hexadecimal digits of its id, and Podman numbers them.
     /// </summary>
     private static bool IsContainerBridge(MachineAddress own) => !own.HasGateway && own.Interface switch
     {
-        "docker0" or "docker_gwbridge" or "podman0" or "cni-podman0" => true,
+        "docker0" or "docker_gwbridge" => true,
         ['b', 'r', '-', .. { Length: 12 } id] => id.All(char.IsAsciiHexDigitLower),
+        [.., >= '0' and <= '9'] name => name.AsSpan().TrimEnd("0123456789") is "podman" or "cni-podman",
         _ => false,
     };
 

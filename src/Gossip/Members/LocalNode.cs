@@ -27,6 +27,9 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
 
     public IPEndPoint EndPoint { get; private set; } = endPoint;
 
+    /// <summary>Whether the address at the start was a guess that a later interface may replace.</summary>
+    public bool BeganProvisional { get; init; }
+
     public MemberVersions Versions { get; } = versions;
 
     public byte[] Metadata { get; set; } = metadata;
@@ -58,6 +61,9 @@ internal sealed class LocalNode(string name, IPEndPoint endPoint, byte[] metadat
     /// How often others have suspected this node, or declared it dead, while it ran. They may not reach it at its advertised address.
     /// </summary>
     public int Accusations { get; set; }
+
+    /// <summary>Whether this run has ever had another member.</summary>
+    public bool HasMet => _met != 0;
 
     /// <inheritdoc cref="MembershipCommand.Move"/>
     public void MoveTo(IPEndPoint endPoint, bool isFormerKnown)

@@ -126,6 +126,55 @@ public sealed class MachineAddressTests
     }
 
     [Test]
+    public void A_bridge_or_a_forbidden_address_is_left_when_the_network_comes([Seed] int seed, [Values] bool isBridge)
+    {
+        using var cluster = new VirtualCluster(seed);
+        SimulatedMachine machine = new SimulatedMachine(_machines).Add(s_bridge, isBridge ? "docker0" : "eth1");
+        var like = new GossipOptions
+        {
+            SeedProvider = new LoopbackRegistry(true),
+            AllowedNetworks = [IPNetwork.Parse(isBridge ? "0.0.0.0/0" : "10.1.0.0/24")],
+        };
+        VirtualNode node = machine.Start(cluster, like);
+        cluster.Advance(s_long);
+        Assert.That(AddressOf(node), Is.EqualTo(s_bridge));
+
+        machine.Connect();
+        cluster.Advance(s_promised);
+
+        Assert.That(AddressOf(node), Is.EqualTo(machine.Own));
+    }
+
+    [Test]
+    public void A_node_that_began_on_loopback_reports_a_namesake([Seed] int seed)
+    {
+        using var cluster = new VirtualCluster(seed);
+        VirtualNode first = StartThree(cluster);
+        var late = new SimulatedMachine(_machines);
+        VirtualNode twin = late.Start(cluster, name: first.Name);
+        late.Connect();
+
+        cluster.Run(() => twin.JoinAsync(cluster.Nodes[1]));
+
+        Assert.That((AddressOf(twin), twin.Cluster.HasNamesake), Is.EqualTo((late.Own, true)));
+    }
+
+    [Test]
+    public void A_node_does_not_heal_with_itself_at_a_loopback_address([Seed] int seed)
+    {
+        using var log = new RecordedLog();
+        using var cluster = new VirtualCluster(seed, GossipOptions.Lan() with { LoggerFactory = log });
+        var like = new GossipOptions { Seeds = [$"127.0.0.1:{SimulatedMachine.FirstPort}"] };
+        VirtualNode node = new SimulatedMachine(_machines).Connect().Start(cluster, like);
+        VirtualNode other = new SimulatedMachine(_machines).Connect().Start(cluster);
+        cluster.Run(() => other.JoinAsync(node));
+
+        cluster.Advance(s_long);
+
+        Assert.That(log.Lines, Has.None.Contains("127.0.0.1"));
+    }
+
+    [Test]
     public void A_configured_loopback_address_stays_and_the_machine_is_not_asked([Seed] int seed)
     {
         using var cluster = new VirtualCluster(seed);

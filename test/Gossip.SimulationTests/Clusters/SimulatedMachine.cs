@@ -55,6 +55,7 @@ internal sealed class SimulatedMachine : IMachine
             Machine = this,
             Seeds = like?.Seeds ?? [],
             SeedProvider = like?.SeedProvider,
+            AllowedNetworks = like?.AllowedNetworks ?? options.AllowedNetworks,
             AdvertiseEndPoint = like?.AdvertiseEndPoint,
         },
         new IPEndPoint(Own, _nextPort++));

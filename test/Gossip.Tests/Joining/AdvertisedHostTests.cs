@@ -42,6 +42,9 @@ public sealed class AdvertisedHostTests
     [TestCase("node.internal", "127.0.1.1", 1)]
     [TestCase("node.internal", "127.0.1.1 10.0.0.1", 0)]
     [TestCase("LocalHost", "127.0.0.1", 0)]
+    [TestCase("localhost.localdomain", "127.0.0.1", 0)]
+    [TestCase("localhost4.localdomain4", "127.0.0.1", 0)]
+    [TestCase("a.localhost.example", "127.0.0.1", 1)]
     [TestCase("shop.localhost", "127.0.0.1", 0)]
     [TestCase("127.0.0.1", "127.0.0.1", 0)]
     public async Task A_name_other_than_localhost_that_gives_only_loopback_is_warned_of(string host, string addresses, int warnings)

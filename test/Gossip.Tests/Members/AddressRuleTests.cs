@@ -84,6 +84,9 @@ public sealed class AddressRuleTests
 
     [TestCase("docker0=172.17.0.1 eth0=203.0.113.9*", "203.0.113.9:7946")]
     [TestCase("br-0a1b2c3d4e5f=172.18.0.1 docker_gwbridge=172.19.0.1 podman0=10.88.0.1 eth0=203.0.113.9*", "203.0.113.9:7946")]
+    [TestCase("podman1=10.89.0.1 cni-podman12=10.89.1.1 eth0=203.0.113.9*", "203.0.113.9:7946")]
+    [TestCase("podman=10.89.0.1 eth0=203.0.113.9*", "10.89.0.1:7946")]
+    [TestCase("podmanx1=10.89.0.1 eth0=203.0.113.9*", "10.89.0.1:7946")]
     [TestCase("docker0=172.17.0.1 ppp0=203.0.113.9", "203.0.113.9:7946")]
     [TestCase("docker0=172.17.0.1 eth0=203.0.113.9* eth1=10.0.0.1", "10.0.0.1:7946")]
     [TestCase("eth0=203.0.113.9* br0=10.0.0.1", "10.0.0.1:7946")]
@@ -143,6 +146,18 @@ public sealed class AddressRuleTests
     [TestCase(null, "[::ffff:0.0.0.0]:7946", "192.168.1.5:7946")]
     public void An_IPv4_mapped_address_is_never_advertised(string? advertise, string bound, string expected) =>
         Assert.That(Choose(advertise, bound, "::ffff:192.168.1.5"), Is.EqualTo(expected));
+
+    [TestCase("127.0.0.1", "", "0.0.0.0/0", ExpectedResult = true)]
+    [TestCase("172.17.0.1", "docker0=172.17.0.1", "0.0.0.0/0", ExpectedResult = true)]
+    [TestCase("172.17.0.1", "docker0=172.17.0.1*", "0.0.0.0/0", ExpectedResult = false)]
+    [TestCase("10.0.0.1", "docker0=172.17.0.1 10.0.0.1", "0.0.0.0/0", ExpectedResult = false)]
+    [TestCase("10.0.0.1", "10.0.0.1", "100.64.0.0/24", ExpectedResult = true)]
+    [TestCase("100.64.0.1", "100.64.0.1", "100.64.0.0/24", ExpectedResult = false)]
+    public bool Loopback_a_bridge_and_a_forbidden_address_are_provisional(string guess, string machine, string allowed) =>
+        Rule(options: Allowing(allowed)).IsProvisional(IPAddress.Parse(guess), Machine(machine));
+
+    [Test]
+    public void A_bound_address_is_never_provisional() => Assert.That(Rule("127.0.0.1:7946").IsProvisional(IPAddress.Loopback, []), Is.False);
 
     private static string Choose(
         string? advertise, string bound, string machine, AddressFamilyPreference preference = AddressFamilyPreference.Any) =>
