@@ -105,7 +105,8 @@ public sealed partial class Cluster : IAsyncDisposable
     /// <summary>
     /// Whether this node has had no other members since it started, and a node that it tried to join in the background refused it, or was
     /// refused: its key, label, name or versions do not fit. <see cref="JoinFailures"/> says why. Not true while seeds only do not answer,
-    /// nor for a node whose seeds did not answer at first: it was there before the ones that refuse it.
+    /// nor for a node whose seeds did not answer at first: it was there before the ones that refuse it. A node whose own
+    /// <see cref="GossipOptions.MemberFilter"/> refuses its seeds is not refused either: it is <see cref="JoinState.Alone"/>, without a failure.
     /// </summary>
     public bool IsRefused => _node.Joining.Status.IsRefused;
 
@@ -151,18 +152,19 @@ public sealed partial class Cluster : IAsyncDisposable
     /// Joins a cluster through any of its members by exchanging state with each seed, several at a time. An overloaded seed is tried up to
     /// three times more within 1.4 s, as long as <see cref="GossipOptions.StreamTimeout"/> allows. So is a seed that closes the connection
     /// without an answer: an overloaded one does that, but also one with another label or key. A seed that refuses the connection is not
-    /// tried again.
+    /// tried again. If every seed that answers withholds the state of its <see cref="GossipOptions.StateExchange"/>, the node asks up to
+    /// three other members, as <see cref="WaitForJoinAsync"/> does.
     /// </summary>
     /// <param name="seeds">
     /// The addresses of members: <c>host:port</c>, <c>host</c>, an IPv4 address, <c>[IPv6]:port</c> or an IPv6 address, each with
     /// <c>name/</c> before it if the node there must have that name. The default port is this node's own. A seed can also be the name of a
     /// service, which begins with an underscore (<c>_gossip._udp.example.com</c>): its SRV records name hosts and ports. Names are resolved
-    /// again at each call.
+    /// again at each call. With an empty list, the call succeeds and contacts no node.
     /// </param>
     /// <param name="cancellationToken">Cancels the join. Members that this node has learnt of by then stay.</param>
     /// <returns>The number of addresses that answered, and why the others did not.</returns>
     /// <exception cref="ArgumentException">A seed is <see langword="null"/>.</exception>
-    /// <exception cref="JoinFailedException">No seed answered.</exception>
+    /// <exception cref="JoinFailedException">There were seeds, and none answered.</exception>
     /// <exception cref="InvalidOperationException">This node has left the cluster.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has shut down, or shut down during the call.</exception>
@@ -189,9 +191,16 @@ public sealed partial class Cluster : IAsyncDisposable
     /// cluster waits for the second. With a <see cref="GossipOptions.StateExchange"/>, it also waits until a member's state is merged, for
     /// at most twice <see cref="GossipOptions.StreamTimeout"/>. A merge that fails or takes too long is logged.
     /// </summary>
+    /// <remarks>
+    /// The state of a node that is itself still joining does not end the wait, and nor does one that its sender has withheld. The node
+    /// then waits for its other exchanges, and asks up to three other members. If a state was withheld and no better one has come, it
+    /// logs a warning. Go programs and versions before 0.14 tell neither, so their state always ends the wait.
+    /// </remarks>
     /// <param name="cancellationToken">Stops waiting; the node continues to look for others.</param>
     /// <returns>A task that completes when <see cref="JoinState"/> is <see cref="JoinState.Joined"/>, or has been since the call.</returns>
-    /// <exception cref="InvalidOperationException">This node has left the cluster, or left it during the call.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// This node was alone when it left the cluster, before or during the call. If it had other members then, the call does not throw.
+    /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has shut down, or shut down during the call.</exception>
     public Task WaitForJoinAsync(CancellationToken cancellationToken = default) => RunAsync(_node.WaitForJoinAsync, cancellationToken);
@@ -234,8 +243,8 @@ public sealed partial class Cluster : IAsyncDisposable
     /// </summary>
     /// <param name="cancellationToken">Stops waiting; the node still leaves, and <see cref="DisposeAsync"/> waits for that.</param>
     /// <returns>
-    /// Whether another member received the goodbye, or there was none to tell; <see langword="false"/> if
-    /// <see cref="GossipLimits.LeaveTimeout"/> ran out.
+    /// Whether another member received the goodbye, or there was none to tell, also because the last one was declared failed meanwhile;
+    /// <see langword="false"/> if <see cref="GossipLimits.LeaveTimeout"/> ran out.
     /// </returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<bool> LeaveAsync(CancellationToken cancellationToken = default)

@@ -8,7 +8,8 @@ namespace Gossip;
 /// <remarks>
 /// Both methods may be called concurrently, from any thread, and may use the <see cref="Cluster"/>. An exception is logged, and members are
 /// exchanged nevertheless. Both methods must honour their token. It is cancelled when the node shuts down, and after
-/// <see cref="GossipOptions.StreamTimeout"/>, or after half of that if the other side waits for the state.
+/// <see cref="GossipOptions.StreamTimeout"/>, or after half of that if the other side waits for the state. With seeds, they can be
+/// called before the caller of <see cref="Cluster.StartAsync"/> has the node.
 /// </remarks>
 public interface IStateExchange
 {

@@ -35,7 +35,8 @@ public enum JoinState
 {
     /// <summary>
     /// There is no other member, and none is known: there are no seeds, or every seed is this node itself, as for the first node of a
-    /// cluster. If there are seeds to ask, they are still asked now and then, as while joining.
+    /// cluster, or this node's <see cref="GossipOptions.MemberFilter"/> refuses the nodes that answer. If there are seeds to ask, they are
+    /// still asked now and then, as while joining.
     /// </summary>
     Alone,
 
