@@ -88,9 +88,9 @@ public sealed class FileSeedProvider(string path) : ISeedProvider
 
 /// <summary>
 /// Combines the seeds of several providers. All of them are asked each time. One that fails does not affect the others:
-/// <see cref="GetSeedsAsync"/> throws only if there are no seeds at all, and a node logs each failure. A node asks them concurrently, and waits
-/// for all of them before it tries any seed. So a slow one delays an attempt by up to <see cref="GossipOptions.StreamTimeout"/>, or by twice
-/// that if it is watched. While the node waits for its next attempt, it asks only the watched providers.
+/// <see cref="GetSeedsAsync"/> throws only if there are no seeds at all, and a node logs each failure. A node asks them concurrently,
+/// and waits for all before it tries any seed. So a slow one delays an attempt by up to <see cref="GossipOptions.StreamTimeout"/>, or by
+/// twice that if it is watched. While the node waits for its next attempt, it asks only the watched providers.
 /// </summary>
 /// <param name="providers">The providers, in the order of their seeds; copied.</param>
 public sealed class CombinedSeedProvider(params IEnumerable<ISeedProvider> providers) : ISeedProvider

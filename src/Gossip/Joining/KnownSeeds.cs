@@ -89,7 +89,7 @@ internal sealed class KnownSeeds(NodeContext node)
     /// <summary>Returns whether a text is a seed, and has the node name that may be required.</summary>
     public bool IsUsable(string text) => SeedAddress.TryParse(text, DefaultPort, out SeedAddress? seed) && (seed.NodeName.Length > 0 || !node.Options.RequireNodeNames);
 
-    /// <summary>Returns the seeds at which a search joins any node, each once, and the providers' failures. Some may not be usable.</summary>
+    /// <summary>Returns the seeds at which a search joins any node, and the providers' failures. Some may not be usable.</summary>
     public async ValueTask<(string[] Seeds, JoinFailure[] Failures)> AskAsync(SeedSearch search, CancellationToken cancellationToken)
     {
         (string[] provided, Exception[] failures) = await AskAsync(static _ => true, cancellationToken);

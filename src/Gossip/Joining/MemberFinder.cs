@@ -134,7 +134,8 @@ internal sealed partial class MemberFinder(NodeContext node, KnownSeeds seeds, A
         await seeds.HasNewAsync(cancellationToken); // this attempt may miss seeds that are new from here on
         (string[] all, JoinFailure[] failures) = await seeds.AskAsync(SeedSearch.Alone, cancellationToken);
         var tried = new List<NodeAddress>();
-        JoinResult result = (await joiner.TryAsync(all, address => !joiner.IsOwn(address) && Note(tried, address), cancellationToken)).Result;
+        Join join = await joiner.TryAsync(all, address => !joiner.IsOwn(address) && Note(tried, address), cancellationToken);
+        JoinResult result = join.Result;
         await SettleAsync(result, cancellationToken);
         if (status.IsJoined)
         {

@@ -2,7 +2,7 @@ using Gossip.Wire;
 
 namespace Gossip.Synchronization;
 
-/// <summary>Decides what the states that a new node has received are worth, and whom it asks for a better one. It has no I/O and no clock.</summary>
+/// <summary>Decides whether a new node has the state, and which members it asks otherwise. It has no I/O and no clock.</summary>
 internal static class FirstStateRule
 {
     /// <summary>The number of members that are asked when only marked states have come. In a new cluster, none has a better one.</summary>

@@ -118,7 +118,8 @@ internal sealed class PushPullExchange(
     }
 
     private async Task<StateMark> DialCoreAsync(
-        NodeAddress destination, bool join, GuardedActivity activity, ExchangesUnderWay.Exchange progress, CancellationToken cancellationToken)
+        NodeAddress destination, bool join, GuardedActivity activity, ExchangesUnderWay.Exchange progress,
+        CancellationToken cancellationToken)
     {
         await addressWatch.LookAsync(destination.EndPoint);
         if (join && (destination.Name.Length > 0 || node.Options.MergePolicy is not null))
@@ -185,7 +186,8 @@ internal sealed class PushPullExchange(
         }
 
         before = before with { Goodbyes = members.FindGoodbyes(received) };
-        await FirstMerge.TrackAsync(state.Header, received, () => MergeAndAnswerAsync(connection, state, received, before, cancellationToken));
+        await FirstMerge.TrackAsync(
+            state.Header, received, () => MergeAndAnswerAsync(connection, state, received, before, cancellationToken));
     }
 
     private async Task MergeAndAnswerAsync(

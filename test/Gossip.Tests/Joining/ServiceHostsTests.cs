@@ -16,7 +16,7 @@ public sealed class ServiceHostsTests
     public void Of_more_records_each_is_chosen_sooner_or_later([Values] bool arePrioritiesDistinct)
     {
         ServiceRecord[] records =
-            [.. Enumerable.Range(0, 40).Select(i => new ServiceRecord($"h{i}", 1, arePrioritiesDistinct ? i : 0, Weight: i < 39 ? 100 : 0))];
+            [.. Enumerable.Range(0, 40).Select(i => new ServiceRecord($"h{i}", 1, arePrioritiesDistinct ? i : 0, i < 39 ? 100 : 0))];
         var random = new Random(1);
 
         ServiceRecord[][] draws = [.. Enumerable.Range(0, 30).Select(_ => ServiceHosts.Choose(records, random).ToArray())];

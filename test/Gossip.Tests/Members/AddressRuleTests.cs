@@ -157,7 +157,8 @@ public sealed class AddressRuleTests
         Rule(options: Allowing(allowed)).IsProvisional(IPAddress.Parse(guess), Machine(machine));
 
     [Test]
-    public void A_bound_address_is_never_provisional() => Assert.That(Rule("127.0.0.1:7946").IsProvisional(IPAddress.Loopback, []), Is.False);
+    public void A_bound_address_is_never_provisional() =>
+        Assert.That(Rule("127.0.0.1:7946").IsProvisional(IPAddress.Loopback, []), Is.False);
 
     private static string Choose(
         string? advertise, string bound, string machine, AddressFamilyPreference preference = AddressFamilyPreference.Any) =>
