@@ -138,7 +138,8 @@ public sealed class StateExchangeTests
         cluster.Advance(TimeSpan.FromMilliseconds(100));
 
         Assert.That(cluster.Nodes[2].Cluster.AliveCount, Is.EqualTo(3));
-        Assert.That((states[large].Merged.Count, states[2].Merged.Count), Is.EqualTo((2, 0)));
+        Assert.That(states[large].Merged, Has.Count.EqualTo(2));
+        Assert.That(Told(states[2]), byDialler ? Is.Empty : Is.EqualTo(["y True"]), "a node that joins then asks another member");
         Assert.That(_log.Lines, Has.Some.Contains("IStateExchange").And.Some.Contains($"{Longest:N0} bytes and was not sent"));
     }
 
