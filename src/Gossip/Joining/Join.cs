@@ -26,6 +26,11 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLook
     /// <summary>The addresses that answered.</summary>
     public List<NodeAddress> Contacted { get; } = [];
 
+    /// <summary>The addresses that answered with the members, but withheld the application's state.</summary>
+    public List<NodeAddress> Withholding { get; } = [];
+
+    public JoinResult Result => new(Contacted.Count, Failures);
+
     /// <summary>Joins through the wanted addresses of one seed.</summary>
     public async Task TryAsync(string text, int defaultPort, Predicate<NodeAddress> isWanted, CancellationToken cancellationToken)
     {
@@ -73,17 +78,12 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLook
                 break;
             }
 
-            attempts.AddRange(stage.OrderBy(DrawPlace).Select(target => TryAsync(seed, target, cancellationToken)));
+            IEnumerable<SeedTarget> drawn = stage.OrderBy(target => ServiceHosts.DrawPlace(target.Weight, random));
+            attempts.AddRange(drawn.Select(target => TryAsync(seed, target, cancellationToken)));
         }
 
         await Task.WhenAll(attempts);
     }
-
-    /// <summary>
-    /// Draws a random place in the queue, so that not all nodes ask the same member first. Taking the smallest of exponentially distributed
-    /// numbers chooses in proportion to the weights.
-    /// </summary>
-    private double DrawPlace(SeedTarget target) => -Math.Log(1 - random.NextDouble()) / target.Weight;
 
     private async Task TryAsync(Progress seed, SeedTarget target, CancellationToken cancellationToken)
     {
@@ -115,7 +115,11 @@ internal sealed class Join(NodeContext node, PushPullExchange exchange, NameLook
     {
         if (seed.Answers < EnoughAnswersOfOneSeed && seed.EarliestStageThatAnswered >= target.Stage)
         {
-            await exchange.DialAsync(target.Address, join: true, cancellationToken);
+            if (await exchange.DialAsync(target.Address, join: true, cancellationToken) == StateMark.Withheld)
+            {
+                Withholding.Add(target.Address);
+            }
+
             seed.Answers++;
             seed.EarliestStageThatAnswered = Math.Min(seed.EarliestStageThatAnswered, target.Stage);
             Contacted.Add(target.Address);
