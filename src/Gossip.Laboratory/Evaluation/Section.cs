@@ -3,7 +3,11 @@ namespace Gossip.Laboratory.Evaluation;
 /// <summary>The text and charts of an experiment.</summary>
 /// <param name="Text">The text in Markdown. A line with only <c>{name}</c> is replaced by the chart of that name.</param>
 /// <param name="Charts">The charts.</param>
-internal sealed record Section(string Text, IReadOnlyList<Chart> Charts);
+internal sealed record Section(string Text, IReadOnlyList<Chart> Charts)
+{
+    /// <summary>The text with the rows that the page leaves out, for standard output; <see langword="null"/> if there are none.</summary>
+    public string? FullText { get; init; }
+}
 
 /// <summary>The data of a chart.</summary>
 /// <param name="Name">The name of its file, without an extension.</param>

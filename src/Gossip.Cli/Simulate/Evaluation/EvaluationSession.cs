@@ -22,7 +22,7 @@ internal static class EvaluationSession
             }
             else
             {
-                streams.Output.Write(EvaluationPage.Embed(section));
+                streams.Output.Write(EvaluationPage.Embed(section with { Text = section.FullText ?? section.Text }));
                 streams.Output.Flush();
             }
         }

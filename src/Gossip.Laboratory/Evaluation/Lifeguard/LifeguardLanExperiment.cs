@@ -22,10 +22,18 @@ internal sealed class LifeguardLanExperiment : Experiment
     public override Section Run(TrialRunner runner)
     {
         IReadOnlyList<LifeguardRow> rows = Measure(runner);
-        string text = $$"""
+        LifeguardRow[] onPage = [.. rows.Where(row => row.Variant.Name is not ("LHA-Probe" or "LHA-Suspicion" or "Buddy System"))];
+        Chart chart = LifeguardTables.Chart("lifeguard-lan-false-positives", "False positives, LAN defaults", rows);
+        return new Section(Describe(onPage), [chart]) { FullText = Describe(rows) };
+    }
+
+    private string Describe(IReadOnlyList<LifeguardRow> rows)
+    {
+        return $$"""
             ## Lifeguard with the LAN defaults
 
             As the experiment `lifeguard`, with C = {{string.Join(", ", Measurement.Concurrent)}}, α = 4 and β = 6. "{{Variant.Memberlist.Name}}" are memberlist's version of Lifeguard; "{{Variant.All.Name}}" is this library's default.
+            `gossip simulate --scenario lifeguard-lan` prints the tables with a row for each part of Lifeguard too.
 
             {{LifeguardTables.FalsePositives(rows, besidePublished: false)}}
             {lifeguard-lan-false-positives}
@@ -33,6 +41,5 @@ internal sealed class LifeguardLanExperiment : Experiment
             {{LifeguardTables.Latency(rows)}}
             {{LifeguardTables.Load(rows, besidePublished: false)}}
             """;
-        return new Section(text, [LifeguardTables.Chart("lifeguard-lan-false-positives", "False positives, LAN defaults", rows)]);
     }
 }

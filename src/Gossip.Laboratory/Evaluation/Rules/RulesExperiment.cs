@@ -6,6 +6,25 @@ namespace Gossip.Laboratory.Evaluation.Rules;
 /// <summary>Compares the rules that this library adds to memberlist's (protocol section 10): none, each alone, and all together.</summary>
 internal sealed class RulesExperiment : Experiment
 {
+    private const string Introduction = """
+        ## This library's rules against memberlist's
+
+        [The added rules](../design/protocol-extensions.md): none, and all. LAN defaults.
+        `gossip simulate --scenario rules` prints a table for each scenario to standard output, with a numbered row for each rule alone.
+        "first" is the median time until the first member detects a crash, "notice" the median and the 99th percentile over all members,
+        "agreement" the median and the longest time until all views are correct after a change.
+
+        """;
+
+    private const string PatienceOnPage = """
+
+        ### A probe timeout that follows the round trips
+
+        `gossip simulate --scenario rules` also prints a table of `AdaptiveProbeTimeout` off and on.
+        [The defaults](#the-defaults) has the result.
+
+        """;
+
     private const string Conclusion = """
 
         ### The defaults
@@ -19,6 +38,9 @@ internal sealed class RulesExperiment : Experiment
         Differences of some hundredths of a second in "notice" are chance.
 
         """;
+
+    private static readonly string[] s_columns =
+        ["FP", "FP−", "first s", "notice s", "99 %", "agreement s", "longest", "runs without agreement at the end", "B per node and s"];
 
     /// <inheritdoc />
     public override string Name => "rules";
@@ -74,24 +96,32 @@ internal sealed class RulesExperiment : Experiment
     /// <inheritdoc />
     public override Section Run(TrialRunner runner)
     {
-        var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"""
-            ## This library's rules against memberlist's
-
-            [The added rules](../design/protocol-extensions.md): none, each alone, and all. LAN defaults.
-            "first" is the median time until the first member detects a crash, "notice" the median and the 99th percentile over all members,
-            "agreement" the median and the longest time until all views are correct after a change.
-
-            """);
-        foreach ((RuleScenario scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows) in Measure(runner))
+        var results = Measure(runner);
+        var page = new StringBuilder(Introduction).Append('\n');
+        var full = new StringBuilder(Introduction);
+        var summary = new MarkdownTable(["scenario: rules", .. s_columns]);
+        foreach ((RuleScenario scenario, IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows) in results)
         {
-            text.Append(CultureInfo.InvariantCulture, $"\n### {char.ToUpperInvariant(scenario.Name[0])}{scenario.Name[1..]}\n\nHere {scenario.Description}; {Seeds * scenario.Repetitions} seeds.\n\n");
-            text.Append(Table(rows).ToShortString());
+            string setUp = string.Create(CultureInfo.InvariantCulture, $"{scenario.Description}; {Seeds * scenario.Repetitions} seeds.");
+            page.Append(CultureInfo.InvariantCulture, $"- **{scenario.Name}:** {setUp}\n");
+            full.Append(CultureInfo.InvariantCulture, $"\n### {char.ToUpperInvariant(scenario.Name[0])}{scenario.Name[1..]}\n\n");
+            full.Append(CultureInfo.InvariantCulture, $"Here {setUp}\n\n");
+
+            var table = new MarkdownTable(["rules", .. s_columns]);
+            foreach ((Variant variant, RuleFigures figures) in rows)
+            {
+                table.Add([variant.Name, .. Cells(figures)]);
+                if (variant == Variant.Memberlist || variant == Variant.All)
+                {
+                    summary.Add([$"{scenario.Name}: {variant.Name}", .. Cells(figures)]);
+                }
+            }
+
+            full.Append(table.ToShortString());
         }
 
-        AppendPatience(text, runner);
-        text.Append('\n').Append(Conclusion.ReplaceLineEndings("\n"));
-        return new Section(text.ToString(), []);
+        AppendPatience(full, runner);
+        return new Section($"{page}\n{summary}{PatienceOnPage}{Conclusion}", []) { FullText = $"{full}{Conclusion}" };
     }
 
     private void AppendPatience(StringBuilder text, TrialRunner runner)
@@ -129,19 +159,12 @@ internal sealed class RulesExperiment : Experiment
         text.Append(table);
     }
 
-    private static MarkdownTable Table(IReadOnlyList<(Variant Variant, RuleFigures Figures)> rows)
-    {
-        var table = new MarkdownTable(
-            "rules", "FP", "FP−", "first s", "notice s", "99 %", "agreement s", "longest", "runs without agreement at the end", "B per node and s");
-        foreach ((Variant variant, RuleFigures figures) in rows)
-        {
-            table.Add(
-                variant.Name, MarkdownTable.Count(figures.FalsePositives), MarkdownTable.Count(figures.AtHealthyMembers),
-                MarkdownTable.Seconds(figures.First.Median), MarkdownTable.Seconds(figures.Detection.Median), MarkdownTable.Seconds(figures.Detection.Percentile(99)),
-                MarkdownTable.Seconds(figures.Convergence.Median), MarkdownTable.Seconds(figures.Convergence.Longest),
-                MarkdownTable.Count(figures.Unconverged), MarkdownTable.Count(figures.BytesPerNodeAndSecond));
-        }
-
-        return table;
-    }
+    private static string[] Cells(RuleFigures figures) =>
+    [
+        MarkdownTable.Count(figures.FalsePositives), MarkdownTable.Count(figures.AtHealthyMembers),
+        MarkdownTable.Seconds(figures.First.Median),
+        MarkdownTable.Seconds(figures.Detection.Median), MarkdownTable.Seconds(figures.Detection.Percentile(99)),
+        MarkdownTable.Seconds(figures.Convergence.Median), MarkdownTable.Seconds(figures.Convergence.Longest),
+        MarkdownTable.Count(figures.Unconverged), MarkdownTable.Count(figures.BytesPerNodeAndSecond),
+    ];
 }
