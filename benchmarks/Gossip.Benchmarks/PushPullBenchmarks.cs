@@ -5,6 +5,7 @@ using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
 using Gossip.Wire;
+using Gossip.Wiring;
 
 namespace Gossip.Benchmarks;
 

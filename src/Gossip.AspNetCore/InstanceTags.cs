@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using Gossip.AspNetCore.Settings;
 using Gossip.Hosting;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;

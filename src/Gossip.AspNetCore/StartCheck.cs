@@ -2,6 +2,7 @@ using Gossip.AspNetCore.Settings;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Gossip.AspNetCore.Settings;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -2,6 +2,7 @@ using Gossip.Caching.Distributed.Store;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 
 namespace Gossip.Caching.Distributed;
 

@@ -1,4 +1,5 @@
 using Gossip.Hosting.Order;
+using Gossip.Scheduling;
 
 namespace Gossip.Caching.Distributed;
 

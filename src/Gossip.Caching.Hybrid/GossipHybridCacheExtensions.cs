@@ -1,6 +1,6 @@
-using Gossip;
 using Gossip.Caching.Hybrid;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection.Extensions;

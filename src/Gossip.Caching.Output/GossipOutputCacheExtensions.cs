@@ -1,6 +1,7 @@
 using Gossip;
 using Gossip.Caching.Output;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

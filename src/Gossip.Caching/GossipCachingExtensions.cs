@@ -1,7 +1,7 @@
-using Gossip;
 using Gossip.Caching;
 using Gossip.Caching.Fusion;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Logging;
 using ZiggyCreatures.Caching.Fusion;

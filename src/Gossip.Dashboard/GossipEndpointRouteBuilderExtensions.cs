@@ -5,6 +5,7 @@ using Gossip.Hosting;
 using Gossip.Jobs;
 using Gossip.Messaging;
 using Gossip.Supervision;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.DataProtection;
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 

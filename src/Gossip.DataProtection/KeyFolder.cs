@@ -1,6 +1,7 @@
 using System.Xml;
 using System.Xml.Linq;
 using Gossip.Hosting.Storage;
+using Gossip.Transports;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Logging;
 

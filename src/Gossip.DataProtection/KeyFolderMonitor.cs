@@ -1,4 +1,5 @@
 using Gossip.Diagnostics;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 
 namespace Gossip.DataProtection;

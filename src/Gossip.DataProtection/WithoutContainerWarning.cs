@@ -1,3 +1,4 @@
+using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.DataProtection;

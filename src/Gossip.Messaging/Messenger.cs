@@ -3,6 +3,7 @@ using Gossip.Messaging.Ports;
 using Gossip.Messaging.Topics;
 using Gossip.Scheduling;
 using Gossip.Supervision;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging;
 

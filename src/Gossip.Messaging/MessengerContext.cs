@@ -4,6 +4,8 @@ using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
 using Gossip.Scheduling;
 using Gossip.Supervision;
+using Gossip.Transports;
+using Gossip.Wiring;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging;

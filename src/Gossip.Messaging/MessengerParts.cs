@@ -11,6 +11,7 @@ using Gossip.Messaging.Snapshots;
 using Gossip.Messaging.Streams;
 using Gossip.Messaging.Topics;
 using Gossip.Scheduling;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Joining;
 using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging;

@@ -5,6 +5,7 @@ using Gossip.Messaging;
 using Gossip.RateLimiting;
 using Gossip.RateLimiting.Limiters;
 using Gossip.RateLimiting.Sharing;
+using Gossip.Transports;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

@@ -5,6 +5,7 @@ using Gossip.SignalR.Clients;
 using Gossip.SignalR.Presence;
 using Gossip.SignalR.Servers;
 using Gossip.Supervision;
+using Gossip.Transports;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Hosting;

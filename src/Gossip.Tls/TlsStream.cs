@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Gossip.Links;
+using Gossip.Scheduling;
 
 namespace Gossip.Transports.Tls;
 

@@ -1,3 +1,5 @@
+using Gossip.Scheduling;
+
 namespace Gossip.Transports.Tls;
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.Broadcasting;
+using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Scheduling;
 using Gossip.Wire;

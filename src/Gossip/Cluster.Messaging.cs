@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Gossip.Links;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;

@@ -1,9 +1,10 @@
-using Gossip.Detection;
 using Gossip.Joining;
 using Gossip.Links;
+using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Supervision;
 using Gossip.Transports;
+using Gossip.Wiring;
 
 namespace Gossip;
 

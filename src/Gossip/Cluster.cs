@@ -6,6 +6,7 @@ using Gossip.Joining;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
+using Gossip.Wiring;
 
 namespace Gossip;
 

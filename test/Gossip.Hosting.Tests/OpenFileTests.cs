@@ -1,4 +1,5 @@
 using Gossip.Hosting.Storage;
+using Gossip.Joining;
 using Gossip.TestSupport.Doubles;
 
 namespace Gossip.Hosting.Tests;

@@ -1,3 +1,4 @@
+using Gossip.Members;
 using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;

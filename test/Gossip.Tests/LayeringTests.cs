@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Threading.Channels;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.TestSupport.Layering;
@@ -10,32 +11,21 @@ namespace Gossip.Tests;
 /// <summary>The folders of the library depend on each other in one direction only (docs/design/architecture.md).</summary>
 public sealed class LayeringTests
 {
-    /// <summary>From the ground up; a folder may use what stands before it, and its own floor.</summary>
-    private static readonly string[][] Floors =
+    /// <summary>From the ground up. A folder may use only those before it, so there is no cycle.</summary>
+    private static readonly string[] Floors =
     [
-        ["Gossip.Scheduling", "Gossip.Transports"],
-        ["Gossip.Security"],
-        ["Gossip.Wire"],
-        ["Gossip.Members", "Gossip.Diagnostics"],
-        ["Gossip.Events", "Gossip.Supervision"],
-        ["Gossip.Dissemination"],
-        ["Gossip.Messaging", "Gossip.Detection", "Gossip.Links", "Gossip.Broadcasting"],
-        ["Gossip.Synchronization", "Gossip.Transports.Tls"],
-        ["Gossip.Joining", "Gossip.Reception"],
+        "Scheduling", "Transports", "Security", "Wire", "Diagnostics", "Supervision", "Members", "Events", "Load", "Dissemination", "Views",
+        "Pings", "Broadcasting", "Addresses", "Checks", "Links", "Transports.Tls", "Synchronization", "Crashes", "Lanes", "Messaging",
+        "Joining", "Repair", "Detection", "Reception", "Wiring",
     ];
 
     /// <summary>The core, and the transport that has a package of its own but uses internal parts of the core.</summary>
     private static readonly Assembly[] Library = [typeof(Cluster).Assembly, typeof(TlsTransport).Assembly];
 
-    /// <summary>What the face is made of, apart from the values that everyone may use.</summary>
-    private static readonly string[] Face = ["Gossip.Cluster", "Gossip.Node", "Gossip.MembershipEffects", "Gossip.Mailboxes"];
-
     [Test]
     public void No_folder_depends_on_one_above_it()
     {
-        Dictionary<string, int> floorOf = Floors
-            .SelectMany((names, floor) => names.Select(name => (name, floor)))
-            .ToDictionary(pair => pair.name, pair => pair.floor);
+        Dictionary<string, int> floorOf = Floors.Index().ToDictionary(floor => $"Gossip.{floor.Item}", floor => floor.Index);
 
         string[] upward =
         [
@@ -60,7 +50,15 @@ public sealed class LayeringTests
             .Where(name => name.StartsWith("Gossip.", StringComparison.Ordinal))
             .Distinct();
 
-        Assert.That(folders, Is.SubsetOf(Floors.SelectMany(names => names)));
+        Assert.That(folders, Is.SubsetOf(Floors.Select(name => $"Gossip.{name}")));
+    }
+
+    [Test]
+    public void The_root_has_only_files_of_public_types()
+    {
+        string[] files = Directory.GetFiles(Path.Combine(Repository.Root, "src", "Gossip"), "*.cs");
+
+        Assert.That(files.Where(file => !File.ReadLines(file).Any(line => line.StartsWith("public ", StringComparison.Ordinal))), Is.Empty);
     }
 
     [Test]
@@ -82,6 +80,5 @@ public sealed class LayeringTests
         }
     }
 
-    private static bool IsFace(Type type) =>
-        Face.Contains((type.DeclaringType ?? type).FullName) || (type.Namespace == "Gossip" && type.Name.EndsWith("Parts", StringComparison.Ordinal));
+    private static bool IsFace(Type type) => (type.DeclaringType ?? type) == typeof(Cluster);
 }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Scheduling;
+using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Gossip.Hosting.Order;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Components.Server;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.SignalR;

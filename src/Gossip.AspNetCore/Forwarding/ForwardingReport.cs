@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Gossip.Diagnostics;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Gossip.Diagnostics;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;

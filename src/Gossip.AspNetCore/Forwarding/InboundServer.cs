@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

@@ -1,3 +1,4 @@
+using Gossip.Scheduling;
 using Microsoft.AspNetCore.Http;
 
 namespace Gossip.AspNetCore.Forwarding;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Gossip.Caching.Hybrid;
 using Gossip.Caching.Notices;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

@@ -4,6 +4,7 @@ using Gossip.Caching.Distributed;
 using Gossip.Caching.Hybrid;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

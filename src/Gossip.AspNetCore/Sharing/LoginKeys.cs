@@ -3,6 +3,7 @@ using Gossip.DataProtection;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;

@@ -1,4 +1,5 @@
 using Gossip.AspNetCore.Settings;
+using Gossip.Transports;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.Extensions.Caching.Distributed;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Gossip.Caching.Distributed;
 using Gossip.Hosting.Order;
+using Gossip.Transports;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

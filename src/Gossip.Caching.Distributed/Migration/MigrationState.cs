@@ -1,6 +1,7 @@
 using Gossip.Caching.Distributed.Store;
 using Gossip.Diagnostics;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 
 namespace Gossip.Caching.Distributed.Migration;
 

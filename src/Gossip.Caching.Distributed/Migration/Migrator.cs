@@ -1,5 +1,6 @@
 using Gossip.Caching.Distributed.Store;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 
 namespace Gossip.Caching.Distributed.Migration;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Gossip.Diagnostics;
+using Gossip.Scheduling;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Gossip.Caching.Distributed.Store;

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 
 namespace Gossip.Dashboard.Data;
 

@@ -1,4 +1,5 @@
 using Gossip.Hosting.Running;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

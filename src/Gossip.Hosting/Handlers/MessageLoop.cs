@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Gossip.Hosting.Running;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

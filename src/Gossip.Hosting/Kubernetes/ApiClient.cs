@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
+using Gossip.Scheduling;
 
 namespace Gossip.Hosting.Kubernetes;
 

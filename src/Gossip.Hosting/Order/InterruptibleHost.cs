@@ -1,5 +1,6 @@
 using Gossip.Hosting.Running;
 using Gossip.Scheduling;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

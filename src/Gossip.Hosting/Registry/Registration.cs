@@ -1,4 +1,5 @@
 using Gossip.Hosting.Running;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 
 namespace Gossip.Hosting.Registry;

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gossip.Hosting.Kubernetes;
 using Gossip.Hosting.Running;
 using Gossip.Supervision;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;

@@ -1,4 +1,5 @@
 using Gossip.Hosting.Registry;
+using Gossip.Joining;
 using Gossip.Scheduling;
 
 namespace Gossip.Hosting.Storage;

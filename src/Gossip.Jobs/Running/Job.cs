@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Gossip.Jobs.Schedules;
 using Gossip.Messaging;
 using Gossip.Supervision;
+using Gossip.Transports;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;

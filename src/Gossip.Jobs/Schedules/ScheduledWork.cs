@@ -1,5 +1,6 @@
 using Gossip.Jobs.Running;
 using Gossip.Messaging;
+using Gossip.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Gossip.Jobs.Schedules;

@@ -1,4 +1,4 @@
-using Gossip.Links;
+using Gossip.Pings;
 
 namespace Gossip.Messaging.Links;
 

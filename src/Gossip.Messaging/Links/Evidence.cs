@@ -1,4 +1,5 @@
-using Gossip.Links;
+using Gossip.Pings;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging.Links;
 

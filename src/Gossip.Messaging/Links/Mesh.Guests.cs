@@ -1,5 +1,6 @@
-using Gossip.Links;
+using Gossip.Pings;
 using Gossip.Scheduling;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging.Links;
 

@@ -1,3 +1,5 @@
+using Gossip.Wiring;
+
 
 namespace Gossip.Messaging.Links;
 

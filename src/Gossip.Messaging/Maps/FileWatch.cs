@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 
 namespace Gossip.Messaging.Maps;

@@ -1,5 +1,6 @@
 using Gossip.Messaging.Links;
 using Gossip.Scheduling;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging.Quorums;
 

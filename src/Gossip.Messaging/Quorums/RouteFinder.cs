@@ -1,5 +1,5 @@
-using Gossip.Links;
 using Gossip.Messaging.Links;
+using Gossip.Pings;
 
 namespace Gossip.Messaging.Quorums;
 

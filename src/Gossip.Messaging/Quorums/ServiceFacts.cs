@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Joining;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
 

@@ -1,4 +1,5 @@
 using Gossip.Messaging.Maps;
+using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Snapshots;
 

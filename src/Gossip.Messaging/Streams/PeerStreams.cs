@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Text;
 using Gossip.Messaging.Links;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging.Streams;
 

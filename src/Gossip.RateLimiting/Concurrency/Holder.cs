@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using Gossip.RateLimiting.Counting;
 using Gossip.RateLimiting.Sharing;
+using Gossip.Scheduling;
 
 namespace Gossip.RateLimiting.Concurrency;
 

@@ -1,6 +1,7 @@
 using System.Threading.RateLimiting;
 using Gossip.RateLimiting.Concurrency;
 using Gossip.RateLimiting.Counting;
+using Gossip.Scheduling;
 
 namespace Gossip.RateLimiting.Limiters;
 

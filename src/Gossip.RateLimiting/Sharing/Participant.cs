@@ -2,8 +2,10 @@ using Gossip.Diagnostics;
 using Gossip.Messaging;
 using Gossip.RateLimiting.Concurrency;
 using Gossip.RateLimiting.Counting;
+using Gossip.Scheduling;
 using Gossip.Supervision;
 using Microsoft.Extensions.Logging;
+using Pace = Gossip.RateLimiting.Counting.Pace;
 
 namespace Gossip.RateLimiting.Sharing;
 

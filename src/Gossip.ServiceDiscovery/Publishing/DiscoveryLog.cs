@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.ServiceDiscovery.Publishing;

@@ -4,6 +4,7 @@ using Gossip.Messaging;
 using Gossip.Scheduling;
 using Gossip.SignalR.Clients;
 using Gossip.Supervision;
+using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.SignalR.Presence;

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Transports;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,6 @@
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Wire;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Wire;
 

@@ -1,3 +1,4 @@
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Wire;
 

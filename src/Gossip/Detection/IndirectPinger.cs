@@ -1,6 +1,7 @@
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Wire;
 

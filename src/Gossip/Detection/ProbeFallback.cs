@@ -1,6 +1,8 @@
+using Gossip.Addresses;
 using Gossip.Diagnostics;
 using Gossip.Links;
 using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
 
 namespace Gossip.Detection;

@@ -1,4 +1,5 @@
 using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 
 namespace Gossip.Detection;

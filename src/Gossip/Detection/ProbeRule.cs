@@ -1,3 +1,5 @@
+using Gossip.Pings;
+
 namespace Gossip.Detection;
 
 /// <summary>What a probe has shown so far.</summary>

@@ -1,7 +1,10 @@
 using System.Threading.Channels;
+using Gossip.Crashes;
 using Gossip.Diagnostics;
 using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
+using Gossip.Views;
 
 namespace Gossip.Detection;
 

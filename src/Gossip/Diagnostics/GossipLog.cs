@@ -1,5 +1,4 @@
 using System.Net;
-using Gossip.Members;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Gossip.Members;
 using Gossip.Wire;
 
 namespace Gossip.Diagnostics;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging;

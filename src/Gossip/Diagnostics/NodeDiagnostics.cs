@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Gossip.Members;
 using Gossip.Transports;
 using Gossip.Wire;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Wire;
 

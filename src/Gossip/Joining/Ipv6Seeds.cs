@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Gossip.Members;
+using Gossip.Addresses;
 using Gossip.Transports;
 
 namespace Gossip.Joining;

@@ -1,4 +1,5 @@
 using Gossip.Diagnostics;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
 using Gossip.Wire;

@@ -1,7 +1,7 @@
 using System.Net;
-using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Synchronization;
 using Gossip.Transports;
 

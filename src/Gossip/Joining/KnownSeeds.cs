@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.Diagnostics;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
 

@@ -1,6 +1,6 @@
-using Gossip.Detection;
 using Gossip.Links;
 using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Synchronization;
 
 namespace Gossip.Joining;

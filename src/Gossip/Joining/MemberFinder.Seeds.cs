@@ -1,4 +1,5 @@
 using Gossip.Scheduling;
+using Gossip.Wiring;
 
 namespace Gossip.Joining;
 

@@ -1,4 +1,6 @@
 using Gossip.Diagnostics;
+using Gossip.Members;
+using Gossip.Scheduling;
 using Gossip.Transports;
 
 namespace Gossip.Joining;

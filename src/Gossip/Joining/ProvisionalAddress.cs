@@ -1,5 +1,5 @@
 using System.Net;
-using Gossip.Detection;
+using Gossip.Addresses;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Gossip.Pings;
 
 namespace Gossip.Links;
 

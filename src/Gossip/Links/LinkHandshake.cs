@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Gossip.Detection;
-using Gossip.Messaging;
+using Gossip.Members;
+using Gossip.Pings;
+using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
 

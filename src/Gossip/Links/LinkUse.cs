@@ -1,4 +1,4 @@
-using Gossip.Members;
+using Gossip.Load;
 
 namespace Gossip.Links;
 

@@ -1,5 +1,7 @@
 using System.Net;
 using Gossip.Dissemination;
+using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Transports;
 using Gossip.Wire;
 

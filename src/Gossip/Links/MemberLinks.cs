@@ -1,11 +1,13 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
+using Gossip.Diagnostics;
 using Gossip.Members;
-using Gossip.Messaging;
+using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
+using Gossip.Wiring;
 
 namespace Gossip.Links;
 

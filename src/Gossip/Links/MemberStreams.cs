@@ -1,6 +1,8 @@
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
+using Gossip.Wiring;
 
 namespace Gossip.Links;
 

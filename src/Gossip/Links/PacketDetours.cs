@@ -1,4 +1,5 @@
-using Gossip.Detection;
+using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
 
 namespace Gossip.Links;

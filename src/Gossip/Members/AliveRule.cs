@@ -1,3 +1,5 @@
+using Gossip.Diagnostics;
+
 namespace Gossip.Members;
 
 /// <summary>Applies alive messages (SWIM §4.2: alive overrides suspicion of a lower incarnation; protocol section 6).</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Load;
 using Gossip.Scheduling;
 
 namespace Gossip.Members;

@@ -1,3 +1,5 @@
+using Gossip.Diagnostics;
+
 namespace Gossip.Members;
 
 /// <summary>Refutes news about this node, with an alive message above the accused incarnation (SWIM §4.2).</summary>

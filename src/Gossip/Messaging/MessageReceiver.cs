@@ -2,6 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Broadcasting;
 using Gossip.Diagnostics;
+using Gossip.Scheduling;
 using Gossip.Wire;
 
 namespace Gossip.Messaging;

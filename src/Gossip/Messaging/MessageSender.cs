@@ -1,4 +1,7 @@
+using Gossip.Lanes;
 using Gossip.Links;
+using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Wire;
 
 namespace Gossip.Messaging;

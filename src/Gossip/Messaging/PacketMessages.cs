@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Net;
-using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
+using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Wire;
 

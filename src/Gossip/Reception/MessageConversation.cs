@@ -1,6 +1,9 @@
 using System.Net;
 using Gossip.Diagnostics;
+using Gossip.Lanes;
+using Gossip.Members;
 using Gossip.Messaging;
+using Gossip.Pings;
 using Gossip.Transports;
 using Gossip.Wire;
 

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Messaging;
+using Gossip.Pings;
 using Gossip.Transports;
 using Gossip.Wire;
 

@@ -3,8 +3,9 @@ using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Members;
-using Gossip.Messaging;
+using Gossip.Pings;
 using Gossip.Transports;
+using Gossip.Views;
 using Gossip.Wire;
 
 namespace Gossip.Reception;

@@ -1,7 +1,8 @@
 using System.Text;
 using Gossip.Diagnostics;
 using Gossip.Links;
-using Gossip.Messaging;
+using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
 using Gossip.Transports;

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Gossip.Diagnostics;
+using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;

@@ -1,5 +1,6 @@
 using Gossip.Diagnostics;
 using Gossip.Scheduling;
+using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Supervision;

@@ -1,6 +1,7 @@
 using System.Buffers;
-using Gossip.Detection;
+using Gossip.Checks;
 using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Transports;
 using Gossip.Wire;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
-using Gossip.Detection;
+using Gossip.Addresses;
 using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Transports;
 using Gossip.Wire;

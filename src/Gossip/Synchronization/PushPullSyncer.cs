@@ -1,5 +1,8 @@
+using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Scheduling;
+using Gossip.Views;
 
 namespace Gossip.Synchronization;
 

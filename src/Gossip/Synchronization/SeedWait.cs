@@ -1,7 +1,9 @@
-using Gossip.Detection;
 using Gossip.Dissemination;
+using Gossip.Load;
 using Gossip.Members;
+using Gossip.Pings;
 using Gossip.Scheduling;
+using Gossip.Views;
 
 namespace Gossip.Synchronization;
 

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Gossip.Links;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
+using Gossip.Pings;
 
 namespace Gossip.Messaging.Tests.Quorums;
 

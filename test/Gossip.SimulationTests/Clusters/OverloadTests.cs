@@ -1,11 +1,13 @@
 using System.Net;
 using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Simulation;
 using Gossip.Simulation.Scenarios;
 using Gossip.SimulationTests.Exploration;
 using Gossip.Wire;
+using Gossip.Wiring;
 
 namespace Gossip.SimulationTests.Clusters;
 

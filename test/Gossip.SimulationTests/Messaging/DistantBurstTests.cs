@@ -1,4 +1,4 @@
-using Gossip.Messaging;
+using Gossip.Lanes;
 using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;

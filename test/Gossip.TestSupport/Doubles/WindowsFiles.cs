@@ -1,3 +1,5 @@
+using Gossip.Joining;
+
 namespace Gossip.TestSupport.Doubles;
 
 /// <summary>Fails as Windows does while another program has a file open.</summary>

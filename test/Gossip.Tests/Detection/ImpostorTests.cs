@@ -1,5 +1,5 @@
 using System.Net;
-using Gossip.Detection;
+using Gossip.Pings;
 
 namespace Gossip.Tests.Detection;
 

@@ -1,4 +1,4 @@
-using Gossip.Detection;
+using Gossip.Members;
 
 namespace Gossip.Tests.Detection;
 

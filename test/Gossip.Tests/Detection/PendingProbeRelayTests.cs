@@ -1,5 +1,5 @@
 using System.Net;
-using Gossip.Detection;
+using Gossip.Pings;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Detection;

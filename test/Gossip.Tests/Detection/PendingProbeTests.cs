@@ -1,4 +1,4 @@
-using Gossip.Detection;
+using Gossip.Pings;
 using Gossip.Tests.Diagnostics;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,4 +1,5 @@
 using Gossip.Detection;
+using Gossip.Pings;
 
 namespace Gossip.Tests.Detection;
 

@@ -1,4 +1,4 @@
-using Gossip.Detection;
+using Gossip.Checks;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,3 +1,4 @@
+using Gossip.Checks;
 using Gossip.Detection;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Gossip.Diagnostics;
-using Gossip.Members;
 using Gossip.Wire;
 
 namespace Gossip.Tests.Diagnostics;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Gossip.Diagnostics;
+using Gossip.Scheduling;
 using Gossip.Transports;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

@@ -1,5 +1,4 @@
 using Gossip.Diagnostics;
-using Gossip.Members;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,4 +1,5 @@
 using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Tests.Members;
 using Gossip.Transports;

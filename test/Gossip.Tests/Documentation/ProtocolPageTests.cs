@@ -1,3 +1,4 @@
+using Gossip.Load;
 using Gossip.Members;
 
 namespace Gossip.Tests.Documentation;

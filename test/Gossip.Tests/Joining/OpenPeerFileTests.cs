@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Joining;
 
 namespace Gossip.Tests.Joining;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Gossip.Members;
+using Gossip.Addresses;
 using Gossip.Transports;
 
 namespace Gossip.Tests.Members;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Gossip.Load;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 

@@ -4,11 +4,11 @@ using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Events;
-using Gossip.Joining;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Tests.Diagnostics;
 using Gossip.Wire;
+using Gossip.Wiring;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gossip.Tests.Members;

@@ -1,6 +1,5 @@
 using Gossip.Diagnostics;
 using Gossip.Members;
-using Gossip.Scheduling;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Gossip.Tests.Members.RuleFixture;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Load;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,11 +1,9 @@
 using System.Buffers;
 using System.Threading.Channels;
-using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Members;
-using Gossip.Security;
 using Gossip.Reception;
-using Gossip.Transports;
+using Gossip.Security;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Diagnostics;
 using Gossip.Members;
 
 namespace Gossip.Tests.Members;

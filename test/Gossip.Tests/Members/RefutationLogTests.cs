@@ -1,6 +1,7 @@
 using Gossip.Diagnostics;
 using Gossip.Events;
 using Gossip.Members;
+using Gossip.Wiring;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Tests.Members;

@@ -1,4 +1,6 @@
 using System.Net;
+using Gossip.Diagnostics;
+using Gossip.Load;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 

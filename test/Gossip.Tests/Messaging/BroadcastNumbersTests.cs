@@ -1,5 +1,5 @@
 using Gossip.Broadcasting;
-using Gossip.Messaging;
+using Gossip.Pings;
 
 namespace Gossip.Tests.Messaging;
 

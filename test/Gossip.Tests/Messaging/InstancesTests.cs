@@ -1,5 +1,5 @@
 using System.Net;
-using Gossip.Messaging;
+using Gossip.Pings;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;
 

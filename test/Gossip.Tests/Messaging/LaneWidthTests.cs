@@ -1,4 +1,4 @@
-using Gossip.Messaging;
+using Gossip.Lanes;
 
 namespace Gossip.Tests.Messaging;
 

@@ -1,4 +1,4 @@
-using Gossip.Messaging;
+using Gossip.Lanes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Tests.Messaging;

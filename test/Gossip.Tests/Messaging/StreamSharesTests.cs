@@ -1,4 +1,4 @@
-using Gossip.Messaging;
+using Gossip.Lanes;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Time.Testing;
 

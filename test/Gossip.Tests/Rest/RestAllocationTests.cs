@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Net;
-using Gossip.Detection;
+using Gossip.Pings;
 using Gossip.Security;
 using Gossip.Tests.Diagnostics;
 using Gossip.Transports;

@@ -1,15 +1,19 @@
 using System.Net;
+using Gossip.Addresses;
+using Gossip.Crashes;
 using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Links;
+using Gossip.Load;
 using Gossip.Members;
 using Gossip.Messaging;
+using Gossip.Pings;
 using Gossip.Reception;
 using Gossip.Scheduling;
 using Gossip.Security;
 using Gossip.Tests.Members;
-using Gossip.Transports;
+using Gossip.Views;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 

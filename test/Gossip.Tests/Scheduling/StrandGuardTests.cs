@@ -3,6 +3,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
+using Gossip.Wiring;
 
 namespace Gossip.Tests.Scheduling;
 

@@ -1,0 +1,352 @@
+using System.Net;
+using System.Threading.Channels;
+using Gossip.Addresses;
+using Gossip.Detection;
+using Gossip.Diagnostics;
+using Gossip.Joining;
+using Gossip.Members;
+using Gossip.Messaging;
+using Gossip.Pings;
+using Gossip.Scheduling;
+using Gossip.Synchronization;
+using Gossip.Transports;
+using Gossip.Wire;
+
+namespace Gossip.Wiring;
+
+/// <summary>
+/// Creates all parts of a running node and connects them. Data flows one way: transport → receivers → membership loop → queue, events and
+/// timers → senders → transport.
+/// </summary>
+internal sealed class Node
+{
+    /// <summary>The bytes reserved for the headers of a push/pull and the layers around it.</summary>
+    private const int RoomForHeaders = 1024;
+
+    /// <summary>The part of a leave's time that queued broadcasts may take. The goodbye needs the rest.</summary>
+    private const double FlushShare = 0.75;
+
+    private readonly Errands _errands;
+    private readonly MembershipMailbox _mailbox;
+    private readonly ReceptionParts _reception;
+
+    /// <summary>This node's metadata after all pending updates, which the membership loop may not have processed yet.</summary>
+    private byte[] _metadata;
+    private Task _lastUpdate = Task.CompletedTask;
+    private int _unsentBroadcasts;
+
+    public Node(GossipOptions options, ITransport transport)
+    {
+        Context = ContextOf(options, transport) with
+        {
+            Loop = options.Scheduler != TaskScheduler.Default ? null
+                : transport is SocketTransport sockets ? sockets.Loop
+                : transport is ICertifiedTransport ? new SocketLoop(options.TimeProvider)
+                : null,
+        };
+        _metadata = options.MetadataWithTags;
+        _errands = new Errands(Context.Diagnostics.PartFailed);
+        Mailboxes = new Mailboxes(options);
+        _mailbox = Mailboxes.Membership;
+
+        Network = new NetworkParts(Context, transport, Mailboxes, _errands);
+        Detection = new DetectionParts(Context, Network, Mailboxes, _errands);
+        Membership = new MembershipParts(Context, Network, Detection, Mailboxes, _errands, ExpectsMembers);
+        Joining = new JoiningParts(Context, Network, Detection, Membership, Mailboxes, _errands);
+        Messages = new MessageParts(Context, Network, Membership.Events, _errands);
+        Messages.Receiver.BroadcastMissed += new StateCatchUp(Context, Joining.PushPull, Network.Work, _errands).Request;
+        _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages, Mailboxes.Repair);
+        Detection.Crashes.Restarted += member => Mailboxes.Syncer.ExchangeWith(member.ListedAddress);
+        Network.Detours.Opened += member => Mailboxes.Repair.Ask(member.ListedAddress);
+        Network.Detours.Declined += member => Mailboxes.Syncer.ExchangeWith(member.ListedAddress);
+        Messages.Pusher.ExpectsMembers = ExpectsMembers;
+        Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
+
+        StartDiagnostics(Context.Diagnostics);
+    }
+
+    public NodeContext Context { get; }
+
+    public Mailboxes Mailboxes { get; }
+
+    public NetworkParts Network { get; }
+
+    public DetectionParts Detection { get; }
+
+    public MembershipParts Membership { get; }
+
+    public JoiningParts Joining { get; }
+
+    public MessageParts Messages { get; }
+
+    public LocalNode Local => Context.Local;
+
+    public MemberTable Table => Context.Table;
+
+    /// <summary>The maximum duration of a leave. It ends after <see cref="GossipLimits.LeaveTimeout"/>, unless the loops are blocked.</summary>
+    public TimeSpan LongestLeave => 1.1 * Context.Options.Limits.LeaveTimeout;
+
+    /// <summary>Starts every loop and makes this node a member of its own cluster.</summary>
+    public async Task StartAsync(ActorHost host)
+    {
+        // The node cannot run without a consistent member table and a transport. Other loops are restarted after a failure.
+        host.Start("membership", Membership.Actor.RunAsync, isVital: true);
+        host.Start("suspicion timers", Detection.SuspicionTimers.RunAsync);
+        host.Start("errands", _errands.RunAsync);
+        TaskCompletionSource announced = Completions.New();
+        _mailbox.Post(new MembershipCommand.Announce(announced));
+        if (Context.Options.KnownMembers.Count > 0)
+        {
+            _mailbox.Post(new MembershipCommand.Know(Context.Options.KnownMembers));
+        }
+
+        await announced.Task;
+
+        host.StartAside("member admission", Membership.Admission.RunAsync);
+        host.StartAside("ping observations", Detection.Observations.RunAsync);
+        host.StartAside("message receiver", Messages.Receiver.RunAsync);
+        host.Start("packet receiver", _reception.PacketReceiver.RunAsync, isVital: true);
+        host.Start("stream listener", _reception.StreamListener.RunAsync, isVital: true);
+        host.Start("prober", Detection.Prober.RunAsync);
+        host.Start("gossiper", Membership.Gossiper.RunAsync);
+        host.Start("broadcast pusher", Messages.Pusher.RunAsync);
+        host.Start("reader watch", new ReaderWatch(Context, Messages.Inbox).RunAsync);
+        host.Start("push/pull syncer", Joining.Syncer.RunAsync);
+        host.Start("view repair", Joining.Repair.RunAsync);
+        host.Start("work queue", Network.Work.RunAsync);
+        host.Start("member finder", Joining.Finder.RunAsync);
+        host.Start("peer recorder", Joining.PeerRecorder.RunAsync);
+        if (Local.BeganProvisional)
+        {
+            host.Start("provisional address", Joining.ProvisionalAddress.RunAsync);
+        }
+
+        Context.Diagnostics.Log.Started(Local.Name, string.Join(", ", Network.Transport.LocalEndPoints), Local.EndPoint);
+    }
+
+    /// <summary>
+    /// Changes this node's metadata. Completes when the change has been sent to a member, or there is no other member. Changes are made one at a time,
+    /// in the order of the calls.
+    /// </summary>
+    public async Task UpdateMetadataAsync(Func<byte[], byte[]> change, CancellationToken cancellationToken)
+    {
+        if (Local.IsLeaving)
+        {
+            throw MembershipRules.Unchangeable();
+        }
+
+        TaskCompletionSource sent = Completions.New();
+        TaskCompletionSource applied = Completions.New();
+        Task earlier = _lastUpdate;
+        _lastUpdate = applied.Task;
+        try
+        {
+            await earlier;
+            _metadata = await Aside.CallAsync(() => change(_metadata));
+            _mailbox.Post(new MembershipCommand.UpdateMetadata(_metadata, sent));
+        }
+        finally
+        {
+            applied.SetResult();
+        }
+
+        // Without gossip, only probes carry the news, if they are enabled. So it is not known when it will be sent.
+        if (Context.Options.GossipInterval > TimeSpan.Zero)
+        {
+            await sent.AwaitAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc cref="Cluster.WaitForJoinAsync"/>
+    public async Task WaitForJoinAsync(CancellationToken cancellationToken)
+    {
+        FirstMerge first = Joining.PushPull.FirstMerge;
+        first.BeginCall();
+        try
+        {
+            await Joining.Status.WaitForJoinAsync(cancellationToken);
+            await first.WaitAsync(Joining.PushPull, cancellationToken);
+        }
+        finally
+        {
+            first.EndCall();
+        }
+    }
+
+    /// <summary>Sends the queued broadcasts, and leaves the cluster with a goodbye to the other members.</summary>
+    /// <returns>Whether another member received the goodbye, or there was no other member.</returns>
+    public async Task<bool> LeaveAsync(CancellationToken stopping)
+    {
+        using CancellationTokenSource deadline = Context.Options.TimeProvider.CreateTimeout(Context.Options.Limits.LeaveTimeout);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
+        TaskCompletionSource<bool> left = Completions.New<bool>();
+        using GuardedActivity activity = Context.Diagnostics.Activities.StartLeave();
+        bool heard;
+        try
+        {
+            await Messages.Pusher.FlushAsync(FlushShare * Context.Options.Limits.LeaveTimeout, stopping);
+            _mailbox.Post(new MembershipCommand.Leave(left));
+            heard = await left.AwaitAsync(both.Token) && await AnnounceLeaveAsync(both.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            heard = false; // application code may block the membership loop
+        }
+
+        activity.SetTag("gossip.heard", heard);
+        if (!heard)
+        {
+            activity.Fail("no_answer", "No member received the goodbye.");
+            Context.Diagnostics.Log.LeftUnheard(Local.Name);
+            return false;
+        }
+
+        Context.Diagnostics.Log.HasLeft(Local.Name);
+        return true;
+    }
+
+    private bool ExpectsMembers() => Joining.Status.IsFirstSearchUnderWay;
+
+    private async Task<bool> AnnounceLeaveAsync(CancellationToken cancellationToken)
+    {
+        Task toLinks = Local.HasNamesake ? Task.CompletedTask : Network.Links.SayGoodbyeAsync(cancellationToken);
+        bool heard = await Joining.LeaveAnnouncer.AnnounceAsync(cancellationToken);
+        await toLinks;
+        return heard;
+    }
+
+    /// <summary>
+    /// Closes the transport and stops every loop. Waits for loops that application code blocks only for a limited time, because that code may
+    /// itself be waiting for the shutdown.
+    /// </summary>
+    /// <returns>The names of the parts that did not end in time.</returns>
+    public async Task<IReadOnlyList<string>> StopAsync(ActorHost host)
+    {
+        host.Stop();
+        _unsentBroadcasts = Messages.Broadcasts.Close();
+        IReadOnlyList<string> heldUp = await host.FinishAsync(CloseTransportAsync, Context.Options.Limits.LeaveTimeout)
+            ? await host.StopAsync(Context.Options.Limits.LeaveTimeout)
+            : ["the transport"];
+        if (Context.Loop?.StopAsync() is { IsCompleted: false } ended && heldUp.Count == 0 && !await host.FinishAsync(() => ended, Context.Options.Limits.LeaveTimeout))
+        {
+            heldUp = ["the thread of the links"];
+        }
+
+        Abandon();
+        return heldUp;
+    }
+
+    public Task TellEndAsync(IReadOnlyList<string> heldUp)
+    {
+        if (heldUp.Count > 0)
+        {
+            Context.Diagnostics.Log.HeldUp(string.Join(", ", heldUp), Context.Options.Limits.LeaveTimeout);
+        }
+
+        if (_unsentBroadcasts > 0)
+        {
+            Context.Diagnostics.Broadcasts.BroadcastsUnsent(_unsentBroadcasts);
+        }
+
+        Messages.Pusher.ReportUnconfirmed(hasShutDown: true);
+        Context.Diagnostics.Log.HasShutDown(Local.Name);
+        return Task.CompletedTask;
+    }
+
+    private async Task CloseTransportAsync()
+    {
+        try
+        {
+            await Network.Transport.DisposeAsync();
+        }
+        catch (Exception exception)
+        {
+            Context.Diagnostics.PartFailed("the transport", exception);
+        }
+    }
+
+    /// <summary>Disposes the meter of a node that will not run again. Otherwise the process would keep the whole node in memory.</summary>
+    public void Abandon() => Context.Diagnostics.Metrics.Dispose();
+
+    private static NodeContext ContextOf(GossipOptions options, ITransport transport)
+    {
+        var addresses = new AddressRule(options, (IPEndPoint?)options.AdvertiseEndPoint, transport.LocalEndPoints);
+        IReadOnlyList<MachineAddress> machine = addresses.Guesses ? options.Machine.ListAddresses() : [];
+        IPEndPoint endPoint = addresses.AtStart(machine);
+        var local = new LocalNode(options.NodeName, endPoint, options.MetadataWithTags, MemberVersions.Of(options), options.TimeProvider)
+        {
+            BeganProvisional = addresses.IsProvisional(endPoint.Address, machine),
+            Run = options.Run ?? NodeRun.Start(Instances.Numbers(options.RandomSeed + 2)(), options.TimeProvider.GetUtcNow()),
+        };
+        var table = new MemberTable(
+            options.Limits.MaximumMembers,
+            options.MembershipObserver is { } observer ? (before, after) => observer.Changed(local.Name, before, after) : null,
+            (options.Keyring is null ? WireLimits.MaximumPushPullNodeBytes : WireLimits.MaximumEncryptedStream) - RoomForHeaders);
+        return new NodeContext(options, local, table, new NodeDiagnostics(options));
+    }
+
+    private void StartDiagnostics(NodeDiagnostics diagnostics)
+    {
+        diagnostics.Throttle.LeavesOut = () => _errands.Start("counting omitted log lines", stopping => diagnostics.Throttle.TellAsync(diagnostics.Log, stopping));
+        diagnostics.Metrics.Observe(Gauges());
+        SettingWarnings.Log(Context.Options, Network.Transport.LocalEndPoints, Local.EndPoint.Port, diagnostics.Log);
+        if (!Context.Networks.Allows(Local.EndPoint.Address))
+        {
+            diagnostics.Log.ForbidsItself(Local.EndPoint);
+        }
+
+        if (Context.Options is { AdvertiseEndPoint: null } and not { FollowsSeedsToIpv6: true, Seeds.Count: > 0 }
+            && Local.BeganProvisional && Network.AddressWatch.Rule.MissesIpv6(Context.Options.Machine.ListAddresses()))
+        {
+            diagnostics.Log.MissesIpv6(Local.EndPoint, Local.EndPoint.Port);
+        }
+
+        if (Context.Options.AdvertisedName is { } name && AdvertisedHost.IsUnexpectedLoopback(name, Local.EndPoint.Address))
+        {
+            diagnostics.Log.NameIsLoopback(name, Local.EndPoint.Address);
+        }
+    }
+
+    private NodeGauges Gauges()
+    {
+        GossipLimits limits = Context.Options.Limits;
+        return new NodeGauges
+        {
+            Members = () => Table.Snapshot,
+            LostMembers = () => Membership.Absent.LostCount + Table.Snapshot.Departed.Count(member => member.State == MemberState.Failed),
+            StreamOnlyMembers = () => Detection.Answers.StreamOnlyMembers,
+            Reachability = () => Detection.Answers.Reachability,
+            JoinState = () => Joining.Status.State,
+            HealthScore = () => Context.Health.Score,
+            WorkBudget = () => Network.Load.Budget.Share,
+            StateSizes = Context.Diagnostics.StateSizes.Measure,
+            InboxAge = () => Messages.Inbox.OldestAge.TotalSeconds,
+            Pings = () => Network.Pinger.Pending.Count - Detection.IndirectPinger.Count,
+            IndirectPings = () => Detection.IndirectPinger.Count,
+            Streams = () => _reception.Streams.Count,
+            Links = () => Network.Links.Count,
+            Watches = () => Detection.Watches.Count,
+            StreamMemory = () => Network.Codec.Reserved,
+            PushPulls = () => (int)_reception.PushPullTurns.Taken,
+            Transport = Network.Transport is IMeasuredTransport measured ? () => measured.Statistics : null,
+            Queues =
+            [
+                new("alive", () => _mailbox.AliveCount, limits.HandoffQueueDepth),
+                new("accusations", () => _mailbox.AccusationCount, limits.HandoffQueueDepth),
+                new("filter", () => Membership.Admission.WaitingCount, limits.HandoffQueueDepth),
+                new("news", () => Network.Queues.News.Count),
+                new("broadcasts", () => Messages.Broadcasts.Count, limits.BroadcastQueueDepth),
+                new("relay", () => Messages.Receiver.UndecidedCount, limits.InboxDepth),
+                new("inbox", () => Messages.Inbox.Count, limits.InboxDepth),
+                new("ping_observations", () => Detection.Observations.WaitingCount, PingObservations.Capacity),
+                new("newcomers", () => Detection.Prober.NewcomerCount, ProbeOrder.MaximumNewcomers),
+                new("push_pulls", () => _reception.PushPullTurns.WaitingCount),
+                new("work", () => Network.Work.Count),
+                new("packets", () => CountOf(Network.Transport.Packets)),
+                new("connections", () => CountOf(Network.Transport.Connections)),
+            ],
+        };
+    }
+
+    private static int CountOf<T>(ChannelReader<T> queue) => queue.CanCount ? queue.Count : 0;
+}
