@@ -89,11 +89,10 @@ internal sealed class Evictions : INoticeTarget, IAsyncDisposable
     /// <summary>Failures do not matter here: an instance that does not answer gets the notice, or clears its cache.</summary>
     private async Task WaitForOthersAsync(byte[] tag, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource timeout = _time.CreateTimeout(LongestWait);
-        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using LinkedTimeout timeout = _time.CreateTimeout(LongestWait, cancellationToken);
         try
         {
-            await _request.AskAllAsync(tag, waiting.Token).CountAsync(waiting.Token).ConfigureAwait(false);
+            await _request.AskAllAsync(tag, timeout.Token).CountAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {

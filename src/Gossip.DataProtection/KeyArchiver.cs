@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
 using Gossip.Scheduling;
@@ -23,7 +22,7 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
     /// <summary>How long a stopping instance waits for the archive.</summary>
     private static readonly TimeSpan TimeToStop = TimeSpan.FromSeconds(2);
 
-    private readonly Channel<bool> _wakeUps = Channel.CreateBounded<bool>(1);
+    private readonly Signal _wakeUps = new();
     private (IKeyArchive Archive, KeyRepository Keys, IKeyManager Manager)? _parts;
     private volatile string? _failure;
     private volatile bool _lacksKeys;
@@ -110,7 +109,7 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
         }
     }
 
-    private void Wake() => _wakeUps.Writer.TryWrite(true);
+    private void Wake() => _wakeUps.Set();
 
     /// <summary>Sleeps between comparisons, because each look would wake the thread pool of an idle instance.</summary>
     private async Task CompareWhenDueAsync(KeyRepository keys, CancellationToken stopping)
@@ -128,7 +127,7 @@ internal sealed class KeyArchiver(Func<(IKeyArchive Archive, KeyRepository Keys,
             }
 
             timer.Change(wait + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
-            await _wakeUps.Reader.ReadAsync(stopping).ConfigureAwait(false);
+            await _wakeUps.WaitAsync(stopping).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using System.Xml;
 using Gossip.Messaging;
 using Gossip.Scheduling;
@@ -27,8 +26,8 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
     private readonly Subscription<string> _subscription = messenger.Subscribe<string>(MessageScope.Application);
     private readonly CancellationTokenSource _stopping = new();
 
-    /// <summary>Has an item while the keys of another instance may differ.</summary>
-    private readonly Channel<bool> _doubt = Channel.CreateBounded<bool>(1);
+    /// <summary>Set while the keys of another instance may differ.</summary>
+    private readonly Signal _doubt = new();
 
     /// <summary>The loops, and the publications that have not completed.</summary>
     private readonly TaskSet _running = new();
@@ -65,7 +64,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         await keys.FlushAsync().ConfigureAwait(false);
     }
 
-    private void Doubt() => _doubt.Writer.TryWrite(true);
+    private void Doubt() => _doubt.Set();
 
     /// <summary>What another program has put into the folder is new to the application, and may be new to the other instances.</summary>
     private void Spread()
@@ -172,7 +171,7 @@ internal sealed class KeyExchange(KeyRepository keys, IKeyManager manager, Appli
         {
             using CancellationTokenSource pause = time.CreateTimeout(isComplete ? Timeout.InfiniteTimeSpan : TimeToRecover);
             using CancellationTokenRegistration repeat = pause.Token.Register(Doubt);
-            await _doubt.Reader.ReadAsync(stopping).ConfigureAwait(false);
+            await _doubt.WaitAsync(stopping).ConfigureAwait(false);
         }
     }
 

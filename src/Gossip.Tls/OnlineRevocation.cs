@@ -32,11 +32,10 @@ internal sealed class OnlineRevocation(TimeSpan timeout, TimeProvider timeProvid
         policy.ExtraStore.AddRange(certificates[1..]);
         policy.UrlRetrievalTimeout = timeout;
         var chain = new X509Chain { ChainPolicy = policy };
-        using CancellationTokenSource deadline = timeProvider.CreateTimeout(timeout);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = timeProvider.CreateTimeout(timeout, cancellationToken);
         try
         {
-            await _busy.Writer.WriteAsync(true, either.Token);
+            await _busy.Writer.WriteAsync(true, deadline.Token);
         }
         catch (OperationCanceledException exception)
         {
@@ -59,7 +58,7 @@ internal sealed class OnlineRevocation(TimeSpan timeout, TimeProvider timeProvid
 
         try
         {
-            return await asking.WaitAsync(either.Token);
+            return await asking.WaitAsync(deadline.Token);
         }
         catch (OperationCanceledException exception)
         {

@@ -68,15 +68,14 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
         CancellationToken cancellationToken)
     {
         long started = options.TimeProvider.GetTimestamp();
-        using CancellationTokenSource deadline = options.TimeProvider.CreateTimeout(options.HandshakeTimeout);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = options.TimeProvider.CreateTimeout(options.HandshakeTimeout, cancellationToken);
         Socket? socket = null;
         Session? session = null;
         try
         {
-            socket = await connect(either.Token);
+            socket = await connect(deadline.Token);
             session = new Session(socket, options.TimeProvider);
-            TlsPeerConnection connection = await agree(session, either.Token);
+            TlsPeerConnection connection = await agree(session, deadline.Token);
             _trusted.Add(address);
             reports.Metrics.HandshakeCompleted(outbound, options.TimeProvider.GetElapsedTime(started));
             return connection;
@@ -90,7 +89,7 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
                 throw socket is null ? new OperationCanceledException(cancellationToken) : new HandshakeCanceledException(cancellationToken);
             }
 
-            TlsFailureException failure = deadline.IsCancellationRequested && exception is not TlsFailureException
+            TlsFailureException failure = deadline.HasExpired && exception is not TlsFailureException
                 ? new TlsFailureException(TlsFailure.Timeout, $"it did not identify itself within {options.HandshakeTimeout.TotalSeconds} s", exception)
                 : TlsFailureException.From(exception);
             reports.HandshakeFailed(outbound, peer, failure);
@@ -171,16 +170,15 @@ internal sealed class TlsHandshaker(TlsTransportOptions options, TlsPeerVerifier
     /// </summary>
     private async Task RefuseAsync(TlsStream stream, TlsFailureException failure, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = options.TimeProvider.CreateTimeout(RefusalTime);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = options.TimeProvider.CreateTimeout(RefusalTime, cancellationToken);
         try
         {
-            await TlsPreamble.WriteAsync(stream, new TlsPreamble(TlsPreambleKind.Refusal, 0, failure.Message), either.Token);
+            await TlsPreamble.WriteAsync(stream, new TlsPreamble(TlsPreambleKind.Refusal, 0, failure.Message), deadline.Token);
             await stream.EndWritingAsync();
             byte[] ignored = new byte[MostReadAfterRefusal];
             for (int read = 0, count = 1; read < MostReadAfterRefusal && count > 0; read += count)
             {
-                count = await stream.ReadAsync(ignored, either.Token);
+                count = await stream.ReadAsync(ignored, deadline.Token);
             }
         }
         catch (Exception)

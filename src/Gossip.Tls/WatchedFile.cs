@@ -38,12 +38,11 @@ internal sealed class WatchedFile<T>(IReadOnlyList<string> paths, Func<T> read)
         {
             // A handshake must have time left when its certificate, its authorities and its revocation list all hang.
             TimeSpan share = options.HandshakeTimeout / 5;
-            using CancellationTokenSource deadline = options.TimeProvider.CreateTimeout(share < LongestWait ? share : LongestWait);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+            using LinkedTimeout deadline = options.TimeProvider.CreateTimeout(share < LongestWait ? share : LongestWait, cancellationToken);
             Task reading = QueueReading();
             try
             {
-                await reading.WaitAsync(either.Token);
+                await reading.WaitAsync(deadline.Token);
             }
             catch (OperationCanceledException)
             {

@@ -44,17 +44,16 @@ internal sealed partial class CircuitMover(
             return;
         }
 
-        using CancellationTokenSource deadline = _time.CreateTimeout(Patience);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = _time.CreateTimeout(Patience, cancellationToken);
         string? doubt = null;
         try
         {
-            await foreach (Answer<string> answer in _save.AskAllAsync(name, either.Token))
+            await foreach (Answer<string> answer in _save.AskAllAsync(name, deadline.Token))
             {
                 doubt ??= answer.Failure?.Message;
                 if (answer is { IsAnswered: true, Value: InStore or Elsewhere })
                 {
-                    await (answer.Value == InStore ? store.WaitForAsync(name, either.Token) : Task.CompletedTask);
+                    await (answer.Value == InStore ? store.WaitForAsync(name, deadline.Token) : Task.CompletedTask);
                     return;
                 }
             }

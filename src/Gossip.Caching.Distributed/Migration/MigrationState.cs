@@ -102,11 +102,10 @@ internal sealed class MigrationState(Messenger messenger, TimeProvider time)
 
     private async ValueTask<Stage> WaitAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = time.CreateTimeout(Patience);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        using LinkedTimeout deadline = time.CreateTimeout(Patience, cancellationToken);
         try
         {
-            await foreach (MapChange<ReadOnlyMemory<byte>> _ in _map.WatchAsync(either.Token).ConfigureAwait(false))
+            await foreach (MapChange<ReadOnlyMemory<byte>> _ in _map.WatchAsync(deadline.Token).ConfigureAwait(false))
             {
                 if (Stage is var stage && !IsCopying(stage))
                 {

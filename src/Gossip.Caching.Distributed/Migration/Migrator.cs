@@ -278,11 +278,10 @@ internal sealed class Migrator(MigrationParts parts, TimeProvider time, StoreLog
 
     private async Task<StoreAnswer?> TryAskStoreAsync(CancellationToken stopping)
     {
-        using CancellationTokenSource deadline = time.CreateTimeout(_awaitsStore ? AfterRefusal : Pause);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
+        using LinkedTimeout deadline = time.CreateTimeout(_awaitsStore ? AfterRefusal : Pause, stopping);
         try
         {
-            return await AskAsync(either.Token).ConfigureAwait(false);
+            return await AskAsync(deadline.Token).ConfigureAwait(false);
         }
         catch (Exception)
         {

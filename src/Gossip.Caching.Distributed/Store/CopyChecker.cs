@@ -86,9 +86,8 @@ internal sealed class CopyChecker(IDistributedCache store, Copies copies, EpochT
 
     private async Task<byte[]?> ReadAsync(string key, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = context.Time.CreateTimeout(Copies.Margin / 2);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        return await store.GetAsync(key, either.Token).WaitAsync(either.Token).ConfigureAwait(false);
+        using LinkedTimeout deadline = context.Time.CreateTimeout(Copies.Margin / 2, cancellationToken);
+        return await store.GetAsync(key, deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false);
     }
 
     /// <summary>A failure counts against a key only if the store answers for another. Without its copy, the key's readers get the store's own error.</summary>

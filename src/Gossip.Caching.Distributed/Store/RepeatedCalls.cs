@@ -27,9 +27,8 @@ internal sealed class RepeatedCalls(TimeProvider time)
         for (var limit = new TimeSpan(Volatile.Read(ref _firstLimit)); ; limit = LimitAfter(limit))
         {
             long began = time.GetTimestamp();
-            using CancellationTokenSource deadline = time.CreateTimeout(_hasStopped ? Timeout.InfiniteTimeSpan : limit);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-            CancellationToken abandoned = either.Token;
+            using LinkedTimeout deadline = time.CreateTimeout(_hasStopped ? Timeout.InfiniteTimeSpan : limit, cancellationToken);
+            CancellationToken abandoned = deadline.Token;
 
             // A client can also hang before it returns its task.
             Task<T> attempt = Task.Run(() => call(abandoned), abandoned);

@@ -175,9 +175,8 @@ internal sealed class Feed(INode node, TimeProvider time, DashboardLog log)
                 .Take(AskedInASecond),
         ];
         Array.ForEach(next, member => _asked[member.Name] = tick);
-        using CancellationTokenSource timeout = time.CreateTimeout(TimeSpan.FromSeconds(1));
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        return await Task.WhenAll(next.Select(async member => (member, await TryAskAsync(member, end.Token))));
+        using LinkedTimeout timeout = time.CreateTimeout(TimeSpan.FromSeconds(1), cancellationToken);
+        return await Task.WhenAll(next.Select(async member => (member, await TryAskAsync(member, timeout.Token))));
     }
 
     private async Task<MemberReport?> TryAskAsync(Member member, CancellationToken cancellationToken)

@@ -32,12 +32,10 @@ internal sealed class ApiClient(ServiceAccount account, TimeProvider time) : IDi
     public async Task<ApiAnswer> SendAsync(HttpMethod method, string path, byte[]? json, CancellationToken cancellationToken)
     {
         HttpClient client = GetClient(silent: null);
-        using CancellationTokenSource deadline =
-            time.CreateTimeout(TimeForFirstAttempt + _lastTimes.GetValueOrDefault(method));
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = time.CreateTimeout(TimeForFirstAttempt + _lastTimes.GetValueOrDefault(method), cancellationToken);
         try
         {
-            return await SendOnceAsync(client, method, path, json, either.Token);
+            return await SendOnceAsync(client, method, path, json, deadline.Token);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Threading.Channels;
 using Gossip.RateLimiting.Counting;
 using Gossip.RateLimiting.Sharing;
 using Gossip.Scheduling;
@@ -24,7 +23,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
     private readonly Roster _roster = new(name);
     private readonly TimeSpan _timeout = options.Timeout;
     private readonly Dictionary<Key, int> _held = [];
-    private readonly Channel<bool> _changes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Signal _changes = new();
 
     /// <summary>The questions without a decision, oldest first.</summary>
     private readonly Queue<Waiting> _waiting = new();
@@ -67,7 +66,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
             }
         }
 
-        _changes.Writer.TryWrite(true);
+        _changes.Set();
         using ITimer timer = time.CreateGuardedTimer(_ => StopWaiting(waiting), null, _timeout, Timeout.InfiniteTimeSpan, timerFailed);
         return await waiting.Task;
     }
@@ -79,7 +78,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
             _held.Change(key, -permits);
         }
 
-        _changes.Writer.TryWrite(true);
+        _changes.Set();
     }
 
     public void Change(Action<Roster> change)
@@ -100,7 +99,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
         }
 
         ended?.Cancel();
-        _changes.Writer.TryWrite(true);
+        _changes.Set();
     }
 
     /// <summary>Answers the report of another instance.</summary>
@@ -119,14 +118,15 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
     /// <summary>Reports each change to the owner, until the token is cancelled.</summary>
     public async Task RunAsync(OwnerRequests requests, CancellationToken cancellationToken)
     {
-        _changes.Writer.TryWrite(true); // a failed run may have taken a change without reporting it
+        _changes.Set(); // a failed run may have taken a change without reporting it
         TimeSpan pause = ShortestPause;
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                await _changes.Reader.ReadAsync(cancellationToken);
-                pause = await ReportAsync(requests, pause, cancellationToken) ? ShortestPause : pause * 2 < LongestPause ? pause * 2 : LongestPause;
+                await _changes.WaitAsync(cancellationToken);
+                bool isReported = await ReportAsync(requests, pause, cancellationToken);
+                pause = isReported ? ShortestPause : Backoff.After(pause, ShortestPause, LongestPause);
             }
             catch (OperationCanceledException)
             {
@@ -158,7 +158,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
             return true;
         }
 
-        _changes.Writer.TryWrite(true);
+        _changes.Set();
         await Task.Delay(pause, time, useless.Token);
         return false;
     }
@@ -180,7 +180,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
 
             if (_waiting.Count > 0)
             {
-                _changes.Writer.TryWrite(true);
+                _changes.Set();
             }
 
             log.NoteAnswer(owner, roundTrip);
@@ -245,7 +245,7 @@ internal sealed class Holder(string name, SharedRateLimitOptions options, TimePr
         int taken = isGranted ? question.Permits : 0;
         _held.Change(question.Key, taken);
         _decidedAlone++;
-        _changes.Writer.TryWrite(true);
+        _changes.Set();
         return new Decision(isGranted ? TimeSpan.Zero : Ledger.AskAgain, new Usage(free - taken, TimeSpan.Zero));
     }
 

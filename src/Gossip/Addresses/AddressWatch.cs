@@ -19,10 +19,18 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
 
     private IPEndPoint? _configured = (IPEndPoint?)node.Options.AdvertiseEndPoint;
     private int _accusations;
-    private bool _isResolving;
-    private bool _isTesting;
+    private Inquiries _underWay;
     private Task? _adopting;
     private Task _moving = Task.CompletedTask;
+
+    /// <summary>What this node is finding out about its address. One suspicion can begin both.</summary>
+    [Flags]
+    private enum Inquiries
+    {
+        None = 0,
+        Test = 1,
+        Lookup = 2,
+    }
 
     /// <summary>Whether there is no other live member. Then no ping can fail, so only a push/pull checks the address.</summary>
     public bool IsAlone => node.Table.Snapshot.Count <= 1;
@@ -61,7 +69,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
     /// <param name="getsNoPackets">Whether members answer only over streams. Their suspicions do not arrive either then.</param>
     public void Look(IPEndPoint other, bool getsNoPackets = false)
     {
-        if (_isTesting)
+        if (_underWay.HasFlag(Inquiries.Test))
         {
             return; // a suspicion from now on is left to a later look, whose pings are sent after it
         }
@@ -79,9 +87,9 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
                 Follow(Observe([other], isDoubted: false));
             }
 
-            if (isAccused && !_isResolving && node.Options.ResolveAdvertised is { } resolve)
+            if (isAccused && !_underWay.HasFlag(Inquiries.Lookup) && node.Options.ResolveAdvertised is { } resolve)
             {
-                _isResolving = true;
+                _underWay |= Inquiries.Lookup;
                 errands.Start("resolving the advertised name", stopping => ResolveAsync(resolve, other, stopping));
             }
         }
@@ -121,7 +129,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
         AddressFacts facts = Observe(members.Select(member => member.ListedEndPoint), isDoubted: true);
         if (AddressRule.MayWork(before, facts) && !Rule.Later(before, facts).Equals(before))
         {
-            _isTesting = true;
+            _underWay |= Inquiries.Test;
             errands.Start("testing this node's address", stopping => TestAsync(members, stopping));
         }
         else
@@ -143,7 +151,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
         }
         finally
         {
-            _isTesting = false;
+            _underWay &= ~Inquiries.Test;
         }
     }
 
@@ -174,7 +182,7 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
         }
         finally
         {
-            _isResolving = false;
+            _underWay &= ~Inquiries.Lookup;
         }
     }
 }

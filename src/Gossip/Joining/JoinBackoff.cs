@@ -11,17 +11,15 @@ namespace Gossip.Joining;
 /// </summary>
 internal sealed class JoinBackoff(TimeSpan first, TimeSpan maximum, Random random)
 {
-    private double _factor = 1;
+    private TimeSpan _longest;
 
     public TimeSpan Next()
     {
-        bool isGrowing = maximum > first * _factor;
-        TimeSpan longest = isGrowing ? first * _factor : maximum;
-        _factor = isGrowing ? _factor * 2 : _factor;
-        return longest * (0.5 + (0.5 * random.NextDouble()));
+        _longest = Backoff.After(_longest, first < maximum ? first : maximum, maximum);
+        return _longest * (0.5 + (0.5 * random.NextDouble()));
     }
 
-    public void Reset() => _factor = 1;
+    public void Reset() => _longest = TimeSpan.Zero;
 }
 
 /// <summary>

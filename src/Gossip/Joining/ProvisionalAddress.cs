@@ -78,9 +78,8 @@ internal sealed class ProvisionalAddress(NodeContext node, AddressWatch watch, K
     private async Task<IPEndPoint[]> FindSeedsElsewhereAsync(IReadOnlyList<MachineAddress> machine, CancellationToken cancellationToken)
     {
         (string[] all, _) = await seeds.AskAsync(SeedSearch.Alone, cancellationToken);
-        using CancellationTokenSource deadline = node.Time.CreateTimeout(s_lookupTime);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        IEnumerable<NodeAddress>[] found = await Task.WhenAll(all.Where(seeds.IsUsable).Select(seed => ResolveAsync(seed, both.Token)));
+        using LinkedTimeout deadline = node.Time.CreateTimeout(s_lookupTime, cancellationToken);
+        IEnumerable<NodeAddress>[] found = await Task.WhenAll(all.Where(seeds.IsUsable).Select(seed => ResolveAsync(seed, deadline.Token)));
         cancellationToken.ThrowIfCancellationRequested();
         IEnumerable<IPEndPoint> endPoints = found.SelectMany(addresses => addresses).Select(address => address.EndPoint);
         return [.. endPoints.Where(endPoint => AddressRule.IsElsewhere(endPoint, machine)).Take(AddressWatch.MostOthers)];

@@ -27,9 +27,25 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     private readonly CancellationTokenSource _ended = new();
     private volatile bool _hasDeclined;
     private volatile bool _isReleased;
-    private volatile bool _isEndAnnounced;
-    private volatile bool _hasEndedUnasked;
+    private volatile bool _hasMemberLeft;
+    private volatile Ending _ending;
     private long _lastHeard = context.Time.GetTimestamp();
+
+    /// <summary>How a link has ended. A last frame says more than a failed write, so it replaces any other end.</summary>
+    private enum Ending
+    {
+        /// <summary>It is open, or this side has ended it.</summary>
+        None,
+
+        /// <summary>The other side has sent its last frame.</summary>
+        ClosedByMember,
+
+        /// <summary>The connection has ended after the other side's goodbye, or after this side's notice.</summary>
+        CutAfterNotice,
+
+        /// <summary>The connection has ended although neither side announced that.</summary>
+        Broken,
+    }
 
     /// <summary>The packets of a transport that has no datagrams. They take turns with data. Must be set before the link runs.</summary>
     public ILinkProtocol? Packets { get => _writer.Packets; set => _writer.Packets = value; }
@@ -58,10 +74,10 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     public bool IsOutdated => frames.KeyRemoved.IsCancellationRequested;
 
     /// <summary>Whether the link has ended although neither side announced that. The other process may have ended.</summary>
-    public bool HasBroken { get; private set; }
+    public bool HasBroken => _ending == Ending.Broken;
 
     /// <summary>Like <see cref="HasBroken"/>, also after a goodbye, but only if the end came from the other side.</summary>
-    public bool HasMemberHungUp => _hasEndedUnasked && !_failure.IsLocal;
+    public bool HasMemberHungUp => _ending is Ending.Broken or Ending.CutAfterNotice && !_failure.IsLocal;
 
     /// <summary>
     /// The error of the socket with which <see cref="HasMemberHungUp"/>, if there was one. Not on every system does it prove that.
@@ -69,10 +85,10 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     public SocketError? HangUpError => _failure.HangUpError;
 
     /// <summary>Whether the other side has sent its last frame.</summary>
-    public bool HasMemberClosed { get; private set; }
+    public bool HasMemberClosed => _ending == Ending.ClosedByMember;
 
     /// <summary>Whether the other side has said goodbye.</summary>
-    public bool HasMemberLeft => _isEndAnnounced;
+    public bool HasMemberLeft => _hasMemberLeft;
 
     /// <summary>Whether the other side has said that it has no protocol to attach. It may attach one later.</summary>
     public bool HasMemberDeclined => _hasDeclined;
@@ -274,8 +290,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     {
         if (IsWatched)
         {
-            HasBroken = !_isEndAnnounced && !_isReleased;
-            _hasEndedUnasked = true;
+            Interlocked.CompareExchange(ref _ending, _hasMemberLeft || _isReleased ? Ending.CutAfterNotice : Ending.Broken, Ending.None);
         }
 
         Abort();
@@ -323,11 +338,11 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
                     break;
                 case FrameKind.Close:
                     _writer.AcceptsData = false;
-                    HasMemberClosed = true;
+                    _ending = Ending.ClosedByMember;
                     Close();
                     return null;
                 default:
-                    _isEndAnnounced |= frame.Kind == FrameKind.Goodbye;
+                    _hasMemberLeft |= frame.Kind == FrameKind.Goodbye;
                     return frame;
             }
         }

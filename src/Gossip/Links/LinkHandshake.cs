@@ -26,7 +26,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     /// <returns>The stream, if the member agrees; and its instance, as in <see cref="StreamAnswer"/>. A member without one never will.</returns>
     public async Task<(FrameStream? Frames, ulong? Instance)> AskAsync(Member member, LinkKind kind, CancellationToken cancellationToken)
     {
-        if (member.Versions.ProtocolMaximum < StreamPinger.LowestProtocol)
+        if (member.Versions.ProtocolMaximum < PingMessage.LowestForStreams)
         {
             return (null, Instances.None);
         }
@@ -82,13 +82,12 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     /// <returns>The greeting; <see langword="null"/> if none came, which is how a node declines a second link.</returns>
     public async Task<Greeting?> GreetAsync(FrameStream frames, Member member, StreamRole role, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = node.Time.CreateTimeout(node.Options.StreamTimeout);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = node.Time.CreateTimeout(node.Options.StreamTimeout, cancellationToken);
         int port = SourcePort(frames, role);
         try
         {
-            await (role == StreamRole.Dialler ? frames.WriteAsync(NewGreeting(frames, role), either.Token) : ValueTask.CompletedTask);
-            return await frames.ReadAsync(either.Token) switch
+            await (role == StreamRole.Dialler ? frames.WriteAsync(NewGreeting(frames, role), deadline.Token) : ValueTask.CompletedTask);
+            return await frames.ReadAsync(deadline.Token) switch
             {
                 null => null,
                 _ when frames.KeyRemoved.IsCancellationRequested => null,

@@ -1,4 +1,5 @@
 using Gossip.Load;
+using Gossip.Scheduling;
 
 namespace Gossip.Links;
 
@@ -18,5 +19,5 @@ internal sealed record LinkUse(Func<MemberLink, Task> RunAsync, Action FoundFore
     /// <summary>The member, if it gets links also when it or this node has left, or when the table does not list it.</summary>
     public Member? Guest { get; init; }
 
-    public TimeSpan After(TimeSpan pause) => pause < ShortestPause ? ShortestPause : pause < LongestPause / 2 ? 2 * pause : LongestPause;
+    public TimeSpan After(TimeSpan pause) => Backoff.After(pause, ShortestPause, LongestPause);
 }

@@ -64,9 +64,9 @@ internal sealed class MemberStreams(NodeContext node, LinkHandshake handshake, E
 
     private async Task<Frame?> ReadOpeningAsync(FrameStream frames, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = node.Time.CreateTimeout(node.Options.StreamTimeout);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
-        return await frames.ReadAsync(either.Token) is { Kind: FrameKind.Open } frame && !frames.KeyRemoved.IsCancellationRequested ? frame : null;
+        using LinkedTimeout deadline = node.Time.CreateTimeout(node.Options.StreamTimeout, cancellationToken);
+        Frame? first = await frames.ReadAsync(deadline.Token);
+        return first is { Kind: FrameKind.Open } && !frames.KeyRemoved.IsCancellationRequested ? first : null;
     }
 
     private MemberStream Guarded(FrameStream frames, CancellationToken unwanted)

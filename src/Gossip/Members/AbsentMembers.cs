@@ -184,5 +184,6 @@ internal sealed record AbsentMember(NodeAddress Address, bool AnswersStreamPings
     public bool WasMet => Incarnation > 0;
 
     public static AbsentMember Of(Member member) => new(
-        member.ListedAddress, member.Versions.ProtocolMaximum >= Pings.StreamPinger.LowestProtocol, member.Incarnation, member.StateChangedTimestamp);
+        member.ListedAddress, member.Versions.ProtocolMaximum >= PingMessage.LowestForStreams, member.Incarnation,
+        member.StateChangedTimestamp);
 }

@@ -138,10 +138,9 @@ internal sealed class MessageReceiver
         }
 
         // Shorter than the sender's timeout, so that the sender learns the reason.
-        using CancellationTokenSource deadline = _options.TimeProvider.CreateTimeout(_options.StreamTimeout / 2);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = _options.TimeProvider.CreateTimeout(_options.StreamTimeout / 2, cancellationToken);
         TimeSpan began = _inbox.Now;
-        Task posting = _inbox.PostAsync(new UserMessage(payload, source, Delivery.Reliable), either.Token);
+        Task posting = _inbox.PostAsync(new UserMessage(payload, source, Delivery.Reliable), deadline.Token);
         bool waits = !posting.IsCompleted;
         try
         {

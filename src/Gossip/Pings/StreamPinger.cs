@@ -9,15 +9,12 @@ namespace Gossip.Pings;
 /// <summary>Pings over a stream, to distinguish a dead member from one that only packets do not reach.</summary>
 internal sealed class StreamPinger(NodeContext node, ITransport transport, StreamCodec codec)
 {
-    /// <summary>Members from this protocol version on answer a ping over a stream.</summary>
-    public const byte LowestProtocol = 3;
-
     private readonly ApplicationCalls _calls = new(node.Time, mostOverdue: 4);
 
     /// <summary>Whether a member may be pinged over a stream: its protocol version allows it, and the application does.</summary>
     public async ValueTask<bool> MayPingAsync(Member target)
     {
-        if (!node.Options.EnableStreamPings || node.Local.IsHere(target) || target.Versions.ProtocolMaximum < LowestProtocol)
+        if (!node.Options.EnableStreamPings || node.Local.IsHere(target) || target.Versions.ProtocolMaximum < PingMessage.LowestForStreams)
         {
             return false;
         }
@@ -72,21 +69,20 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             return (StreamAnswer.None, null);
         }
 
-        using CancellationTokenSource deadline = node.Timers.CreateTimeout(timeout);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = node.Timers.CreateTimeout(timeout, cancellationToken);
         Stream? stream = null;
         try
         {
             stream = await (transport is SocketTransport { Loop.IsRunning: true }
-                ? transport.ConnectAsync(target, both.Token)
-                : Aside.RunAsync(() => transport.ConnectAsync(target, both.Token)));
+                ? transport.ConnectAsync(target, deadline.Token)
+                : Aside.RunAsync(() => transport.ConnectAsync(target, deadline.Token)));
             int port = asksInstance ? stream.Ports().Local : 0;
             MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
             LocalPing.Write(writer.Message, sequenceNumber, target.Name, node.Local, asksInstance, link);
-            await writer.SendAsync(stream, compress: false, both.Token);
+            await writer.SendAsync(stream, compress: false, deadline.Token);
             using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
-            if (await reader.ReadTypeAsync(both.Token) == MessageType.Ack
-                && AnswerOf(await reader.ReadBodyAsync(both.Token), sequenceNumber, port) is { IsAnswered: true } answer)
+            if (await reader.ReadTypeAsync(deadline.Token) == MessageType.Ack
+                && AnswerOf(await reader.ReadBodyAsync(deadline.Token), sequenceNumber, port) is { IsAnswered: true } answer)
             {
                 return (answer, stream);
             }
@@ -100,7 +96,8 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
             bool isUnreachable = stream is null && IsUnreachable(exception) && !cancellationToken.IsCancellationRequested;
             bool isRefused = exception is TransportException { IsConnectionRefused: true };
-            bool isIgnored = deadline.IsCancellationRequested && exception is OperationCanceledException && !isUnreachable && !cancellationToken.IsCancellationRequested;
+            bool isIgnored = deadline.HasExpired && exception is OperationCanceledException
+                && !isUnreachable && !cancellationToken.IsCancellationRequested;
             return (StreamAnswer.None with { IsRefused = isRefused, IsUnreachable = isUnreachable, IsIgnored = isIgnored }, null);
         }
     }

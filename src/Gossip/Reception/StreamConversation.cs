@@ -142,11 +142,10 @@ internal sealed class StreamConversation(
     /// </summary>
     private async Task<Allowance.Share> WaitForTurnAsync(MessageStreamReader reader, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = node.Time.CreateTimeout(node.Options.StreamTimeout / 2);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = node.Time.CreateTimeout(node.Options.StreamTimeout / 2, cancellationToken);
         try
         {
-            return await pushPulls.TakeAsync(reader.Share(1), either.Token);
+            return await pushPulls.TakeAsync(reader.Share(1), deadline.Token);
         }
         catch (OperationCanceledException)
         {

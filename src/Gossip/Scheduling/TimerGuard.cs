@@ -21,6 +21,10 @@ internal static class TimerGuard
     /// </summary>
     public static CancellationTokenSource CreateTimeout(this TimeProvider time, TimeSpan timeout) => new(timeout, new Timers(time));
 
+    /// <summary>Like <see cref="CreateTimeout(TimeProvider, TimeSpan)"/>, but another token can cancel it earlier.</summary>
+    public static LinkedTimeout CreateTimeout(this TimeProvider time, TimeSpan timeout, CancellationToken other) =>
+        new(time.CreateTimeout(timeout), other);
+
     private sealed class Call(TimerCallback callback, object? state, Action<Exception>? failed)
     {
         public void Run()

@@ -89,11 +89,10 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
         }
 
         TimeSpan limit = TimeSpan.FromTicks(Math.Min(2 * node.Options.StreamTimeout.Ticks, Timestamps.LongestWait.Ticks));
-        using CancellationTokenSource deadline = node.Time.CreateTimeout(limit);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = node.Time.CreateTimeout(limit, cancellationToken);
         try
         {
-            await FetchAsync(exchange, either.Token);
+            await FetchAsync(exchange, deadline.Token);
             Conclude();
         }
         catch (OperationCanceledException)

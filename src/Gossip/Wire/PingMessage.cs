@@ -10,6 +10,9 @@ namespace Gossip.Wire;
 /// </summary>
 internal ref struct PingMessage : IFields
 {
+    /// <summary>Members from this protocol version on answer a ping over a stream.</summary>
+    public const byte LowestForStreams = 3;
+
     public uint SequenceNumber;
 
     /// <summary>The name of the node that should answer. If empty, any node at the address answers.</summary>

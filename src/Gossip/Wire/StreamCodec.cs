@@ -39,15 +39,14 @@ internal sealed class StreamCodec(
     public async Task DrainAsync(Stream stream, CancellationToken cancellationToken)
     {
         await stream.EndWritingAsync();
-        using CancellationTokenSource deadline = timeProvider.CreateTimeout(stepTimeout);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = timeProvider.CreateTimeout(stepTimeout, cancellationToken);
         byte[] buffer = new byte[16 << 10];
         try
         {
             int count = 1;
             for (long left = LongestDrain; left > 0 && count > 0; left -= count)
             {
-                count = await stream.ReadAsync(buffer, either.Token);
+                count = await stream.ReadAsync(buffer, deadline.Token);
             }
         }
         catch (OperationCanceledException)

@@ -85,12 +85,11 @@ internal sealed class StreamDeadline(TimeSpan stepTimeout, TimeProvider timeProv
     private async ValueTask<T> RunAsync<T>(
         TimeSpan timeout, Func<CancellationToken, ValueTask<T>> step, Func<string> fault, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deadline = timeProvider.CreateTimeout(timeout);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using LinkedTimeout deadline = timeProvider.CreateTimeout(timeout, cancellationToken);
         try
         {
-            either.Token.ThrowIfCancellationRequested();
-            return await step(either.Token);
+            deadline.Token.ThrowIfCancellationRequested();
+            return await step(deadline.Token);
         }
         catch (OperationCanceledException exception)
         {

@@ -177,8 +177,7 @@ internal sealed class Node
     /// <returns>Whether another member received the goodbye, or there was no other member.</returns>
     public async Task<bool> LeaveAsync(CancellationToken stopping)
     {
-        using CancellationTokenSource deadline = Context.Options.TimeProvider.CreateTimeout(Context.Options.Limits.LeaveTimeout);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
+        using LinkedTimeout deadline = Context.Options.TimeProvider.CreateTimeout(Context.Options.Limits.LeaveTimeout, stopping);
         TaskCompletionSource<bool> left = Completions.New<bool>();
         using GuardedActivity activity = Context.Diagnostics.Activities.StartLeave();
         bool heard;
@@ -186,7 +185,7 @@ internal sealed class Node
         {
             await Messages.Pusher.FlushAsync(FlushShare * Context.Options.Limits.LeaveTimeout, stopping);
             _mailbox.Post(new MembershipCommand.Leave(left));
-            heard = await left.AwaitAsync(both.Token) && await AnnounceLeaveAsync(both.Token);
+            heard = await left.AwaitAsync(deadline.Token) && await AnnounceLeaveAsync(deadline.Token);
         }
         catch (OperationCanceledException)
         {
