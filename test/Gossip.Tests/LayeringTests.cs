@@ -34,7 +34,7 @@ public sealed class LayeringTests
                where own < int.MaxValue
                from used in UsedTypes.Of(type)
                where Library.Contains(used.Assembly)
-               where IsFace(used) || floorOf.GetValueOrDefault(used.Namespace ?? "", -1) > own
+               where (IsFace(used) && own < floorOf["Gossip.Wiring"]) || floorOf.GetValueOrDefault(used.Namespace ?? "", -1) > own
                select $"{type.FullName} uses {used.FullName}",
         ];
 

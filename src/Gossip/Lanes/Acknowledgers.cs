@@ -1,23 +1,21 @@
-using System.Runtime.ExceptionServices;
 using Gossip.Links;
 using Gossip.Members;
 using Gossip.Pings;
-using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Lanes;
 
 /// <summary>
-/// Finds out what the end of a message's connection means, by asking the receiver with a ping. A member is asked once for each run. Only
-/// for the loops of the node.
+/// Finds out what the end of a message's connection means, by asking the receiver with a ping. The answer of a member holds for
+/// its run. Until there is one, each call asks for itself, so that a bad connection fails only that call. Only for the loops of the node.
 /// </summary>
-internal sealed class Acknowledgers(NodeContext node, ITransport transport, StreamCodec codec, MemberLinks links, Errands errands)
+internal sealed class Acknowledgers(NodeContext node, ITransport transport, StreamCodec codec, MemberLinks links)
 {
     /// <summary>With this many answers, all members are asked again.</summary>
     private const int Maximum = 16_384;
 
-    private readonly Dictionary<NodeAddress, Question> _questions = [];
+    private readonly Dictionary<NodeAddress, (Member Listed, Answer Answer)> _answers = [];
 
     private enum Answer
     {
@@ -35,20 +33,23 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
             return false;
         }
 
-        if (!_questions.TryGetValue(destination, out Question? question) || !member.IsSameRun(question.Listed))
+        if (_answers.TryGetValue(destination, out (Member Listed, Answer Answer) known) && member.IsSameRun(known.Listed))
         {
-            question = Begin(destination, member);
+            return known.Answer == Answer.Acknowledges;
         }
 
-        if (question.Answer is null)
+        Answer answer = await AskAsync(destination, cancellationToken);
+        if (_answers.Count == Maximum)
         {
-            await Completions.WhenCancelledAsync(question.Ended, cancellationToken);
-            cancellationToken.ThrowIfCancellationRequested();
-            question.Failure?.Throw();
+            _answers.Clear();
         }
 
-        return question.Answer == Answer.Acknowledges;
+        _answers[destination] = (member, answer);
+        return answer == Answer.Acknowledges;
     }
+
+    /// <summary>Asks again before the next message. An earlier version may run there now, although its run is not listed.</summary>
+    public void Forget(in NodeAddress destination) => _answers.Remove(destination);
 
     /// <summary>Returns whether the destination is known to run this library, or says so now.</summary>
     public async ValueTask<bool> RunsGossipAsync(NodeAddress destination, CancellationToken cancellationToken)
@@ -67,38 +68,10 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
     private Member? FindGossipMember(in NodeAddress destination) =>
         node.Table.FindAt(destination) is { } member && links.IsGossip(member) ? member : null;
 
-    /// <summary>The question serves all calls that wait for it, so the token of none of them ends it.</summary>
-    private Question Begin(NodeAddress destination, Member member)
-    {
-        if (_questions.Count == Maximum)
-        {
-            _questions.Clear();
-        }
-
-        var ended = new CancellationTokenSource();
-        var question = new Question(member, ended.Token);
-        _questions[destination] = question;
-        errands.Start("asking a member for acknowledgements", async stopping =>
-        {
-            try
-            {
-                question.Answer = await AskAsync(destination, stopping);
-            }
-            catch (Exception exception)
-            {
-                question.Failure = ExceptionDispatchInfo.Capture(exception);
-                _questions.Remove(destination);
-            }
-
-            ended.Cancel();
-        });
-        return question;
-    }
-
     /// <summary>A node with another name than that of the destination closes the connection without an answer.</summary>
     private async Task<Answer> AskAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
-        await using MessageConnection connection = await MessageConnection.OpenAsync(node, transport, codec, destination, cancellationToken);
+        await using var connection = await MessageConnection.OpenAsync(node, transport, codec, destination, cancellationToken);
         LocalPing.Write(connection.Message, sequenceNumber: 0, destination.Name, node.Local, asksInstance: true);
         await connection.SendAsync(compress: false, cancellationToken);
         if (!await connection.Reader.HasMoreAsync(cancellationToken))
@@ -127,14 +100,5 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
         }
 
         return ack.AcknowledgesMessages ? Answer.Acknowledges : Answer.OfEarlierVersion;
-    }
-
-    /// <param name="Listed">The member as it was listed when it was asked.</param>
-    /// <param name="Ended">Cancelled when there is an answer or a failure.</param>
-    private sealed record Question(Member Listed, CancellationToken Ended)
-    {
-        public Answer? Answer { get; set; }
-
-        public ExceptionDispatchInfo? Failure { get; set; }
     }
 }

@@ -210,6 +210,7 @@ internal sealed class ConnectionSender(
     {
         if (receiver.Acknowledges)
         {
+            acknowledgers.Forget(receiver.Address);
             throw new WireException("the connection ended without an acknowledgement.");
         }
 

@@ -23,13 +23,13 @@ public sealed class AcknowledgementTests
     public void A_member_is_asked_once_for_each_run()
     {
         using VirtualCluster cluster = Quiet();
-        Assert.That(ConnectionsOfBurst(cluster, cluster.Nodes[1]), Is.EqualTo(5 + 1));
+        Assert.That(ConnectionsOfFive(cluster, cluster.Nodes[1]), Is.EqualTo(5 + 1));
         cluster.Advance(10.Minutes());
-        Assert.That(ConnectionsOfBurst(cluster, cluster.Nodes[1]), Is.EqualTo(5));
+        Assert.That(ConnectionsOfFive(cluster, cluster.Nodes[1]), Is.EqualTo(5));
 
         VirtualNode again = Restart(cluster);
 
-        Assert.That(ConnectionsOfBurst(cluster, again), Is.EqualTo(5 + 1));
+        Assert.That(ConnectionsOfFive(cluster, again), Is.EqualTo(5 + 1));
     }
 
     [Test]
@@ -108,6 +108,19 @@ public sealed class AcknowledgementTests
         Assert.DoesNotThrow(() => Send(cluster, member));
     }
 
+    [Test]
+    public void After_a_rollback_that_is_not_listed_only_the_first_call_throws()
+    {
+        using VirtualCluster cluster = Quiet();
+        Member member = cluster.Nodes[1].Cluster.LocalMember;
+        Send(cluster, member);
+        cluster.Nodes[1].Crash(CrashKind.ProcessLost);
+        Listen(cluster, cluster.Network.CreateTransport(member.EndPoint), Program.EarlierGossip, TimeSpan.Zero);
+
+        Assert.Throws<DeliveryFailedException>(() => Send(cluster, member));
+        Assert.DoesNotThrow(() => Send(cluster, member));
+    }
+
     [TestCase(Program.Memberlist, 9)]
     [TestCase(Program.EarlierGossip, 12)]
     public void An_orderly_end_is_success_unless_it_can_be_the_timeout_of_memberlist(Program program, int seconds)
@@ -151,11 +164,14 @@ public sealed class AcknowledgementTests
         return again;
     }
 
-    private static long ConnectionsOfBurst(VirtualCluster cluster, VirtualNode to)
+    private static long ConnectionsOfFive(VirtualCluster cluster, VirtualNode to)
     {
         long before = cluster.Network.Statistics.Connections;
-        Task[] sends = [.. Enumerable.Range(0, 5).Select(_ => SendAsync(cluster, to.Cluster.LocalMember))];
-        Assert.That(cluster.RunUntil(() => sends.All(send => send.IsCompletedSuccessfully), Enough));
+        for (int message = 0; message < 5; message++)
+        {
+            Send(cluster, to.Cluster.LocalMember);
+        }
+
         return cluster.Network.Statistics.Connections - before;
     }
 
