@@ -26,7 +26,7 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
     public ExchangesUnderWay UnderWay { get; } = new(node);
 
     /// <summary>The mark of a state that is read now.</summary>
-    public StateMark Mark => FirstStateRule.MarkOf(_hasHadState, hasTried(), _calls);
+    public StateMark Mark => FirstStateRule.MarkOf(_hasHadState, hasTried(), _calls, _received);
 
     public void MembersChanged()
     {

@@ -12,8 +12,12 @@ internal static class FirstStateRule
     /// <param name="hasHadState">Whether this node has ever merged an unmarked state.</param>
     /// <param name="hasTried">Whether its first attempt to join in the background has ended, or it makes none.</param>
     /// <param name="calls">The number of calls under way that join, or wait for a state.</param>
-    public static StateMark MarkOf(bool hasHadState, bool hasTried, int calls) =>
-        hasHadState || (hasTried && calls == 0) ? StateMark.None : StateMark.Joining;
+    /// <param name="received">What it has received. If the state was withheld, its own is not the cluster's after its wait either.</param>
+    public static StateMark MarkOf(bool hasHadState, bool hasTried, int calls, ReceivedState received)
+    {
+        bool isJoining = !hasTried || calls > 0 || received == ReceivedState.Withheld;
+        return isJoining && !hasHadState ? StateMark.Joining : StateMark.None;
+    }
 
     /// <summary>Returns what a node has after one more state. A mark of a later version counts as none.</summary>
     public static ReceivedState After(ReceivedState before, StateMark mark)

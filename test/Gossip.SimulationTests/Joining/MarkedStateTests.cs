@@ -106,6 +106,22 @@ public sealed class MarkedStateTests : IDisposable
     }
 
     [Test]
+    public void A_node_that_got_no_state_does_not_pass_its_own_for_that_of_the_cluster()
+    {
+        Store member = StartMembers(1)[0];
+        Hinder(member, Obstacle.Throws);
+        var empty = new Store(0);
+        VirtualNode first = AddNew(empty, $"{_cluster.Nodes[0].EndPoint}");
+        Assert.That(WaitForJoins([first], [empty]), Is.All.Zero);
+        _cluster.Advance(1.Seconds());
+        member.BeforeGet = _ => Task.CompletedTask;
+
+        var store = new Store(0);
+
+        Assert.That(WaitForJoins([AddNew(store, $"{first.EndPoint}")], [store]), Is.All.EqualTo(7));
+    }
+
+    [Test]
     public void A_further_wait_asks_again_for_a_state_that_was_withheld()
     {
         Store member = StartMembers(1)[0];

@@ -12,7 +12,12 @@ public sealed class FirstStateRuleTests
     [TestCase(false, true, 0, ExpectedResult = "None")]
     [TestCase(true, false, 1, ExpectedResult = "None")]
     public string A_node_marks_its_state_while_it_joins_and_has_had_none(bool hasHadState, bool hasTried, int calls) =>
-        $"{FirstStateRule.MarkOf(hasHadState, hasTried, calls)}";
+        $"{FirstStateRule.MarkOf(hasHadState, hasTried, calls, ReceivedState.OfJoiningNodes)}";
+
+    [TestCase(false, ExpectedResult = "Joining")]
+    [TestCase(true, ExpectedResult = "None")]
+    public string A_node_marks_its_state_while_that_of_the_cluster_is_withheld(bool hasHadState) =>
+        $"{FirstStateRule.MarkOf(hasHadState, hasTried: true, calls: 0, ReceivedState.Withheld)}";
 
     [TestCase("", ExpectedResult = "Nothing")]
     [TestCase("Joining Joining", ExpectedResult = "OfJoiningNodes")]
