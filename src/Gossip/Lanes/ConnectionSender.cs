@@ -26,7 +26,7 @@ internal sealed class ConnectionSender(
     /// <param name="payload">The message.</param>
     /// <param name="turn">Its turn. The connection that it holds is used. Afterwards it holds one if the receiver has offered that.</param>
     /// <param name="cancellationToken">Cancels sending.</param>
-    /// <returns>The <see cref="MessageReceipt.Share"/> if the receiver has told it, and the place of the message on its connection.</returns>
+    /// <returns>The <see cref="MessageReceipt.Share"/> if the receiver has told it, and the message's place on its connection.</returns>
     public async Task<(uint? Share, ConnectionUse Use)> SendAsync(
         NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, CancellationToken cancellationToken)
     {
@@ -176,7 +176,7 @@ internal sealed class ConnectionSender(
     private static bool IsWorthCompressing(ReadOnlySpan<byte> payload) =>
         !SendLane.IsLong(payload.Length) || CompressedMessage.MayShrink(payload);
 
-    /// <summary>Reads whether the receiver accepted the message. A node that refuses one sends the reason, or breaks the connection.</summary>
+    /// <summary>Reads whether the message was accepted. A node that refuses one sends the reason, or breaks the connection.</summary>
     private async Task<MessageReceipt> ReadReceiptAsync(
         MessageConnection connection, Receiver receiver, SendLane lane, DirectHeader? sent, CancellationToken cancellationToken)
     {

@@ -59,7 +59,7 @@ internal sealed class MessageConnection : IAsyncDisposable
         catch (OperationCanceledException exception)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new TimeoutException($"Timed out waiting for an answer: the destination has accepted nothing within {timeout}.", exception);
+            throw new TimeoutException($"Timed out waiting for an answer: nothing was accepted there within {timeout}.", exception);
         }
     }
 

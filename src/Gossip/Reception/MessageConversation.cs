@@ -82,7 +82,8 @@ internal sealed class MessageConversation(
                 return new MessageReceipt { Header = header, Waited = waited, Share = share, OffersMore = reader.EndsWithMore };
             case DirectVerdict.ForAnother:
                 node.Diagnostics.Metrics.Dropped(DropReason.WrongNode, TrafficKind.User);
-                await SendAsync(connection.Stream, new MessageReceipt { Header = header, OtherInstance = instances.Own }, cancellationToken);
+                var refusal = new MessageReceipt { Header = header, OtherInstance = instances.Own };
+                await SendAsync(connection.Stream, refusal, cancellationToken);
                 await codec.DrainAsync(connection.Stream, cancellationToken);
                 return null;
             default:

@@ -57,12 +57,12 @@ internal sealed class ActorHost
         _actors.Add((name, CallerContext.Detach(() => RunAsideAsync(() => GuardAsync(name, run, isVital: false)))));
 
     /// <summary>Runs work where the loops run, whatever the caller's context is.</summary>
-    public Task<T> RunAsync<T>(Func<Task<T>> work) =>
-        Task.Factory.StartNew(_ => work(), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
+    public Task<T> RunAsync<T>(Func<Task<T>> work) => Task.Factory
+        .StartNew(_ => work(), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
 
     /// <inheritdoc cref="RunAsync{T}"/>
-    public Task RunAsync(Func<Task> work) =>
-        Task.Factory.StartNew(_ => work(), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
+    public Task RunAsync(Func<Task> work) => Task.Factory
+        .StartNew(_ => work(), CallAdmission.Call, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _strand).Unwrap();
 
     /// <summary>Runs work beside the loops, so that it continues while they are blocked.</summary>
     public Task RunAsideAsync(Func<Task> work) =>

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Gossip.Wire;
 
-/// <summary>The answer to an application message on a stream: an ack with fields of this library. memberlist neither sends nor gets one.</summary>
+/// <summary>The answer to an application message on a stream: an ack with fields of this library. memberlist has none.</summary>
 internal record struct MessageReceipt : IFields
 {
     /// <summary>The header of the message, if it had one.</summary>

@@ -3,7 +3,7 @@ using Gossip.Security;
 
 namespace Gossip.Tests.Messaging.Deliveries;
 
-/// <summary>A reliable message arrives once at the member that it names, or its call throws: on each transport, and with each receiver.</summary>
+/// <summary>A reliable message arrives once at the member it names, or its call throws, whatever the transport and the receiver.</summary>
 [Category("Medium")]
 [CancelAfter(120_000)]
 [Parallelizable(ParallelScope.Children)]
