@@ -9,6 +9,7 @@ internal static class RecordTargets
     public static IEnumerable<FuzzTarget> All { get; } =
     [
         new("user-header", UserHeader, () => Vectors.Bodies(MessageType.User)),
+        new("message-receipt", Receipt, () => [Encode(new() { Header = new(1, 2, 3, 4), OtherInstance = 5, Share = 6 }), Encode(default)]),
         new("push-pull-header", PushPullHeaders, () => Vectors.Bodies(MessageType.PushPull)),
         new("push-pull-node", PushPullNodes, () => [.. Vectors.Bodies(MessageType.PushPull).Select(AfterHeader), .. Vectors.Bodies(MessageType.Alive)]),
         new("compressed", Compressed, () => Vectors.Bodies(MessageType.Compressed).Where(body => body.Length < 2000)),
@@ -48,6 +49,22 @@ internal static class RecordTargets
         var output = new ArrayBufferWriter<byte>();
         header.Write(output);
         Promise.Holds(UserMessageHeader.TryRead(output.WrittenMemory[1..], out UserMessageHeader again) && again == header, "Encoded again it says the same");
+    }
+
+    private static void Receipt(byte[] body)
+    {
+        if (MessageReceipt.TryRead(body, out MessageReceipt receipt))
+        {
+            bool isRead = MessageReceipt.TryRead(Encode(receipt), out MessageReceipt again);
+            Promise.Holds(isRead && again == receipt, "Encoded again it says the same");
+        }
+    }
+
+    private static byte[] Encode(MessageReceipt receipt)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        receipt.Write(output);
+        return output.WrittenSpan[1..].ToArray();
     }
 
     private static void PushPullHeaders(byte[] body)
