@@ -25,6 +25,9 @@ internal sealed class LaneWidth(TimeSpan longest)
     /// <summary>At this many times, the lane itself causes a needless queue.</summary>
     private const double Queued = 1.5;
 
+    /// <summary>Quicker messages wait for processors, not for the line. Widening by their times would only churn connections.</summary>
+    private static readonly TimeSpan s_distant = TimeSpan.FromMilliseconds(5);
+
     /// <summary>By the logarithm of the length. A new connection costs a handshake and a slow start, so it is judged separately.</summary>
     private readonly Dictionary<(int Size, ConnectionUse Use), TimeSpan> _fastest = [];
 
@@ -76,7 +79,8 @@ internal sealed class LaneWidth(TimeSpan longest)
             return -1;
         }
 
-        return isInDemand && took <= Full * fastest ? 1 : 0;
+        bool hasRoom = took >= s_distant && took <= Full * fastest;
+        return isInDemand && hasRoom ? 1 : 0;
     }
 }
 

@@ -9,7 +9,9 @@ internal sealed class LaneWidthTests
     [TestCase(240, true, 0, LaneWidth.Least)]
     [TestCase(240, false, 100, LaneWidth.Least)]
     [TestCase(4000, true, 100, LaneWidth.Least)]
-    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_take_long(
+    [TestCase(4, true, 100, LaneWidth.Least)]
+    [TestCase(5, true, 100, 100)]
+    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_are_slow_or_near(
         int milliseconds, bool isInDemand, int allowed, int places)
     {
         LaneWidth width = New();
@@ -50,6 +52,30 @@ internal sealed class LaneWidthTests
         Accept(width, 1, _ => 500);
 
         Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    [Test]
+    public void A_wide_lane_goes_on_narrowing_while_its_messages_are_slow()
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 250);
+
+        Accept(width, 100, _ => 500);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    [TestCase(2 * LaneWidth.Least, 0)]
+    [TestCase((2 * LaneWidth.Least) + 1, 1)]
+    public void Only_more_slow_messages_in_a_row_than_two_lanes_hold_show_a_longer_path(int slow, int widening)
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 10, isInDemand: false);
+        Accept(width, slow, _ => 240);
+
+        Accept(width, 1, _ => 240);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + widening));
     }
 
     [TestCase(ConnectionUse.Only, 240, 1)]
