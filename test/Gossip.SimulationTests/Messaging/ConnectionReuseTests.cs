@@ -13,13 +13,15 @@ namespace Gossip.SimulationTests.Messaging;
 [TestFixture(true)]
 [TestFixture(false)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-public sealed class ConnectionReuseTests(bool hasKey)
+public sealed class ConnectionReuseTests(bool hasKey) : IDisposable
 {
     /// <summary>Takes all places of a lane, so that one message is in flight.</summary>
     private static readonly byte[] s_filling = new byte[LaneWidth.Least * SendLane.BytesOfPlace];
     private static readonly byte[] s_long = Noise(17_000);
 
     private readonly RecordedLog _log = new();
+
+    public void Dispose() => _log.Dispose();
 
     [Test]
     public void A_burst_needs_few_connections_and_ends_without_a_word_in_the_log()
