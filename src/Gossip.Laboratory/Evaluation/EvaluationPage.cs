@@ -8,6 +8,7 @@ internal static class EvaluationPage
     /// <summary>The folder of the drawings, next to the page.</summary>
     internal const string Drawings = "evaluation";
 
+    private const int CommitLength = 8;
     private const string MarkBegin = "<!-- experiment ";
     private const string MarkEnd = " -->\n";
 
@@ -50,6 +51,15 @@ internal static class EvaluationPage
         }
 
         return page.ToString();
+    }
+
+    /// <summary>Ends a section with the build that measured it, because the sections of a page can come from several runs.</summary>
+    /// <param name="section">The section.</param>
+    /// <param name="version">The informational version of the build. One from a repository has its commit after a plus sign.</param>
+    internal static Section WithOrigin(Section section, string version)
+    {
+        string origin = version.Split('+') is [_, string commit] ? commit[..Math.Min(commit.Length, CommitLength)] : version;
+        return section with { Text = $"{section.Text.TrimEnd()}\n\nMeasured at {origin}.\n" };
     }
 
     /// <summary>Returns the text of a section with links to its drawings.</summary>

@@ -12,6 +12,12 @@ public sealed class EvaluationPageTests
     public void A_drawing_replaces_its_placeholder() =>
         Assert.That(EvaluationPage.Embed(new Section("before\n\n{curves}\n\nafter", [SomeChart])), Is.EqualTo("before\n\n![Some curves](evaluation/curves.svg)\n\nafter\n"));
 
+    [TestCase("0.14.0+0123456789abcdef", "01234567")]
+    [TestCase("0.14.0+local", "local")]
+    [TestCase("0.14.0", "0.14.0")]
+    public void A_section_ends_with_the_commit_of_its_build_or_else_with_the_version(string version, string origin) =>
+        Assert.That(EvaluationPage.WithOrigin(new Section("figures\n", []), version).Text, Is.EqualTo($"figures\n\nMeasured at {origin}.\n"));
+
     [Test]
     public void The_sections_of_experiments_that_did_not_run_are_kept()
     {

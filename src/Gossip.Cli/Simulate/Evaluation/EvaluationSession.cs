@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using Gossip.Laboratory.Evaluation;
 
 namespace Gossip.Cli.Simulate.Evaluation;
@@ -7,6 +8,10 @@ namespace Gossip.Cli.Simulate.Evaluation;
 internal static class EvaluationSession
 {
     private const string PageName = "evaluation.md";
+
+    private static string Version =>
+        typeof(EvaluationSession).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
+        ?? "an unknown version";
 
     /// <summary>Runs the experiments that the options name.</summary>
     public static void Run(SimulateOptions options, CommandStreams streams, CancellationToken stopping)
@@ -46,7 +51,7 @@ internal static class EvaluationSession
         }
 
         string page = Path.Combine(folder, PageName);
-        Dictionary<string, Section> written = new(StringComparer.Ordinal) { [name] = section };
+        Dictionary<string, Section> written = new(StringComparer.Ordinal) { [name] = EvaluationPage.WithOrigin(section, Version) };
         File.WriteAllText(page, EvaluationPage.Of(File.Exists(page) ? File.ReadAllText(page) : null, written));
     }
 }
