@@ -11,6 +11,9 @@ crashes.SetAction(parsed => CrashTimes.Print(parsed.GetValue(largest)));
 var waves = new Command("waves", "What it costs each node when a cluster forms in four waves. 5,000 nodes need 12 GB of memory.") { largest };
 waves.SetAction(parsed => WaveCosts.Print(parsed.GetValue(largest)));
 
+var slow = new Command("slow-networks", "How soon failures are known, and how often a member is falsely suspected, over long round trips.");
+slow.SetAction(_ => SlowNetworks.Print());
+
 var roundTrips = new Option<int[]>("--round-trips")
 {
     Description = "In milliseconds.",
@@ -20,4 +23,4 @@ var roundTrips = new Option<int[]>("--round-trips")
 var line = new Command("line", "How much of a line each way to send can use, by size and round trip.") { roundTrips };
 line.SetAction(parsed => LineShares.Print(parsed.GetRequiredValue(roundTrips)));
 
-return new RootCommand("Measurements in the simulator.") { kernel, crashes, waves, line }.Parse(args).Invoke();
+return new RootCommand("Measurements in the simulator.") { kernel, crashes, waves, slow, line }.Parse(args).Invoke();
