@@ -68,6 +68,8 @@ internal sealed class KnownFailureTests
         Rule.StopKeepsSessions, "e3 Error 232")]
     [TestCase("registry 841 dns:30 loadtime:16 start:a start:b wait:35 term:ab:8 gone start:a after:a:file pause:a start:b ready kill:b "
         + "start:b", Rule.ServiceReturns, "b5 Warning 213")]
+    [TestCase("own 16719697 start:a start:b ready sleep:a wait:12.663 heal resume start:c wait:1.258 kill:c kill:b",
+        Rule.NoOldAnswer, "a1 Error 223")]
     public async Task A_known_failure_still_fails(string text, Rule rule, string? logged = null)
     {
         var script = Script.Parse(text);
