@@ -22,7 +22,7 @@ internal static class EvaluationPage
         gossip simulate --scenario evaluation --out docs/measurements
         ```
 
-        with fixed seeds, so the same code writes the same page on any number of processors. A release build takes about 100 minutes of
+        with fixed seeds, so the same code writes the same page on any number of processors. A release build takes about 80 minutes of
         processor time. With the name of one experiment instead of `evaluation`, only its section is written;
         without `--out` it is printed.
 

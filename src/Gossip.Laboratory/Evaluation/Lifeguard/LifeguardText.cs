@@ -11,7 +11,7 @@ internal static class LifeguardText
         refutation, and its suspicion expires; the members that stalled with it know no more. So FP grow faster than C. The FP at healthy
         members come in bursts: if a member sends a suspicion when it resumes, and the dead message immediately after it, the accused member
         cannot refute in time, and all members believe the message. A few such moments cause all FP− of a row, so single rows say little.
-        LHA-Suspicion has the largest effect, as in the paper. Unlike there, LHA-Probe saves bytes but prevents no FP: each stall causes one
+        LHA-Suspicion has the largest effect, as in the paper. Unlike there, LHA-Probe saves bytes but prevents few FP: each stall causes one
         failed probe, however rarely the member probes. Messages that wait during a stall take no time to process here, so members are healthy
         as soon as they resume. In the paper they probably are not.
         """;
