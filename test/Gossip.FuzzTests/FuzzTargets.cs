@@ -10,6 +10,7 @@ internal static class FuzzTargets
         .. MessageTargets.All,
         .. RecordTargets.All,
         .. FormatTargets.All,
+        .. BrotliTargets.All,
         .. CipherTargets.All,
         .. PacketTargets.All,
         .. StreamTargets.All,

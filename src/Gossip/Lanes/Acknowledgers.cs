@@ -1,4 +1,3 @@
-using Gossip.Links;
 using Gossip.Members;
 using Gossip.Pings;
 using Gossip.Transports;
@@ -7,10 +6,11 @@ using Gossip.Wire;
 namespace Gossip.Lanes;
 
 /// <summary>
-/// Finds out what the end of a message's connection means, by asking the receiver with a ping. The answer of a member holds for
-/// its run. Until there is one, each call asks for itself, so that a bad connection fails only that call. Only for the loops of the node.
+/// Finds out what it means that a message's connection has ended without a receipt, by asking the receiver with a ping. Earlier receipts
+/// are no answer, because version 0.13 sends them for some messages. The answer of a member holds for its run. Until there is one, each
+/// call asks for itself, so that a bad connection fails only that call. Only for the loops of the node.
 /// </summary>
-internal sealed class Acknowledgers(NodeContext node, ITransport transport, StreamCodec codec, MemberLinks links)
+internal sealed class Acknowledgers(NodeContext node, ITransport transport, StreamCodec codec)
 {
     /// <summary>With this many answers, all members are asked again.</summary>
     private const int Maximum = 16_384;
@@ -24,21 +24,27 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
         Acknowledges,
     }
 
-    /// <summary>Returns whether the destination is a member that acknowledges every message. Throws if it does not answer.</summary>
-    public async ValueTask<bool> AcknowledgesAsync(NodeAddress destination, CancellationToken cancellationToken)
+    /// <summary>Returns whether a member acknowledges every message, after one has had no receipt.</summary>
+    /// <param name="destination">Where that message was sent.</param>
+    /// <param name="member">The run that was listed there before.</param>
+    /// <param name="cancellationToken">Cancels the question.</param>
+    /// <exception cref="WireException">It does not answer.</exception>
+    public async ValueTask<bool> AcknowledgesAsync(NodeAddress destination, Member member, CancellationToken cancellationToken)
     {
         node.Strand.AssertCurrent();
-        if (FindGossipMember(destination) is not { } member)
-        {
-            return false;
-        }
-
         if (_answers.TryGetValue(destination, out (Member Listed, Answer Answer) known) && member.IsSameRun(known.Listed))
         {
-            return known.Answer == Answer.Acknowledges;
+            if (known.Answer != Answer.Acknowledges)
+            {
+                return false;
+            }
+
+            // An earlier version may run there now, although its run is not listed.
+            _answers.Remove(destination);
+            return true;
         }
 
-        Answer answer = await AskAsync(destination, cancellationToken);
+        Answer answer = await AskAfterEndAsync(destination, cancellationToken);
         if (_answers.Count == Maximum)
         {
             _answers.Clear();
@@ -48,32 +54,40 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
         return answer == Answer.Acknowledges;
     }
 
-    /// <summary>Asks again before the next message. An earlier version may run there now, although its run is not listed.</summary>
-    public void Forget(in NodeAddress destination) => _answers.Remove(destination);
-
-    /// <summary>Returns whether the destination is known to run this library, or says so now.</summary>
+    /// <summary>Returns whether the destination says that it runs this library.</summary>
     public async ValueTask<bool> RunsGossipAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         try
         {
-            return FindGossipMember(destination) is not null
-                || await AskAsync(destination, cancellationToken) != Answer.OfAnotherImplementation;
+            return await AskAsync(destination, cancellationToken) != Answer.OfAnotherImplementation;
         }
-        catch (Exception exception) when (exception is WireException or IOException or TimeoutException or TransportException)
+        catch (Exception exception) when (IsFailedQuestion(exception))
         {
             return false; // the caller then reports that the outcome is not certain
         }
     }
 
-    private Member? FindGossipMember(in NodeAddress destination) =>
-        node.Table.FindAt(destination) is { } member && links.IsGossip(member) ? member : null;
+    private static bool IsFailedQuestion(Exception exception) =>
+        exception is WireException or IOException or TimeoutException or TransportException;
+
+    private async Task<Answer> AskAfterEndAsync(NodeAddress destination, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskAsync(destination, cancellationToken);
+        }
+        catch (Exception exception) when (IsFailedQuestion(exception))
+        {
+            throw new WireException($"the connection ended without an acknowledgement, and a ping failed: {exception.Message}", exception);
+        }
+    }
 
     /// <summary>A node with another name than that of the destination closes the connection without an answer.</summary>
     private async Task<Answer> AskAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         await using var connection = await MessageConnection.OpenAsync(node, transport, codec, destination, cancellationToken);
         LocalPing.Write(connection.Message, sequenceNumber: 0, destination.Name, node.Local, asksInstance: true);
-        await connection.SendAsync(compress: false, cancellationToken);
+        await connection.SendAsync(Compression.None, cancellationToken);
         if (!await connection.Reader.HasMoreAsync(cancellationToken))
         {
             throw new WireException("the connection ended without an answer. The member has stopped, or it is overloaded.");

@@ -1,24 +1,17 @@
-using System.Net;
+using Gossip.Links;
 using Gossip.Members;
 using Gossip.Pings;
-using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
 
 namespace Gossip.Lanes;
 
-/// <summary>Sends a reliable message over a connection, and judges its outcome. Only for the loops of the node.</summary>
+/// <summary>Sends a reliable message over a connection, in the form that its receiver reads. Only for the loops of the node.</summary>
 internal sealed class ConnectionSender(
-    NodeContext node, ITransport transport, StreamCodec codec, Instances instances, Pinger pinger, Acknowledgers acknowledgers)
+    NodeContext node, ITransport transport, StreamCodec codec, Instances instances, Pinger pinger, MemberLinks links)
 {
-    /// <summary>
-    /// The memory for all long messages that are being sent. Messages wait here, before there is a connection that could time out.
-    /// </summary>
-    private readonly Allowance _memory = new(node.Options.Limits.MaximumStreamMemory / 2);
-
-    /// <summary>The destinations that a long message is being sent to.</summary>
-    private readonly HashSet<IPEndPoint> _busy = [];
-
+    private readonly SendMemory _memory = new(node);
+    private readonly AnswerJudge _answers = new(node, new Acknowledgers(node, transport, codec));
     private readonly SlowReceivers _slow = new(node);
 
     /// <summary>Sends a message, and completes when the receiver has accepted it.</summary>
@@ -30,7 +23,7 @@ internal sealed class ConnectionSender(
     public async Task<(uint? Share, ConnectionUse Use)> SendAsync(
         NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, CancellationToken cancellationToken)
     {
-        Allowance.Share share = await turn.WaitForAsync(TakeMemoryAsync(destination, payload.Length, cancellationToken));
+        SendMemory.Reservation memory = await turn.WaitForAsync(_memory.TakeAsync(destination.EndPoint, payload.Length, cancellationToken));
         try
         {
             Outcome outcome = await SendOnceAsync(destination, payload, turn, gone: Instances.None, cancellationToken);
@@ -47,44 +40,8 @@ internal sealed class ConnectionSender(
         }
         finally
         {
-            ReturnMemory(destination, share);
+            _memory.Return(memory);
         }
-    }
-
-    /// <summary>
-    /// Takes memory for a message, which exists twice while it is compressed or encrypted. A short message needs none, and does not wait
-    /// for long ones. Half is reserved for destinations that no other long message is being sent to, so that a destination that does not
-    /// read does not hold up the others.
-    /// </summary>
-    private async ValueTask<Allowance.Share> TakeMemoryAsync(NodeAddress destination, int length, CancellationToken cancellationToken)
-    {
-        node.Strand.AssertCurrent();
-        if (length <= StreamMemoryBudget.Free)
-        {
-            return default;
-        }
-
-        bool isFirst = _busy.Add(destination.EndPoint);
-        try
-        {
-            return await _memory.TakeAsync(new Allowance.Share(2L * length, isFirst), cancellationToken);
-        }
-        catch
-        {
-            ReturnMemory(destination, new Allowance.Share(0, isFirst));
-            throw;
-        }
-    }
-
-    private void ReturnMemory(NodeAddress destination, Allowance.Share share)
-    {
-        node.Strand.AssertCurrent();
-        if (share.IsMember)
-        {
-            _busy.Remove(destination.EndPoint);
-        }
-
-        _memory.Return(share);
     }
 
     private async Task<Outcome> SendOnceAsync(
@@ -133,8 +90,8 @@ internal sealed class ConnectionSender(
         if (receiver.Instance == Instances.None)
         {
             PlainHeader(receiver.Address, payload.Length, lane).Write(connection.Message);
-            await SendBodyAsync(connection, payload, endsWithMore: false, cancellationToken);
-            return await ReadReceiptAsync(connection, receiver, lane, sent: null, cancellationToken);
+            await SendBodyAsync(connection, receiver.Address, payload, endsWithMore: false, cancellationToken);
+            return await _answers.ReadReceiptAsync(connection, receiver, lane, sent: null, cancellationToken);
         }
 
         DirectHeader header = instances.NextTo(receiver.Instance, Delivery.Reliable, payload.Length);
@@ -143,8 +100,8 @@ internal sealed class ConnectionSender(
         {
             header.Write(connection.Message);
             bool endsWithMore = lane.HasWaitingCalls && node.Layers.SealingKeys is not null;
-            await SendBodyAsync(connection, payload, endsWithMore, cancellationToken);
-            return await ReadReceiptAsync(connection, receiver, lane, header, cancellationToken);
+            await SendBodyAsync(connection, receiver.Address, payload, endsWithMore, cancellationToken);
+            return await _answers.ReadReceiptAsync(connection, receiver, lane, header, cancellationToken);
         }
         finally
         {
@@ -164,75 +121,40 @@ internal sealed class ConnectionSender(
     };
 
     private ValueTask SendBodyAsync(
-        MessageConnection connection, ReadOnlyMemory<byte> payload, bool endsWithMore, CancellationToken cancellationToken)
+        MessageConnection connection, NodeAddress to, ReadOnlyMemory<byte> payload, bool endsWithMore, CancellationToken cancellationToken)
     {
         Span<byte> body = connection.Message.GetSpan(payload.Length + 1);
         payload.Span.CopyTo(body);
         body[payload.Length] = DirectHeader.More;
         connection.Message.Advance(endsWithMore ? payload.Length + 1 : payload.Length);
-        return connection.SendAsync(node.Options.EnableCompression && IsWorthCompressing(payload.Span), cancellationToken);
+        return connection.SendAsync(ChooseCompression(to, payload.Span), cancellationToken);
     }
 
-    private static bool IsWorthCompressing(ReadOnlySpan<byte> payload) =>
-        !SendLane.IsLong(payload.Length) || CompressedMessage.MayShrink(payload);
-
-    /// <summary>Reads whether the message was accepted. A node that refuses one sends the reason, or breaks the connection.</summary>
-    private async Task<MessageReceipt> ReadReceiptAsync(
-        MessageConnection connection, Receiver receiver, SendLane lane, DirectHeader? sent, CancellationToken cancellationToken)
+    private Compression ChooseCompression(in NodeAddress destination, ReadOnlySpan<byte> payload)
     {
-        MessageStreamReader reader = connection.Reader;
-        if (!await connection.HasAnswerAsync(node, lane, cancellationToken))
+        if (!node.Options.EnableCompression || !SendLane.IsLong(payload.Length))
         {
-            await JudgeOrderlyEndAsync(receiver, node.Time.GetElapsedTime(connection.Dialled), cancellationToken);
-            return default;
+            return node.Compression;
         }
 
-        switch (await reader.ReadTypeAsync(cancellationToken))
+        if (!CompressedMessage.MayShrink(payload))
         {
-            case MessageType.Ack:
-                // An attacker on the path may have kept the receipt of another message.
-                bool isRead = MessageReceipt.TryRead(await reader.ReadBodyAsync(cancellationToken), out MessageReceipt receipt);
-                return isRead && receipt.Header == sent ? receipt : throw new WireException("it acknowledged another message.");
-            case MessageType.Error:
-                WireException refusal = await reader.ReadRefusalAsync(cancellationToken);
-                bool isInboxFull = refusal.Message.EndsWith(ErrorMessage.InboxFull(sent), StringComparison.Ordinal);
-                throw isInboxFull ? new WireException(refusal.Message) { Fault = WireFault.InboxFull } : refusal;
-            case var other:
-                throw new WireException($"it answered with a message of type {other}.");
-        }
-    }
-
-    /// <summary>
-    /// Throws unless an orderly end must do in place of a receipt. memberlist gives none: it closes a connection when it has read the
-    /// message. But it closes it in the same way when the time for the whole connection is over.
-    /// </summary>
-    private async Task JudgeOrderlyEndAsync(Receiver receiver, TimeSpan took, CancellationToken cancellationToken)
-    {
-        if (receiver.Acknowledges)
-        {
-            acknowledgers.Forget(receiver.Address);
-            throw new WireException("the connection ended without an acknowledgement.");
+            return Compression.None;
         }
 
-        TimeSpan timeout = node.Options.StreamTimeout;
-        if (took >= timeout && !await acknowledgers.RunsGossipAsync(receiver.Address, cancellationToken))
-        {
-            throw new WireException(
-                $"it closed the connection after {took.TotalSeconds:0.#} s, and {nameof(GossipOptions.StreamTimeout)} is "
-                + $"{timeout.TotalSeconds:0.###} s. memberlist does that without the message when its TCPTimeout is over. "
-                + "Send less at a time, or raise both settings to the same value.");
-        }
+        return links.Find(destination) is { Greeting.TakesBrotli: true } ? Compression.Brotli : Compression.Lzw;
     }
 
     private async ValueTask<Receiver> FindAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
+        Member? listed = node.Table.FindAt(destination);
+
         // Without a key, an instance number proves nothing. A transport with certificates needs none.
         if (node.Options.Keyring is null)
         {
-            return new Receiver(destination, Instances.None, await acknowledgers.AcknowledgesAsync(destination, cancellationToken));
+            return new Receiver(destination, Instances.None, listed is not null && links.IsGossip(listed) ? listed : null);
         }
 
-        Member? listed = node.Table.FindAt(destination);
         if (!instances.TryFind(destination, listed, out ulong instance))
         {
             instance = await pinger.AskInstanceAsync(destination, overStream: true, cancellationToken) ?? throw new TransportException(
@@ -240,14 +162,8 @@ internal sealed class ConnectionSender(
             instances.Learn(destination, listed, instance);
         }
 
-        return new Receiver(destination, instance, Acknowledges: instance != Instances.None);
+        return new Receiver(destination, instance);
     }
-
-    /// <summary>What is known of a destination.</summary>
-    /// <param name="Address">The destination.</param>
-    /// <param name="Instance">Its instance number; <see cref="Instances.None"/> without a key, and for another implementation.</param>
-    /// <param name="Acknowledges">Whether it acknowledges every message, so that nothing else is success.</param>
-    private readonly record struct Receiver(NodeAddress Address, ulong Instance, bool Acknowledges);
 
     /// <summary>The answer to a message.</summary>
     /// <param name="Gone">If it was not delivered, the instance that it was for and that no longer exists.</param>

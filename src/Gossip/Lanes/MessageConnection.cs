@@ -10,6 +10,7 @@ internal sealed class MessageConnection : IAsyncDisposable
 {
     private readonly Stream _stream;
     private readonly MessageStreamWriter _writer;
+    private int _sent;
 
     private MessageConnection(Stream stream, StreamCodec codec, long dialled)
     {
@@ -21,6 +22,9 @@ internal sealed class MessageConnection : IAsyncDisposable
 
     /// <summary>When this node began to connect. No clock of the other side has started earlier.</summary>
     public long Dialled { get; }
+
+    /// <summary>Whether another message came before the latest, and so has had a receipt.</summary>
+    public bool IsReused => _sent > 1;
 
     /// <inheritdoc cref="MessageStreamWriter.Message"/>
     public ArrayBufferWriter<byte> Message => _writer.Message;
@@ -38,10 +42,11 @@ internal sealed class MessageConnection : IAsyncDisposable
     }
 
     /// <inheritdoc cref="MessageStreamWriter.RequestAsync"/>
-    public ValueTask SendAsync(bool compress, CancellationToken cancellationToken)
+    public ValueTask SendAsync(Compression compression, CancellationToken cancellationToken)
     {
+        _sent++;
         Reader.BeginNext();
-        return _writer.RequestAsync(_stream, Reader, compress, cancellationToken);
+        return _writer.RequestAsync(_stream, Reader, compression, cancellationToken);
     }
 
     /// <summary>Waits for the first byte of the answer, while the destination accepts other messages of the lane.</summary>

@@ -182,6 +182,19 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
 
     public void AbortAfter(TimeSpan delay) => _aborted.CancelAfter(delay);
 
+    /// <summary>Like <see cref="Abort"/>, but the receipts that wait are written first, within a time.</summary>
+    public void AbortAfterReceipts(TimeSpan patience)
+    {
+        if (!_writer.OwesControl)
+        {
+            Abort();
+            return;
+        }
+
+        AbortAfter(patience);
+        _writer.Cut();
+    }
+
     /// <summary>Waits until the link has ended and calls its protocol no more, or until the token is cancelled. Does not throw.</summary>
     public Task WaitForEndAsync(CancellationToken cancellationToken) => Completions.WhenCancelledAsync(_ended.Token, cancellationToken);
 
@@ -192,7 +205,7 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         OnStart(frames.Stream);
         Task closing = CloseWhenDueAsync();
         Task checking = GuardAsync(CloseWhenInvalidAsync);
-        Task writing = GuardAsync(async () => await RunAsideAsync(() => _writer.RunAsync(_aborted.Token)));
+        Task writing = GuardAsync(WriteAsync);
         await GuardAsync(async () =>
         {
             while (await RunAsideAsync(ReadAsync) is { } frame)
@@ -244,6 +257,15 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
         while (IsOpen);
 
         _writer.Close();
+    }
+
+    private async ValueTask WriteAsync()
+    {
+        bool hasWrittenAll = await RunAsideAsync(() => _writer.RunAsync(_aborted.Token));
+        if (!hasWrittenAll)
+        {
+            Abort();
+        }
     }
 
     private async ValueTask CloseWhenInvalidAsync()

@@ -62,7 +62,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
 
         // Before the answer is sent, so that the removal of a key in the meantime counts for this link.
         FrameStream frames = Frames(stream, [.. otherSecret, .. secret], StreamRole.Listener, kind);
-        await writer.SendAsync(stream, compress: false, cancellationToken);
+        await writer.SendAsync(stream, Compression.None, cancellationToken);
         return frames;
     }
 
@@ -70,7 +70,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
     {
         byte[] payload = new byte[RunOffset + sizeof(uint)];
         int datagrams = node.Options.Rules.DetourPackets ? Greeting.TakesDatagramsBit : 0;
-        payload[2 * sizeof(ulong)] = (byte)(datagrams | Greeting.TakesBurstsBit);
+        payload[2 * sizeof(ulong)] = (byte)(datagrams | Greeting.TakesBurstsBit | Greeting.TakesBrotliBit);
         BinaryPrimitives.WriteUInt16BigEndian(payload.AsSpan(PortOffset), (ushort)SourcePort(frames, role));
         BinaryPrimitives.WriteUInt32BigEndian(payload.AsSpan(RunOffset), node.Local.Run.Id);
         BinaryPrimitives.WriteUInt64BigEndian(payload, instances.Own);
@@ -96,6 +96,7 @@ internal sealed class LinkHandshake(NodeContext node, Pinger pinger, StreamCodec
                     {
                         TakesDatagrams = HasAbility(bytes, Greeting.TakesDatagramsBit),
                         TakesBursts = HasAbility(bytes, Greeting.TakesBurstsBit),
+                        TakesBrotli = HasAbility(bytes, Greeting.TakesBrotliBit),
                         CanDecline = bytes.Length > 2 * sizeof(ulong),
                         Route = Routes.Between(port, ReadPort(bytes)),
                         RunId = ReadRun(bytes),
@@ -149,6 +150,12 @@ internal readonly record struct Greeting(ulong Instance, ulong Number)
 
     /// <inheritdoc cref="TakesDatagramsBit"/>
     public const byte TakesBurstsBit = 2;
+
+    /// <inheritdoc cref="TakesDatagramsBit"/>
+    public const byte TakesBrotliBit = 4;
+
+    /// <summary>Whether the node reads <see cref="Compression.Brotli"/> on its streams.</summary>
+    public bool TakesBrotli { get; init; }
 
     /// <summary>Whether the node can owe <see cref="LinkedMessages.MostUnanswered"/> receipts.</summary>
     public bool TakesBursts { get; init; }

@@ -13,6 +13,8 @@ internal sealed class LinkWriter(FrameStream frames)
     private ILinkProtocol? _protocol;
     private volatile bool _acceptsData;
     private volatile bool _isClosing;
+    private volatile bool _isCut;
+    private volatile Traffic _writing;
 
     /// <summary>The node's own frames. <see cref="Wake"/> must follow each that is added.</summary>
     public FrameQueue Waiting { get; } = new();
@@ -24,6 +26,9 @@ internal sealed class LinkWriter(FrameStream frames)
 
     /// <summary>Whether the other side reads the streams of the <see cref="Protocol"/>.</summary>
     public bool AcceptsData { get => _acceptsData; set => _acceptsData = value; }
+
+    /// <summary>Whether a receipt, or another small frame of the node, waits or is being written.</summary>
+    public bool OwesControl => Waiting.Ready.HasFlag(Traffic.Control) || _writing == Traffic.Control;
 
     /// <returns>Whether this is the first protocol, which is the only one that counts.</returns>
     public bool TryAttach(ILinkProtocol protocol) => Interlocked.CompareExchange(ref _protocol, protocol, null) is null;
@@ -39,8 +44,15 @@ internal sealed class LinkWriter(FrameStream frames)
         _wake.Set();
     }
 
+    /// <summary>Stops writing, without a last frame, as soon as the writer no longer <see cref="OwesControl"/>.</summary>
+    public void Cut()
+    {
+        _isCut = true;
+        _wake.Set();
+    }
+
     /// <summary>Writes until the last frame is written, or the token is cancelled.</summary>
-    /// <returns>Always <see langword="true"/>.</returns>
+    /// <returns><see langword="false"/> after a <see cref="Cut"/>.</returns>
     public async ValueTask<bool> RunAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(_ => _wake.Set(), null);
@@ -50,7 +62,13 @@ internal sealed class LinkWriter(FrameStream frames)
         {
             // Read first, so that everything is sent that was queued before the link began to close.
             bool isClosing = _isClosing;
+            bool isCut = _isCut;
             Traffic ready = FindReady();
+            if (isCut && !ready.HasFlag(Traffic.Control))
+            {
+                return false;
+            }
+
             Traffic kind = _turns.Next(ready);
             if (kind == Traffic.None)
             {
@@ -66,7 +84,9 @@ internal sealed class LinkWriter(FrameStream frames)
                 continue;
             }
 
+            _writing = kind;
             int length = await WriteAsync(kind, cancellationToken);
+            _writing = Traffic.None;
             NoteTurn(kind, length, ready);
 
             // A caller that has lent its thread must not go on writing the data of others.

@@ -358,7 +358,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             case FrameKind.Goodbye when BinaryPrimitives.TryReadUInt32BigEndian(frame.Payload.Span, out uint incarnation):
                 mailbox.TryPostDead(new Accusation(link.Member.Name, link.Member.Name, incarnation));
                 break;
-            case FrameKind.Message when link.IsOpen:
+            case FrameKind.Message when link.IsOpen && !_isClosed:
                 bool isTaken = frame.Payload.Length is > 0 and <= LinkedMessages.Longest && !link.IsOutdated && Live(link.Member.Name) is not null
                     && TryReceive(frame.Payload, link.Member.ListedEndPoint);
                 link.Send(new Frame(FrameKind.Receipt, isTaken ? s_taken : s_refused));
@@ -405,7 +405,7 @@ internal sealed class MemberLinks(NodeContext node, LinkHandshake handshake, Mem
             bool hasFailed = member?.State == MemberState.Failed && !partner.IsDraining;
             if (_isClosed)
             {
-                link.Abort();
+                link.AbortAfterReceipts(node.TimeForReceipts);
             }
             else if (hasFailed || HasMoved(link.Member))
             {

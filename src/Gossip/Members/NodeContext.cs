@@ -27,6 +27,12 @@ internal sealed record NodeContext(GossipOptions Options, LocalNode Local, Membe
     public bool DetectsCrashes =>
         Options.Rules.DetectCrashes && Options.ProbeInterval > TimeSpan.Zero && Options.Limits.RestartTime != Timeout.InfiniteTimeSpan;
 
+    /// <summary>The compression that every node reads, if it is enabled.</summary>
+    public Compression Compression => Options.EnableCompression ? Compression.Lzw : Compression.None;
+
+    /// <summary>The part of a shutdown's time in which accepted messages can still get their receipts.</summary>
+    public TimeSpan TimeForReceipts => Options.Limits.LeaveTimeout / 5;
+
     /// <summary>The local health (Lifeguard §IV-A).</summary>
     public LocalHealth Health { get; } = new(Options.Limits.AwarenessMaximumMultiplier);
 

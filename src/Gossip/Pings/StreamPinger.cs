@@ -79,7 +79,7 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             int port = asksInstance ? stream.Ports().Local : 0;
             MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
             LocalPing.Write(writer.Message, sequenceNumber, target.Name, node.Local, asksInstance, link);
-            await writer.SendAsync(stream, compress: false, deadline.Token);
+            await writer.SendAsync(stream, Compression.None, deadline.Token);
             using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
             if (await reader.ReadTypeAsync(deadline.Token) == MessageType.Ack
                 && AnswerOf(await reader.ReadBodyAsync(deadline.Token), sequenceNumber, port) is { IsAnswered: true } answer)

@@ -4,6 +4,7 @@ using Gossip.Lanes;
 using Gossip.Members;
 using Gossip.Messaging;
 using Gossip.Pings;
+using Gossip.Scheduling;
 using Gossip.Transports;
 using Gossip.Wire;
 
@@ -19,15 +20,21 @@ internal sealed class MessageConversation(
     public async Task ServeAsync(
         StreamConnection connection, MessageStreamReader reader, MessageType type, long accepted, CancellationToken cancellationToken)
     {
+        // The application may stop the node because of a message, whose receipt must still go out.
+        using CancellationTokenSource afterStop = node.Time.CreateTimeout(Timeout.InfiniteTimeSpan);
+        using CancellationTokenRegistration stop = cancellationToken.UnsafeRegister(_ => afterStop.CancelAfter(node.TimeForReceipts), null);
         while (await TakeAsync(connection, reader, type, cancellationToken) is { } receipt)
         {
-            bool offersMore = receipt.OffersMore && MayStayOpen(connection, accepted);
-            await SendAsync(connection.Stream, receipt with { OffersMore = offersMore }, cancellationToken);
-            if (!offersMore || !await reader.HasNextAsync(cancellationToken))
+            bool offersMore = receipt.OffersMore && !cancellationToken.IsCancellationRequested && MayStayOpen(connection, accepted);
+            await SendAsync(connection.Stream, receipt with { OffersMore = offersMore }, afterStop.Token);
+
+            // A stop resets the connection, which could overtake the receipt. The sender's next step shows that it has read that.
+            if (!offersMore || !await reader.HasNextAsync(afterStop.Token))
             {
                 return;
             }
 
+            cancellationToken.ThrowIfCancellationRequested();
             type = await reader.ReadTypeAsync(cancellationToken);
         }
     }
@@ -96,6 +103,6 @@ internal sealed class MessageConversation(
     {
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
         receipt.Write(writer.Message);
-        return writer.SendAsync(stream, compress: false, cancellationToken);
+        return writer.SendAsync(stream, Compression.None, cancellationToken);
     }
 }

@@ -87,7 +87,7 @@ internal sealed class StreamConversation(
             reader.Dispose();
             MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
             ErrorMessage.Write(writer.Message, fault.Message);
-            await writer.SendAsync(stream, compress: false, cancellationToken);
+            await writer.SendAsync(stream, Compression.None, cancellationToken);
             await codec.DrainAsync(stream, cancellationToken);
         }
         catch (Exception exception)
@@ -184,7 +184,7 @@ internal sealed class StreamConversation(
         int port = ping.AsksInstance ? connection.Stream.Ports().Remote : 0;
         ulong instance = ping.AsksInstance ? instances.Own : Instances.None;
         AckMessage.Write(writer.Message, ping.SequenceNumber, default, instance, seenPort: port, acknowledgesMessages: ping.AsksInstance);
-        await writer.SendAsync(connection.Stream, compress: false, cancellationToken);
+        await writer.SendAsync(connection.Stream, Compression.None, cancellationToken);
         return false;
     }
 }

@@ -78,7 +78,7 @@ internal sealed class MemberPull(
         await reader.ReserveAnswerAsync(2 * answer.EncodedLength, cancellationToken);
         MessageStreamWriter writer = codec.Writer(StreamRole.Listener);
         LocalState.Write(writer.Message, answer, goodbyes: [], userState: default, join: false);
-        await writer.SendAsync(stream, node.Options.EnableCompression, cancellationToken);
+        await writer.SendAsync(stream, node.Compression, cancellationToken);
         node.Diagnostics.Metrics.PushPullEnded(ExchangeRole.Responder, join: false, ExchangeOutcome.Completed, node.Time.GetElapsedTime(started));
     }
 
@@ -89,7 +89,7 @@ internal sealed class MemberPull(
     {
         MessageStreamWriter writer = codec.Writer(StreamRole.Dialler);
         writeRequest(writer.Message);
-        await writer.RequestAsync(stream, reader, compress: false, cancellationToken);
+        await writer.RequestAsync(stream, reader, Compression.None, cancellationToken);
         return await PushPullExchange.ReadAnswerAsync(reader, cancellationToken);
     }
 

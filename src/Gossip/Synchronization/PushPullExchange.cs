@@ -135,10 +135,7 @@ internal sealed class PushPullExchange(
         introductions.Add(destination);
         var own = new OutgoingState(members.ToTell(), [], localState, join);
         long asked = node.Time.GetTimestamp();
-        await SendStateAsync(
-            StreamRole.Dialler,
-            own,
-            writer => writer.RequestAsync(stream, reader, node.Options.EnableCompression, cancellationToken));
+        await SendStateAsync(StreamRole.Dialler, own, writer => writer.RequestAsync(stream, reader, node.Compression, cancellationToken));
         PushPullState state = await ReadAnswerAsync(reader, cancellationToken);
         activity.SetTag("gossip.members.received", state.Header.NodeCount);
         node.Diagnostics.StateSizes.NoteReceived(state, destination.EndPoint);
@@ -206,11 +203,11 @@ internal sealed class PushPullExchange(
         if (own is { IsAccepted: true, Goodbyes.Count: 0, Application: { Bytes.IsEmpty: true, Mark: StateMark.None } })
         {
             ReadOnlyMemory<byte> answer = await _joinAnswers.GetAsync(own.Members);
-            await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, compress: false, cancellationToken);
+            await codec.Writer(StreamRole.Listener).SendAsync(connection.Stream, answer, Compression.None, cancellationToken);
         }
         else
         {
-            await SendStateAsync(StreamRole.Listener, own, writer => writer.SendAsync(connection.Stream, node.Options.EnableCompression, cancellationToken));
+            await SendStateAsync(StreamRole.Listener, own, writer => writer.SendAsync(connection.Stream, node.Compression, cancellationToken));
         }
 
         members.ThrowIfRefused(fault);

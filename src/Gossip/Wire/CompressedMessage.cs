@@ -8,30 +8,49 @@ internal ref struct CompressedMessage : IFields
 {
     private const byte LzwAlgorithm = 0;
 
+    /// <summary>An extension of this library. It is far from the next number of memberlist, which Grafana's fork has taken.</summary>
+    private const byte BrotliAlgorithm = 100;
+
     /// <summary>In bytes. Text of this length shrinks already.</summary>
     private const int SampleLength = 1024;
 
     /// <summary>The compressed message, including its type byte.</summary>
     public ReadOnlySpan<byte> Buffer;
 
+    private byte _algorithm;
+
+    public readonly Compression Compression => _algorithm == BrotliAlgorithm ? Compression.Brotli : Compression.Lzw;
+
     public static bool TryRead(ReadOnlyMemory<byte> body, out CompressedMessage message) => FieldReader.TryRead(body.Span, out message, out _);
 
     public bool TryReadField(ReadOnlySpan<byte> key, scoped ref FieldReader reader) =>
-        key.SequenceEqual("Algo"u8) ? reader.TryReadInteger(out byte algorithm) && algorithm == LzwAlgorithm
+        key.SequenceEqual("Algo"u8) ? reader.TryReadInteger(out _algorithm) && _algorithm is LzwAlgorithm or BrotliAlgorithm
         : key.SequenceEqual("Buf"u8) ? reader.TryReadRaw(out Buffer)
         : reader.TrySkip();
 
-    public static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> buffer)
+    /// <summary>Measures what the buffer inflates to.</summary>
+    /// <returns>Whether the buffer is valid and the result not too long.</returns>
+    public readonly bool TryMeasure(int maximumLength, out int length) => Compression == Compression.Brotli
+        ? Brotli.TryMeasure(Buffer, maximumLength, out length)
+        : Lzw.TryMeasure(Buffer, maximumLength, out length);
+
+    /// <summary>Inflates a buffer that was measured.</summary>
+    /// <returns>Whether the result fits.</returns>
+    public readonly bool TryInflate(Span<byte> output) => Compression == Compression.Brotli
+        ? Brotli.TryDecode(Buffer, output, out _)
+        : Lzw.TryDecode(Buffer, output, out _);
+
+    public static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> buffer, Compression compression = Compression.Lzw)
     {
         var writer = FieldWriter.Start(output, MessageType.Compressed, 2);
-        writer.Write("Algo"u8, LzwAlgorithm);
+        writer.Write("Algo"u8, compression == Compression.Brotli ? BrotliAlgorithm : LzwAlgorithm);
         writer.Write("Buf"u8, buffer);
         writer.Flush();
     }
 
     /// <summary>Compresses a message, unless it is too short for that to help, or too long for a peer to decompress.</summary>
     /// <returns>Whether the output, which is cleared first, contains a shorter message.</returns>
-    public static bool TryCompress(ReadOnlySpan<byte> message, ArrayBufferWriter<byte> output)
+    public static bool TryCompress(ReadOnlySpan<byte> message, ArrayBufferWriter<byte> output, Compression compression = Compression.Lzw)
     {
         output.ResetWrittenCount();
         if (message.Length is < WireLimits.MinimumCompressedLength or > WireLimits.MaximumInflatedStream)
@@ -40,9 +59,13 @@ internal ref struct CompressedMessage : IFields
         }
 
         byte[] buffer = Scratch<byte>.For(message.Length).Rent(message.Length);
-        if (Lzw.TryEncode(message, buffer.AsSpan(0, message.Length), out int length))
+        Span<byte> room = buffer.AsSpan(0, message.Length);
+        bool fits = compression == Compression.Brotli
+            ? Brotli.TryEncode(message, room, out int length)
+            : Lzw.TryEncode(message, room, out length);
+        if (fits)
         {
-            Write(output, buffer.AsSpan(0, length));
+            Write(output, room[..length], compression);
         }
 
         Scratch<byte>.For(message.Length).Return(buffer);

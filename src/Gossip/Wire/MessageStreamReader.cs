@@ -298,31 +298,9 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
         const string What = "the compressed message";
         int length = await incoming.WaitForValueAsync(0, WireLimits.MaximumCompressedStream, What, cancellationToken);
         ReadOnlyMemory<byte> body = incoming.Take(length);
-        // A short message can inflate to a long one.
-        bool isLong = length > Aside.LongMessage / 8;
-        int inflatedLength = isLong ? await Aside.CallAsync(() => MeasureInflated(body)) : MeasureInflated(body);
+        int inflatedLength = await Inflation.MeasureAsync(body);
         await incoming.ReserveInflatedAsync(inflatedLength, cancellationToken);
-        incoming.ContinueWith(isLong ? await Aside.CallAsync(() => Inflate(body, inflatedLength)) : Inflate(body, inflatedLength), inflatedLength);
+        incoming.ContinueWith(await Inflation.InflateAsync(body, inflatedLength), inflatedLength);
         return await ReadTypeByteAsync(cancellationToken);
-    }
-
-    private static int MeasureInflated(ReadOnlyMemory<byte> body)
-    {
-        if (!CompressedMessage.TryRead(body, out CompressedMessage message))
-        {
-            throw new WireException("The compressed message is malformed.");
-        }
-
-        return Lzw.TryMeasure(message.Buffer, WireLimits.MaximumInflatedStream, out int length)
-            ? length
-            : throw new WireException($"The compressed message is not LZW, or inflates to more than {WireLimits.MaximumInflatedStream:N0} bytes.");
-    }
-
-    private static byte[] Inflate(ReadOnlyMemory<byte> body, int length)
-    {
-        CompressedMessage.TryRead(body, out CompressedMessage message);
-        byte[] inflated = GC.AllocateUninitializedArray<byte>(length);
-        Lzw.TryDecode(message.Buffer, inflated, out _);
-        return inflated;
     }
 }

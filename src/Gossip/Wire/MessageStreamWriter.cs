@@ -12,12 +12,12 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
     public ArrayBufferWriter<byte> Message { get; private set; } = new();
 
     /// <summary>Sends the message in <see cref="Message"/>.</summary>
-    /// <inheritdoc cref="SendAsync(Stream, ReadOnlyMemory{byte}, bool, CancellationToken)"/>
-    public ValueTask SendAsync(Stream stream, bool compress, CancellationToken cancellationToken)
+    /// <inheritdoc cref="SendAsync(Stream, ReadOnlyMemory{byte}, Compression, CancellationToken)"/>
+    public ValueTask SendAsync(Stream stream, Compression compression, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> message = Message.WrittenMemory;
         Message = new ArrayBufferWriter<byte>();
-        return SendAsync(stream, message, compress, cancellationToken);
+        return SendAsync(stream, message, compression, cancellationToken);
     }
 
     /// <summary>Sends the message as a request. If it cannot be written completely, the peer's answer gives the reason.</summary>
@@ -25,11 +25,12 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
     /// <exception cref="WireException">
     /// The peer broke off the connection, possibly with a reason. Or the message is too long to be encrypted, and nothing was sent.
     /// </exception>
-    public async ValueTask RequestAsync(Stream stream, MessageStreamReader answer, bool compress, CancellationToken cancellationToken)
+    public async ValueTask RequestAsync(
+        Stream stream, MessageStreamReader answer, Compression compression, CancellationToken cancellationToken)
     {
         try
         {
-            await SendAsync(stream, compress, cancellationToken);
+            await SendAsync(stream, compression, cancellationToken);
         }
         catch (IOException exception)
         {
@@ -40,10 +41,13 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
     /// <summary>Sends a message that was encoded elsewhere. Compresses it if that is wanted and makes it shorter.</summary>
     /// <exception cref="TimeoutException">The peer did not accept the bytes in time.</exception>
     /// <exception cref="WireException">The message is too long to be encrypted. Nothing was sent.</exception>
-    public async ValueTask SendAsync(Stream stream, ReadOnlyMemory<byte> message, bool compress, CancellationToken cancellationToken)
+    public async ValueTask SendAsync(
+        Stream stream, ReadOnlyMemory<byte> message, Compression compression, CancellationToken cancellationToken)
     {
         // Sending may take long, so only one copy of the message is kept.
-        message = message.Length > Aside.LongMessage ? await Aside.CallAsync(() => AddLayers(message, compress)) : AddLayers(message, compress);
+        message = message.Length > Aside.LongMessage
+            ? await Aside.CallAsync(() => AddLayers(message, compression))
+            : AddLayers(message, compression);
         var deadline = new StreamDeadline(stepTimeout, timeProvider);
         if (_owesLabel)
         {
@@ -58,10 +62,10 @@ internal sealed class MessageStreamWriter(TimeSpan stepTimeout, TimeProvider tim
         }
     }
 
-    private ReadOnlyMemory<byte> AddLayers(ReadOnlyMemory<byte> message, bool compress)
+    private ReadOnlyMemory<byte> AddLayers(ReadOnlyMemory<byte> message, Compression compression)
     {
         var compressed = new ArrayBufferWriter<byte>();
-        if (compress && CompressedMessage.TryCompress(message.Span, compressed))
+        if (compression != Compression.None && CompressedMessage.TryCompress(message.Span, compressed, compression))
         {
             message = compressed.WrittenMemory;
         }

@@ -155,7 +155,7 @@ internal sealed class PacketReader(LayerSettings settings)
 
     private void Inflate(ReadOnlyMemory<byte> body, IMessageHandler handler, int nesting)
     {
-        if (!CompressedMessage.TryRead(body, out CompressedMessage message))
+        if (!CompressedMessage.TryRead(body, out CompressedMessage message) || message.Compression != Compression.Lzw)
         {
             handler.Drop(DropReason.Malformed);
             return;

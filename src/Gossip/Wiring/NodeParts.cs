@@ -240,8 +240,7 @@ internal sealed class MessageParts
         Broadcasts = new BroadcastQueue(node, outbox, support, longest, numbers) { PacketCapacity = network.Sender.Capacity };
         Receiver = new MessageReceiver(Inbox, Broadcasts, options, node.Diagnostics);
         var packets = new PacketMessages(node, network.Sender, network.Instances, network.Pinger, errands);
-        var acknowledgers = new Acknowledgers(node, network.Transport, network.Codec, network.Links);
-        var connections = new ConnectionSender(node, network.Transport, network.Codec, network.Instances, network.Pinger, acknowledgers);
+        var connections = new ConnectionSender(node, network.Transport, network.Codec, network.Instances, network.Pinger, network.Links);
         Sender = new MessageSender(node, packets, connections, network.Links);
         network.Links.TryReceive = Receiver.TryReceive;
 

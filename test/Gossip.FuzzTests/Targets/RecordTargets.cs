@@ -108,9 +108,10 @@ internal static class RecordTargets
 
         CompressedMessage.TryRead(body, out CompressedMessage message);
         var output = new ArrayBufferWriter<byte>();
-        CompressedMessage.Write(output, message.Buffer);
+        CompressedMessage.Write(output, message.Buffer, message.Compression);
         Promise.Holds(CompressedMessage.TryRead(output.WrittenMemory[1..], out CompressedMessage again), "Encoded again it decodes");
         Promise.SameBytes(again.Buffer, message.Buffer, "Encoded again it says the same");
+        Promise.Equal(again.Compression, message.Compression, "Encoded again it has the same algorithm");
     }
 
     public static string Text(in PushPullNode node) =>

@@ -152,7 +152,7 @@ public sealed class ConversationTests
         cluster.Run(async () =>
         {
             var writer = new MessageStreamWriter(TimeSpan.FromSeconds(1), cluster.Simulator.Time, StreamRole.Dialler, settings);
-            await writer.SendAsync(sent, message, compress: false, CancellationToken.None);
+            await writer.SendAsync(sent, message, Compression.None, CancellationToken.None);
         });
         return sent.ToArray();
     }

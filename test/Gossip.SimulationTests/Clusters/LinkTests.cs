@@ -170,8 +170,7 @@ public sealed class LinkTests
         Assert.That(cluster.Network.Statistics.Connections, Is.EqualTo(before));
         cluster.Run(() => SendAsync(cluster, 16_385));
 
-        int questions = encrypted ? 0 : 1; // whether the member acknowledges
-        Assert.That(cluster.Network.Statistics.Connections, Is.EqualTo(before + questions + 1));
+        Assert.That(cluster.Network.Statistics.Connections, Is.EqualTo(before + 1));
         Assert.That(lengths, Is.EqualTo(new[] { 1, 16_384, 16_385 }));
     }
 

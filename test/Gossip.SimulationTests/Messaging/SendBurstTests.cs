@@ -31,8 +31,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
         AssertAllSucceed(cluster, sends);
         Assert.That(received.Select(NumberOf).Order(), Is.EqualTo(Enumerable.Range(0, Count)));
         long connections = cluster.Network.Statistics.Connections - before;
-        int questions = hasKey ? 0 : LaneWidth.Least; // each of the first calls asks whether the member acknowledges
-        Assert.That(connections, isLinked && length < 16_384 ? Is.Zero : Is.InRange(LaneWidth.Least, (3 * LaneWidth.Least) + questions));
+        Assert.That(connections, isLinked && length < 16_384 ? Is.Zero : Is.InRange(LaneWidth.Least, 3 * LaneWidth.Least));
     }
 
     [Test]

@@ -34,7 +34,7 @@ public sealed class JoinAnswersTests
             LocalState.Write(message, members, goodbyes: [], userState: default, join: false, isAccepted: true);
             using var sent = new MemoryStream();
             var writer = new MessageStreamWriter(TimeSpan.FromMinutes(1), TimeProvider.System, StreamRole.Listener, new LayerSettings());
-            await writer.SendAsync(sent, message.WrittenMemory, compresses, CancellationToken.None);
+            await writer.SendAsync(sent, message.WrittenMemory, compresses ? Compression.Lzw : Compression.None, CancellationToken.None);
 
             Assert.That((await answers.GetAsync(members)).ToArray(), Is.EqualTo(sent.ToArray()));
         }

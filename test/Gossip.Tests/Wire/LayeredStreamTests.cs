@@ -183,7 +183,7 @@ public sealed class LayeredStreamTests
     {
         var message = new byte[WireLimits.MaximumEncryptedStream - EncryptionLayer.MinimumLength + excess];
         using var sent = new MemoryStream();
-        ValueTask sending = Writer(Layers.Encrypted(), StreamRole.Listener).SendAsync(sent, message, compress: false, default);
+        ValueTask sending = Writer(Layers.Encrypted(), StreamRole.Listener).SendAsync(sent, message, Compression.None, default);
 
         if (excess > 0)
         {
@@ -210,7 +210,7 @@ public sealed class LayeredStreamTests
         new UserMessageHeader(Payload.Length).Write(writer.Message);
         writer.Message.Write(Payload);
         using var sent = new MemoryStream();
-        await writer.SendAsync(sent, compress, default);
+        await writer.SendAsync(sent, compress ? Compression.Lzw : Compression.None, default);
         return sent.ToArray();
     }
 

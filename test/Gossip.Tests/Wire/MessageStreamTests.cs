@@ -60,7 +60,7 @@ public sealed class MessageStreamTests
         writer.Message.Write(Encoding.UTF8.GetBytes(userState));
         using var sent = new MemoryStream();
 
-        await writer.SendAsync(sent, compress, default);
+        await writer.SendAsync(sent, compress ? Compression.Lzw : Compression.None, default);
 
         Assert.That(Convert.ToHexString(sent.ToArray()), Is.EqualTo(Convert.ToHexString(WireVectors.Named(name).Bytes)));
     }
@@ -168,7 +168,7 @@ public sealed class MessageStreamTests
         byte[] message = [(byte)MessageType.Ack, .. new byte[WireLimits.MaximumInflatedStream]];
         using var sent = new MemoryStream();
 
-        await Writer().SendAsync(sent, message, compress: true, default);
+        await Writer().SendAsync(sent, message, Compression.Lzw, default);
 
         Assert.That(sent.Length, Is.EqualTo(message.Length));
     }
@@ -221,7 +221,7 @@ public sealed class MessageStreamTests
         var time = new FakeTimeProvider();
         var writer = new MessageStreamWriter(StepTimeout, time, StreamRole.Dialler, LayerSettings.Plain);
         writer.Message.Write([(byte)MessageType.Ack]);
-        Task sending = writer.SendAsync(new TrickleStream([], 1), compress: false, default).AsTask();
+        Task sending = writer.SendAsync(new TrickleStream([], 1), Compression.None, default).AsTask();
 
         time.Advance(StepTimeout);
 
@@ -246,7 +246,7 @@ public sealed class MessageStreamTests
     private static async Task<byte[]> SendCompressedAsync(byte[] message)
     {
         using var sent = new MemoryStream();
-        await Writer().SendAsync(sent, message, compress: true, default);
+        await Writer().SendAsync(sent, message, Compression.Lzw, default);
         Assert.That(sent.Length, Is.LessThan(message.Length));
         byte[] bytes = sent.ToArray();
         return bytes;

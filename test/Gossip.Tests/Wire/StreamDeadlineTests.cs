@@ -53,7 +53,7 @@ public sealed class StreamDeadlineTests
         var writer = new MessageStreamWriter(StepTimeout, _time, StreamRole.Dialler, LayerSettings.Plain);
 
         Assert.That(
-            async () => await writer.SendAsync(stream, new byte[10 << 20], compress: false, default),
+            async () => await writer.SendAsync(stream, new byte[10 << 20], Compression.None, default),
             Throws.InstanceOf<TimeoutException>());
         Assert.That(_time.GetUtcNow() - _start, Is.EqualTo(6 * StepTimeout).Within(AlmostAStep));
     }

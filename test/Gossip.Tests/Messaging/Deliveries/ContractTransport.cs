@@ -5,31 +5,34 @@ using Gossip.Transports;
 namespace Gossip.Tests.Messaging.Deliveries;
 
 /// <summary>Keeps only the written contract: its streams are its own, read little at a time, and always end in an orderly way.</summary>
-internal sealed class ContractTransport(ITransport inner) : ITransport
+/// <param name="inner">The transport that moves the bytes.</param>
+/// <param name="beforeWrite">Awaited before each write.</param>
+internal sealed class ContractTransport(ITransport inner, Func<CancellationToken, Task>? beforeWrite = null) : ITransport
 {
     public IReadOnlyList<IPEndPoint> LocalEndPoints => inner.LocalEndPoints;
 
     public ChannelReader<Packet> Packets => inner.Packets;
 
-    public ChannelReader<StreamConnection> Connections { get; } = new WrappingReader(inner.Connections);
+    public ChannelReader<StreamConnection> Connections { get; } = new WrappingReader(inner.Connections, beforeWrite);
 
     public ValueTask StartAsync(CancellationToken cancellationToken) => inner.StartAsync(cancellationToken);
 
     public bool TrySendPacket(ReadOnlySpan<byte> payload, in NodeAddress destination) => inner.TrySendPacket(payload, destination);
 
     public async ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken) =>
-        new PlainStream(await inner.ConnectAsync(destination, cancellationToken));
+        new PlainStream(await inner.ConnectAsync(destination, cancellationToken), beforeWrite);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
-    private sealed class WrappingReader(ChannelReader<StreamConnection> inner) : ChannelReader<StreamConnection>
+    private sealed class WrappingReader(ChannelReader<StreamConnection> inner, Func<CancellationToken, Task>? beforeWrite)
+        : ChannelReader<StreamConnection>
     {
         public override Task Completion => inner.Completion;
 
         public override bool TryRead(out StreamConnection item)
         {
             bool isRead = inner.TryRead(out StreamConnection? connection);
-            item = isRead ? connection! with { Stream = new PlainStream(connection!.Stream) } : null!;
+            item = isRead ? connection! with { Stream = new PlainStream(connection!.Stream, beforeWrite) } : null!;
             return isRead;
         }
 
@@ -37,7 +40,7 @@ internal sealed class ContractTransport(ITransport inner) : ITransport
             inner.WaitToReadAsync(cancellationToken);
     }
 
-    private sealed class PlainStream(Stream inner) : Stream
+    private sealed class PlainStream(Stream inner, Func<CancellationToken, Task>? beforeWrite) : Stream
     {
         private int _reads;
 
@@ -64,8 +67,15 @@ internal sealed class ContractTransport(ITransport inner) : ITransport
             }
         }
 
-        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-            inner.WriteAsync(buffer, cancellationToken);
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (beforeWrite is not null)
+            {
+                await beforeWrite(cancellationToken);
+            }
+
+            await inner.WriteAsync(buffer, cancellationToken);
+        }
 
         public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 

@@ -24,6 +24,14 @@ internal sealed class DeliverySite(TransportKind kind) : IAsyncDisposable
     /// <summary>Its port stays free after the node has ended, for another node of the same test.</summary>
     public Task<Cluster> StartAsync(GossipOptions options) => StartAsync(options, FreePort.Next());
 
+    /// <summary>Starts a node whose process the test can end.</summary>
+    public async Task<(Cluster Node, KillableTransport Transport)> StartKillableAsync(GossipOptions options)
+    {
+        GossipOptions placed = await PlaceAsync(options, FreePort.Next());
+        var transport = new KillableTransport(placed.Transport ?? new SocketTransport(new() { BindEndPoints = placed.BindEndPoints }));
+        return (await AddAsync(placed with { Transport = transport, BindEndPoints = options.BindEndPoints }), transport);
+    }
+
     /// <summary>Starts a node at the address of one that has shut down.</summary>
     public Task<Cluster> ReplaceAsync(Cluster ended, GossipOptions options) => StartAsync(options, ended.LocalMember.EndPoint);
 
@@ -43,18 +51,23 @@ internal sealed class DeliverySite(TransportKind kind) : IAsyncDisposable
         }
     }
 
-    private async Task<Cluster> StartAsync(GossipOptions options, IPEndPoint endPoint)
+    private async Task<Cluster> StartAsync(GossipOptions options, IPEndPoint endPoint) =>
+        await AddAsync(await PlaceAsync(options, endPoint));
+
+    private async Task<Cluster> AddAsync(GossipOptions options)
     {
-        Cluster node = await Cluster.StartAsync(kind switch
-        {
-            TransportKind.Sockets => options with { BindEndPoints = [endPoint] },
-            TransportKind.Tls => options with { Transport = Tls(options.NodeName, endPoint) },
-            TransportKind.OnlyTheContract => options with { Transport = new ContractTransport(_network.CreateTransport(endPoint)) },
-            _ => options with { Transport = await ShareAsync(endPoint), Label = "shop", SkipInboundLabelCheck = true },
-        });
+        Cluster node = await Cluster.StartAsync(options);
         _nodes.Add(node);
         return node;
     }
+
+    private async Task<GossipOptions> PlaceAsync(GossipOptions options, IPEndPoint endPoint) => kind switch
+    {
+        TransportKind.Sockets => options with { BindEndPoints = [endPoint] },
+        TransportKind.Tls => options with { Transport = Tls(options.NodeName, endPoint) },
+        TransportKind.OnlyTheContract => options with { Transport = new ContractTransport(_network.CreateTransport(endPoint)) },
+        _ => options with { Transport = await ShareAsync(endPoint), Label = "shop", SkipInboundLabelCheck = true },
+    };
 
     private TlsTransport Tls(string name, IPEndPoint endPoint) =>
         new(Unhurried.Tls(_authority.Value.Options(name)) with { BindEndPoints = [endPoint] });

@@ -1,0 +1,136 @@
+using System.Buffers;
+using System.IO.Compression;
+using Gossip.Scheduling;
+using Gossip.Wire;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Gossip.Tests.Wire;
+
+/// <summary>What a node does with a message that is compressed with Brotli.</summary>
+public sealed class BrotliStreamTests
+{
+    [Test]
+    public async Task A_message_takes_the_memory_that_it_inflates_to([Values(1_000, 65_000, 66_000, 1 << 20)] int length)
+    {
+        var budget = new StreamMemoryBudget(64 << 20);
+        byte[] message = UserMessage(length);
+        using MessageStreamReader reader = Reader(Wrap(Encode(message)), budget);
+
+        Assert.That(await reader.ReadTypeAsync(CancellationToken.None), Is.EqualTo(MessageType.User));
+        ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(CancellationToken.None);
+
+        Assert.That(payload.Span.SequenceEqual(message.AsSpan(^length..)));
+        Assert.That(budget.Reserved, Is.EqualTo(length > StreamMemoryBudget.Free ? message.Length : 0));
+    }
+
+    [Test]
+    public void The_format_is_algorithm_100_with_a_window_of_18_bits()
+    {
+        var compressed = new ArrayBufferWriter<byte>();
+        Assert.That(CompressedMessage.TryCompress(UserMessage(1 << 20), compressed, Compression.Brotli));
+        Assert.That(CompressedMessage.TryRead(compressed.WrittenMemory[1..], out CompressedMessage message));
+
+        Assert.That(compressed.WrittenSpan.StartsWith((byte[])[9, 0x82, 0xa4, .. "Algo"u8, 100, 0xa3, .. "Buf"u8]));
+        Assert.That(message.Buffer[0] & 0xf, Is.EqualTo(0b0011));
+    }
+
+    [Test]
+    public void Only_a_window_of_up_to_18_bits_is_read([Range(10, 24)] int window)
+    {
+        byte[] encoded = Encode(UserMessage(1_000), quality: 5, window);
+
+        Assert.That(Brotli.TryMeasure(encoded, int.MaxValue / 2, out _), Is.EqualTo(window <= 18));
+    }
+
+    [Test]
+    public void Bad_input_is_refused_before_it_takes_memory([Values("empty", "cut", "continued", "large window", "too long")] string fault)
+    {
+        byte[] valid = Encode(UserMessage(1 << 20));
+        byte[] encoded = fault switch
+        {
+            "empty" => [],
+            "cut" => valid[..^1],
+            "continued" => [.. valid, 0],
+            "large window" => Encode(UserMessage(1 << 20), window: 19),
+            _ => Encode(new byte[WireLimits.MaximumInflatedStream + 1]),
+        };
+        var budget = new StreamMemoryBudget(256 << 20);
+        using MessageStreamReader reader = Reader(Wrap(encoded), budget);
+
+        var refusal = Assert.ThrowsAsync<WireException>(async () => await reader.ReadTypeAsync(CancellationToken.None));
+
+        Assert.That(refusal!.Message, Does.Contain("not Brotli"));
+        Assert.That(budget.Inflated.Taken, Is.Zero);
+    }
+
+    [Test]
+    public void Measuring_allocates_nothing_for_the_result()
+    {
+        byte[] encoded = Encode(new byte[20 << 20]);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        bool isValid = Brotli.TryMeasure(encoded, WireLimits.MaximumInflatedStream, out int length);
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(100_000));
+        Assert.That((isValid, length), Is.EqualTo((true, 20 << 20)));
+    }
+
+    [TestCase(1_000, false)]
+    [TestCase(4 << 20, true)]
+    public async Task Only_a_long_result_is_inflated_beside_the_strand(int length, bool isAside)
+    {
+        byte[] body = Wrap(Encode(new byte[length], quality: 5))[1..];
+        Assert.That(body, Has.Length.LessThan(1_000));
+
+        // The strand must allocate the result itself, unless another thread does the work.
+        (Task<byte[]> inflating, long allocated) = await Task.Factory.StartNew(
+            () =>
+            {
+                long before = GC.GetAllocatedBytesForCurrentThread();
+                return (Inflation.InflateAsync(body, length).AsTask(), GC.GetAllocatedBytesForCurrentThread() - before);
+            },
+            CancellationToken.None,
+            TaskCreationOptions.None,
+            new Strand());
+
+        Assert.That(await inflating, Has.Length.EqualTo(length));
+        Assert.That(allocated < length, Is.EqualTo(isAside));
+    }
+
+    [Test]
+    public void A_packet_with_Brotli_is_dropped_as_malformed()
+    {
+        RecordingHandler handler = RecordingHandler.Read(Wrap(Encode([(byte)MessageType.User, 1, 2, 3])), LayerSettings.Plain);
+
+        Assert.That(handler.Messages, Is.Empty);
+        Assert.That(handler.Drops, Is.EqualTo([DropReason.Malformed]));
+    }
+
+    private static byte[] UserMessage(int length)
+    {
+        var message = new ArrayBufferWriter<byte>();
+        new UserMessageHeader(length).Write(message);
+        message.Write<byte>([.. Enumerable.Range(0, length).Select(index => (byte)(index % 251))]);
+        return message.WrittenSpan.ToArray();
+    }
+
+    private static byte[] Encode(byte[] bytes, int quality = 1, int window = 18)
+    {
+        byte[] room = new byte[100_000];
+        Assert.That(BrotliEncoder.TryCompress(bytes, room, out int length, quality, window));
+        return room[..length];
+    }
+
+    private static byte[] Wrap(byte[] encoded)
+    {
+        var message = new ArrayBufferWriter<byte>();
+        CompressedMessage.Write(message, encoded, Compression.Brotli);
+        return message.WrittenSpan.ToArray();
+    }
+
+    private static MessageStreamReader Reader(byte[] bytes, StreamMemoryBudget budget)
+    {
+        var deadline = new StreamDeadline(TimeSpan.FromSeconds(10), new FakeTimeProvider());
+        return new(new IncomingBytes(new MemoryStream(bytes), deadline, budget, isMember: true), StreamRole.Listener, LayerSettings.Plain);
+    }
+}
