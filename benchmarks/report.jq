@@ -261,14 +261,15 @@ def broadcasts:
 
 def reliable: ["memberlist"] as $peers |
   "## Reliable messages", "",
-  "One member sends random bytes to another in the same process, without a key. A message is in flight until the call has returned",
+  "One member sends random bytes, or JSON, to another in the same process, without a key. A message is in flight until the call has returned",
   "and the receiving application has it. Gossip's `SendAsync` waits for a receipt, and uses the link between the two for short messages.",
-  "memberlist's `SendReliable` opens a connection for each message.",
+  "memberlist's `SendReliable` opens a connection for each message. Both compress the JSON: Gossip with Brotli, and memberlist with LZW.",
   table($peers),
   spread_row($peers; "100 bytes, one in flight: messages a second"; .window == 1; .per_s; "more"),
   spread_row($peers; "100 bytes, 64 in flight: messages a second"; .window == 64 and .bytes == 100; .per_s; "more"),
   spread_row($peers; "processor time of both members for each, µs"; .window == 64 and .bytes == 100; .cpu_us; "less"),
   spread_row($peers; "20 KB, 64 in flight: messages a second"; .bytes == 20000; .per_s; "more"),
+  spread_row($peers; "1 MB of JSON, 4 in flight: messages a second"; .bytes == 1000000; .per_s; "more"),
   source(cluster_versions);
 
 def share_of_line: [each(.round_trip_ms)] as $trips |

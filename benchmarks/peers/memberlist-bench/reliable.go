@@ -22,10 +22,23 @@ func (i *inbox) NotifyMsg(message []byte) {
 	i.arrivals[binary.LittleEndian.Uint32(message)] <- struct{}{}
 }
 
+// orders returns the same bytes as in Gossip.ClusterBench.
+func orders(length int) []byte {
+	states := []string{"open", "paid", "shipped"}
+	var text []byte
+	random := uint32(1)
+	for id := 0; len(text) < length; id++ {
+		random = random*1664525 + 1013904223
+		text = fmt.Appendf(text, `{"id":%d,"customer":"%08x","state":"%s","cents":%d},`, id, random, states[random%3], random>>16)
+	}
+	return text[:length]
+}
+
 // reliable prints the rate of SendReliable between two members. A message is in flight until the receiver's delegate has it.
 func reliable(arguments []string) {
 	window := flag.Int("window", 1, "how many messages are in flight")
 	bytes := flag.Int("bytes", 100, "the length of each message")
+	isJSON := flag.Bool("json", false, "sends orders as JSON, in place of random bytes")
 	milliseconds := flag.Int("turn", 2000, "the milliseconds of each turn")
 	exitOn(flag.CommandLine.Parse(arguments))
 	received := &inbox{}
@@ -42,11 +55,20 @@ func reliable(arguments []string) {
 	_, err = sender.Join([]string{address.Address()})
 	exitOn(err)
 
+	messages := make([][]byte, *window)
+	for loop := range messages {
+		if *isJSON {
+			messages[loop] = orders(*bytes)
+		} else {
+			messages[loop] = make([]byte, *bytes)
+			rand.New(rand.NewSource(int64(loop))).Read(messages[loop])
+		}
+		binary.LittleEndian.PutUint32(messages[loop], uint32(loop))
+	}
+
 	counts := make(chan int)
 	send := func(loop int, end time.Time) {
-		message, sent := make([]byte, *bytes), 0
-		rand.New(rand.NewSource(int64(loop))).Read(message)
-		binary.LittleEndian.PutUint32(message, uint32(loop))
+		message, sent := messages[loop], 0
 		for ; sent == 0 || time.Now().Before(end); sent++ {
 			exitOn(sender.SendReliable(address, message))
 			<-received.arrivals[loop]
