@@ -17,7 +17,8 @@ public sealed class StoredNoteTests
     [Test]
     [Category("Medium")]
     public async Task An_encrypted_snapshot_opens_with_its_journal_its_note_and_the_login(
-        [Values("note-1", "release-0.8", "release-0.9", "release-0.10", "release-0.11", "release-0.12", "release-0.13")] string fixture)
+        [Values("note-1", "release-0.8", "release-0.9", "release-0.10", "release-0.11", "release-0.12", "release-0.13", "release-0.14")]
+        string fixture)
     {
         await using var apps = new Applications();
 
@@ -32,7 +33,8 @@ public sealed class StoredNoteTests
     [Test]
     [Category("Medium")]
     public async Task The_note_of_a_crash_is_logged_as_the_reason_for_the_loss(
-        [Values("note-1", "release-0.8", "release-0.9", "release-0.10", "release-0.11", "release-0.12", "release-0.13")] string fixture)
+        [Values("note-1", "release-0.8", "release-0.9", "release-0.10", "release-0.11", "release-0.12", "release-0.13", "release-0.14")]
+        string fixture)
     {
         await using var apps = new Applications();
 
@@ -57,7 +59,8 @@ public sealed class StoredNoteTests
     [Test]
     [Category("Medium")]
     public async Task The_record_of_unsaved_entries_is_logged_as_a_loss(
-        [Values("release-0.8", "release-0.9", "release-0.10", "release-0.11", "release-0.12", "release-0.13")] string fixture)
+        [Values("release-0.8", "release-0.9", "release-0.10", "release-0.11", "release-0.12", "release-0.13", "release-0.14")]
+        string fixture)
     {
         await using var apps = new Applications();
 

@@ -46,6 +46,9 @@ internal static class History
     /// <summary>Version 0.13, whose reliable messages share a link with topics.</summary>
     public const string ThirteenthRelease = "06980d0d438ad8d6c3657359e781d3785ed9ce71";
 
+    /// <summary>Version 0.14, which acknowledges every reliable message.</summary>
+    public const string FourteenthRelease = "42aa8b7182e6cb9604f9adf1045fbdc89a998d97";
+
     /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
     public static IEnumerable<(Version Version, string Commit)> Releases =>
         from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")

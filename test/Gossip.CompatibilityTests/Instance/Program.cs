@@ -17,7 +17,12 @@ builder.Services.AddFusionCache().WithDefaultEntryOptions(options =>
     options.Duration = TimeSpan.FromHours(1);
     options.SkipBackplaneNotifications = true;
 }).WithGossipBackplane();
-builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeysToGossip(Path.Combine(folder, "keys"));
+IDataProtectionBuilder protection = builder.Services.AddDataProtection().SetApplicationName("shop");
+if (builder.Configuration["Gossip:Keys"] != "none")
+{
+    protection.PersistKeysToGossip(Path.Combine(folder, "keys"));
+}
+
 #if SESSIONS
 if (builder.Configuration["Sessions"] is not null)
 {
@@ -27,6 +32,7 @@ if (builder.Configuration["Sessions"] is not null)
 
 await using WebApplication app = builder.Build();
 var shared = new MessagingEndpoints(app);
+var reliable = new ReliableEndpoints(app);
 app.MapCaches();
 app.MapChat();
 app.MapKeys();
@@ -36,9 +42,10 @@ await app.StartAsync();
 Messenger messenger = await app.Services.GetRequiredService<IMessengerAccessor>().WaitUntilStartedAsync();
 _ = app.Services.GetRequiredService<IFusionCache>(); // listens from its creation on
 Task running = shared.RunAsync(messenger, folder, app.Lifetime.ApplicationStopping);
+Task receiving = reliable.RunAsync(messenger.Cluster, app.Lifetime.ApplicationStopping);
 Console.WriteLine($"ready {app.Urls.Single()} {messenger.Cluster.LocalMember.EndPoint}");
 
 await Task.Run(Console.In.ReadToEnd);
 app.Lifetime.StopApplication();
-await running;
+await Task.WhenAll(running, receiving);
 await app.StopAsync();

@@ -21,6 +21,16 @@ internal static class ReleaseCases
         Categorize(Code.WithMessagePack3, new TestFixtureData(Code.Present, Code.WithMessagePack3)),
     ];
 
+    /// <summary>The version of the sender is first. 0.13 gives some receipts, 0.14 all, and neither reads Brotli.</summary>
+    public static IEnumerable<TestFixtureData> Senders()
+    {
+        foreach (Code release in Code.Since("0.13"))
+        {
+            yield return Categorize(release, new TestFixtureData(release, Code.Present));
+            yield return Categorize(release, new TestFixtureData(Code.Present, release));
+        }
+    }
+
     /// <summary>The version of the seed is first.</summary>
     public static IEnumerable<TestFixtureData> Waves()
     {
