@@ -47,6 +47,8 @@
 - name: Reference
   items:
   - href: reference/guarantees.md
+  - href: reference/messaging-guarantees.md
+  - href: reference/web-guarantees.md
   - href: reference/options.md
   - href: reference/telemetry.md
   - href: reference/log-messages.md

@@ -68,7 +68,7 @@ internal sealed partial class ExplorerTests
 
     [Test]
     public void The_guarantees_name_the_same_exceptions_as_the_checker() => Assert.That(
-        NameOfException().Matches(Repository.Read("docs/reference/guarantees.md"))
+        NameOfException().Matches(Repository.Read("docs/reference/web-guarantees.md"))
             .Select(row => row.Groups[1].Value.Replace(" ", "", StringComparison.Ordinal)),
         Is.EquivalentTo(Enum.GetValues<Excuse>().Select(NameInManual)).IgnoreCase);
 

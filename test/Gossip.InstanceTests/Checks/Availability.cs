@@ -3,7 +3,7 @@ using Gossip.InstanceTests.World;
 namespace Gossip.InstanceTests.Checks;
 
 /// <summary>
-/// The table of availability in docs/reference/guarantees.md. It notes which kinds of faults have hit a healthy cluster, and so which row applies.
+/// The table of availability in docs/reference/web-guarantees.md. It notes which kinds of faults have hit a healthy cluster, and so which row applies.
 /// The table promises nothing for most mixtures of faults.
 /// </summary>
 internal sealed class Availability(Site site, Observer observer)

@@ -31,7 +31,7 @@ internal enum Rule
     TroubleIsReported,
 }
 
-/// <summary>The exceptions to the rules. docs/reference/guarantees.md has the same ones, and a test holds the two against each other.</summary>
+/// <summary>The exceptions to the rules. docs/reference/web-guarantees.md has the same ones, and a test holds the two against each other.</summary>
 internal enum Excuse
 {
     LongPartition,
