@@ -20,6 +20,10 @@ public static class GossipDistributedCacheExtensions
     /// with <see cref="GossipDistributedCacheOptions.Store"/> stands in front of it. <c>AddDistributedMemoryCache</c> does not replace this one. Adds the
     /// cluster and its <see cref="Messenger"/> to the host, unless they are there. The host does not start unless the cluster is encrypted.
     /// </summary>
+    /// <remarks>
+    /// Entries expire by the node's <see cref="GossipOptions.TimeProvider"/>. The <c>Clock</c> of <c>AddDistributedMemoryCache</c> has no
+    /// effect.
+    /// </remarks>
     /// <param name="services">The services.</param>
     /// <param name="configure">Changes the options, after they were read from the section <c>Gossip:DistributedCache</c>.</param>
     /// <param name="cluster">The name with which the cluster was added; by default the one without a name.</param>

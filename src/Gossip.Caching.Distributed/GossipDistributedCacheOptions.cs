@@ -41,6 +41,10 @@ public sealed class GossipDistributedCacheOptions
     /// What becomes of the cache that the application has chosen. Default: <see cref="CacheStoreRole.None"/>. With a store, the entries survive a crash of all
     /// instances, and an instance that is not sure asks the store instead of throwing.
     /// </summary>
+    /// <remarks>
+    /// <c>builder.AddGossip()</c> reads this before the services exist. So set it in the configuration, or with a plain <c>Configure</c>.
+    /// If only <c>PostConfigure</c> or a function that takes a service sets it, the application's cache stays in use without Gossip.
+    /// </remarks>
     public CacheStoreRole Store { get; set; }
 
     /// <summary>

@@ -15,7 +15,10 @@ public static class GossipOutputCacheExtensions
     /// Lets <see cref="IOutputCacheStore.EvictByTagAsync"/> take effect on all instances of the application. Pages stay where they were rendered. An
     /// instance that missed evictions drops all its pages. Adds the output cache, the cluster and its <see cref="Messenger"/>, unless they are there.
     /// </summary>
-    /// <remarks>Call this before or after <c>AddOutputCache</c>, but after registering a store of your own. A second call changes nothing.</remarks>
+    /// <remarks>
+    /// Call this before or after <c>AddOutputCache</c>, but after registering a store of your own. A second call changes nothing.
+    /// Gossip adds a base policy, so a request that passes <c>UseOutputCache</c> twice fails, even if its page is not cached.
+    /// </remarks>
     /// <param name="services">The services.</param>
     /// <param name="cluster">The name with which the cluster was added; by default the one without a name.</param>
     /// <returns>The services.</returns>

@@ -14,6 +14,17 @@ public static class GossipSignalRExtensions
     /// Lets the hubs of this server reach the clients of all servers of the application, and adds <see cref="IPresence"/>. Needs a cluster with a messenger
     /// (<c>AddGossip(…).AddMessaging()</c>). All servers must have the same hub protocols.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The sender serializes a message with each of its own protocols that the hub supports, even if no client uses it. So a worker that
+    /// sends needs the same options of those protocols. A cycle that only JSON ignores overflows MessagePack's stack, which ends the
+    /// process: remove the cycle, or limit the hub's <see cref="HubOptions.SupportedProtocols"/>.
+    /// </para>
+    /// <para>
+    /// A client can know its connection's id before its server has registered the connection. <see cref="IGroupManager.AddToGroupAsync"/>
+    /// then returns without effect. Add the connection in the hub, or let the client call the hub before it passes the id on.
+    /// </para>
+    /// </remarks>
     /// <param name="builder">SignalR.</param>
     /// <param name="clusterName">
     /// The name under which the cluster was added with <c>AddGossip</c>; <see langword="null"/> for the cluster without a name.
