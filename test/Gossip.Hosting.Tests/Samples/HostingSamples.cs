@@ -21,10 +21,11 @@ internal static class HostingSamples
         #endregion
     }
 
-    public static void Code(IServiceCollection services)
+    public static void Code(IServiceCollection services, IConfiguration configuration)
     {
         #region hosting: options in code
-        services.AddGossip(options => options.Seeds = ["seed.internal"])
+        services.AddGossip(configuration.GetSection("Gossip"))
+            .Configure(options => options.Seeds = ["seed.internal"])
             .ConfigureHosting(hosting => (hosting.ClusterName, hosting.Preset) = ("shop", GossipPreset.Wan));
         #endregion
     }

@@ -33,7 +33,9 @@ internal static class ServiceDiscoverySamples
         #region service discovery: consume
         services.AddGossip(configuration.GetSection("Gossip"));
         services.AddGossipServiceDiscovery();
-        services.AddHttpClient("orders", client => client.BaseAddress = new Uri("https+http://orders")).AddServiceDiscovery();
+        IHttpClientBuilder orders = services.AddHttpClient("orders", client => client.BaseAddress = new Uri("https+http://orders"));
+        orders.AddStandardResilienceHandler();
+        orders.AddServiceDiscovery();
         #endregion
     }
 
