@@ -25,7 +25,7 @@ public sealed class GossipBuilder
     /// <summary>The services of the application.</summary>
     public IServiceCollection Services { get; }
 
-    /// <summary>Changes the options of the node. Runs after all earlier configuration.</summary>
+    /// <summary>Changes the options of the node. Runs after all earlier configuration, and before a section that is passed later.</summary>
     /// <param name="configure">Changes the options. Called when the host starts.</param>
     /// <returns>This builder.</returns>
     public GossipBuilder Configure(Action<GossipOptions> configure)
@@ -35,7 +35,7 @@ public sealed class GossipBuilder
         return this;
     }
 
-    /// <summary>Changes the hosting options. Runs after all earlier configuration.</summary>
+    /// <summary>Changes the hosting options. Runs after all earlier configuration, and before a section that is passed later.</summary>
     /// <param name="configure">Changes the options. Called when the host starts.</param>
     /// <returns>This builder.</returns>
     public GossipBuilder ConfigureHosting(Action<GossipHostingOptions> configure)
@@ -68,13 +68,13 @@ public sealed class GossipBuilder
     /// <typeparam name="THandler">
     /// The type of the handler. An instance is created for each event or message, in its own scope, unless the type is registered with another
     /// lifetime. Its constructor can take the name of this cluster (<c>[ServiceKey] string</c>) and the services with that key
-    /// (<c>[FromKeyedServices] Cluster</c>).
+    /// (<c>[FromKeyedServices] Cluster</c>). If it needs a factory, register that before this call.
     /// </typeparam>
     /// <returns>This builder.</returns>
     public GossipBuilder AddEventHandler<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
         where THandler : class, IGossipEventHandler
     {
-        Services.TryAddKeyedScoped<THandler>(Name);
+        AddUnlessRegistered<THandler>();
         Services.TryAddEnumerable(ServiceDescriptor.KeyedSingleton<IEventLoop, EventLoop<THandler>>(
             Name, (provider, _) => ActivatorUtilities.CreateInstance<EventLoop<THandler>>(provider, Name)));
         return this;
@@ -87,15 +87,25 @@ public sealed class GossipBuilder
     /// <typeparam name="THandler">
     /// The type of the handler. An instance is created for each event or message, in its own scope, unless the type is registered with another
     /// lifetime. Its constructor can take the name of this cluster (<c>[ServiceKey] string</c>) and the services with that key
-    /// (<c>[FromKeyedServices] Cluster</c>).
+    /// (<c>[FromKeyedServices] Cluster</c>). If it needs a factory, register that before this call.
     /// </typeparam>
     /// <returns>This builder.</returns>
     public GossipBuilder AddMessageHandler<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
         where THandler : class, IGossipMessageHandler
     {
-        Services.TryAddKeyedScoped<THandler>(Name);
+        AddUnlessRegistered<THandler>();
         Services.TryAddEnumerable(ServiceDescriptor.KeyedSingleton<IMessageLoop, MessageLoop<THandler>>(
             Name, (provider, _) => ActivatorUtilities.CreateInstance<MessageLoop<THandler>>(provider, Name)));
         return this;
+    }
+
+    /// <summary>A container that validates would refuse an unused registration of a handler that only a factory can create.</summary>
+    private void AddUnlessRegistered<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
+        where THandler : class
+    {
+        if (!Services.Any(service => service.ServiceType == typeof(THandler) && !service.IsKeyedService))
+        {
+            Services.TryAddKeyedScoped<THandler>(Name);
+        }
     }
 }

@@ -7,6 +7,11 @@ namespace Gossip.Hosting;
 /// The options of a node in a host, in addition to <see cref="GossipOptions"/>. In configuration, both are in the same section, "Gossip" by
 /// convention. In code, use <see cref="GossipBuilder.ConfigureHosting"/>. The options are read when the host starts.
 /// </summary>
+/// <remarks>
+/// The node takes its transport and policies, such as an <see cref="IMemberFilter"/>, from the services while its options are created. So
+/// these services cannot inject the node's options, or what needs them, such as the messenger or the monitor of jobs. They can inject
+/// <see cref="IClusterView"/> and <see cref="IClusterAccessor"/>.
+/// </remarks>
 public sealed class GossipHostingOptions
 {
     /// <summary>The preset that the node's options are based on. Configuration and code change them afterwards. The default is LAN.</summary>

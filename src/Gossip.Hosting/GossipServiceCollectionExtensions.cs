@@ -19,13 +19,16 @@ public static class GossipServiceCollectionExtensions
 {
     /// <summary>
     /// Adds a node that starts with the host, joins its seeds in the background and leaves when the host stops. <see cref="Cluster"/>,
-    /// <see cref="IClusterView"/> and <see cref="IClusterAccessor"/> can then be injected.
+    /// <see cref="IClusterView"/> and <see cref="IClusterAccessor"/> can then be injected. This call reads no configuration.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <returns>A builder to configure the cluster and add handlers.</returns>
     public static GossipBuilder AddGossip(this IServiceCollection services) => services.Add(Options.Options.DefaultName);
 
-    /// <summary>Adds a node as <see cref="AddGossip(IServiceCollection)"/> does, with options set in code.</summary>
+    /// <summary>
+    /// Adds a node as <see cref="AddGossip(IServiceCollection)"/> does, with options set in code. It does not read the section "Gossip", so
+    /// a key that is named there is not used. For both, pass the section, and then call <see cref="GossipBuilder.Configure"/>.
+    /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="configure">Changes the options; called when the host starts.</param>
     /// <returns>A builder to configure the cluster and add handlers.</returns>
@@ -39,6 +42,11 @@ public static class GossipServiceCollectionExtensions
     /// by name. It is read when the host starts. The host does not start if the section contains an unknown option or an invalid value.
     /// </param>
     /// <returns>A builder to configure the cluster and add handlers.</returns>
+    /// <remarks>
+    /// The section and code apply in the order of the calls. So each call with a section replaces what earlier code has set for the same
+    /// options. If one source has a list as a text and another as an array, the host's own sources decide which one counts. So add your
+    /// sources to the host's configuration, and do not pass a section of a configuration that you have built beside it.
+    /// </remarks>
     public static GossipBuilder AddGossip(this IServiceCollection services, IConfiguration section) =>
         services.Add(Options.Options.DefaultName).Read(section);
 
@@ -66,7 +74,10 @@ public static class GossipServiceCollectionExtensions
     /// <summary>Adds a node as <see cref="AddGossip(IServiceCollection, string)"/> does, with options from the configuration.</summary>
     /// <param name="services">The services.</param>
     /// <param name="name">The name, which must not be empty.</param>
-    /// <param name="section">The section of the configuration with the options of this cluster.</param>
+    /// <param name="section">
+    /// The section of the configuration with the options of this cluster. Settings of the whole host, such as <c>RateLimiting</c> and
+    /// <c>DistributedCache</c>, are read only from the section "Gossip".
+    /// </param>
     /// <returns>A builder to configure the cluster and add handlers.</returns>
     public static GossipBuilder AddGossip(this IServiceCollection services, string name, IConfiguration section) =>
         services.AddGossip(name).Read(section);
@@ -77,6 +88,7 @@ public static class GossipServiceCollectionExtensions
     /// </summary>
     /// <typeparam name="THandler">
     /// The type of the handler. An instance is created for each event or message, unless the type is registered with another lifetime.
+    /// If it needs a factory, register that before this call.
     /// </typeparam>
     /// <param name="services">The services.</param>
     /// <returns>The services.</returns>
@@ -91,6 +103,7 @@ public static class GossipServiceCollectionExtensions
     /// </summary>
     /// <typeparam name="THandler">
     /// The type of the handler. An instance is created for each event or message, unless the type is registered with another lifetime.
+    /// If it needs a factory, register that before this call.
     /// </typeparam>
     /// <param name="services">The services.</param>
     /// <returns>The services.</returns>
@@ -98,6 +111,9 @@ public static class GossipServiceCollectionExtensions
         this IServiceCollection services)
         where THandler : class, IGossipMessageHandler =>
         services.BuilderForHandlers().AddMessageHandler<THandler>().Services;
+
+    /// <summary>Adds the cluster that a part names, without counting as the application's wish for that cluster.</summary>
+    internal static GossipBuilder AddImpliedGossip(this IServiceCollection services, string name) => services.Add(name, isImplied: true);
 
     /// <summary>
     /// Does not add the cluster itself, because the application may only have clusters with names. Whether there is one is known when the host
@@ -114,13 +130,19 @@ public static class GossipServiceCollectionExtensions
     private static bool IsCluster(ServiceDescriptor service) => service.IsKeyedService && service.ServiceType == typeof(ClusterHost);
 
     /// <summary>A cluster can be added several times. Later calls add to its options.</summary>
-    private static GossipBuilder Add(this IServiceCollection services, string name)
+    private static GossipBuilder Add(this IServiceCollection services, string name, bool isImplied = false)
     {
         ArgumentNullException.ThrowIfNull(services);
         KeyedSingletons.Add(services);
         if (!services.Any(service => IsCluster(service) && Equals(service.ServiceKey, name)))
         {
             AddCluster(services, name);
+        }
+
+        var addition = new ClusterAddition(name, isImplied);
+        if (!services.Any(service => !service.IsKeyedService && addition.Equals(service.ImplementationInstance)))
+        {
+            services.AddSingleton(addition);
         }
 
         return new GossipBuilder(name, services);

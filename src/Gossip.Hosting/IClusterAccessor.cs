@@ -16,7 +16,8 @@ public interface IClusterAccessor
     /// and the node may be among the next ones.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The cluster. If the node could not start, the task fails with the reason.</returns>
-    /// <exception cref="OperationCanceledException">The token was cancelled, or the host was disposed before it started.</exception>
+    /// <returns>The cluster. If the host has tried to start the node and could not, the task fails with the reason.</returns>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    /// <remarks>If the host never gets as far as the node, as with an invalid option, only the token is sure to end the wait.</remarks>
     Task<Cluster> WaitUntilStartedAsync(CancellationToken cancellationToken = default);
 }

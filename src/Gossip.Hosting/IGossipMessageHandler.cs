@@ -7,7 +7,8 @@ namespace Gossip.Hosting;
 /// <remarks>
 /// Every handler receives every message, in order of arrival. Handlers do not wait for each other until one of them is 16 messages behind.
 /// Then messages wait in the inbox (<see cref="GossipLimits.InboxDepth"/>). Do not call <see cref="Cluster.ReceiveAsync"/> if there are
-/// handlers: they do not receive the messages that it returns.
+/// handlers: they do not receive the messages that it returns. A stop does not wait for the messages that a handler has not finished, even
+/// if their senders were told that they had arrived. They are dropped, and a warning gives their number.
 /// </remarks>
 public interface IGossipMessageHandler
 {

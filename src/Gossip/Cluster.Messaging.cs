@@ -132,6 +132,9 @@ public sealed partial class Cluster
     /// <summary>The options, the clock and the diagnostics of this node.</summary>
     internal NodeContext Context => _node.Context;
 
+    /// <summary>How many messages wait for <see cref="ReceiveAsync"/>.</summary>
+    internal int UnreadMessageCount => _node.Messages.Inbox.Count;
+
     /// <summary>For use on the strand only.</summary>
     internal MemberLinks Links => _node.Network.Links;
 

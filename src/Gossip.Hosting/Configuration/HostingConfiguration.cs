@@ -41,6 +41,9 @@ internal static class HostingConfiguration
     /// <summary>The names of all options.</summary>
     public static IReadOnlyCollection<string> Names => Options.Keys;
 
+    /// <summary>The settings that the section of every cluster accepts, but that their packages read only from "Gossip".</summary>
+    public static IEnumerable<string> OfWholeHost => Foreign.Except(["Services", "Messaging"]);
+
     /// <inheritdoc cref="GossipConfiguration.Bind"/>
     public static void Bind(IConfiguration section, IConfigurationRoot? sources, GossipHostingOptions options, List<string> faults, List<string>? doubts = null)
     {

@@ -22,6 +22,9 @@ internal static partial class KeyReference
     /// <summary>Returns whether a text names a place.</summary>
     public static bool IsOne(string text) => PartsOf(text) is ("ENV" or "FILE" or "CONFIG", not "");
 
+    /// <summary>Returns whether a reference switches encryption off.</summary>
+    public static bool IsNone(string reference) => None.Equals(SettingText.Clean(reference), StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Returns whether a text must not be repeated. The name of a variable may be valid Base64 too, but seldom has both cases.</summary>
     public static bool MayBeKey(string text) =>
         (text.EndsWith('=') || text.All(char.IsAsciiHexDigit) || (text.Any(char.IsLower) && text.Any(char.IsUpper))) && TryParse(text) is not null;
@@ -39,7 +42,7 @@ internal static partial class KeyReference
         {
             try
             {
-                keys.AddRange(None.Equals(SettingText.Clean(reference ?? ""), StringComparison.OrdinalIgnoreCase) ? [] : Read(reference ?? "", configuration));
+                keys.AddRange(IsNone(reference ?? "") ? [] : Read(reference ?? "", configuration));
             }
             catch (FormatException exception)
             {

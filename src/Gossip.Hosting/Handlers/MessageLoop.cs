@@ -13,6 +13,9 @@ internal sealed class MessageLoop<THandler>(string cluster, IServiceScopeFactory
     private readonly HostingLog _log = new(loggers.CreateGuardedLogger(HostingLog.Category));
 
     /// <inheritdoc />
+    public long FinishedCount { get; private set; }
+
+    /// <inheritdoc />
     public async Task RunAsync(ChannelReader<UserMessage> messages, CancellationToken stopping)
     {
         await Task.Yield();
@@ -36,10 +39,14 @@ internal sealed class MessageLoop<THandler>(string cluster, IServiceScopeFactory
         catch (Exception exception)
         {
             // Once the host stops, a handler is cancelled, and the container may create no more.
-            if (!stopping.IsCancellationRequested || exception is not (OperationCanceledException or ObjectDisposedException))
+            if (stopping.IsCancellationRequested && exception is OperationCanceledException or ObjectDisposedException)
             {
-                _log.MessageHandlerFailed(typeof(THandler).Name, message, exception);
+                return;
             }
+
+            _log.MessageHandlerFailed(typeof(THandler).Name, message, exception);
         }
+
+        FinishedCount++;
     }
 }

@@ -55,6 +55,12 @@ internal sealed class ClusterHost : IAsyncDisposable
         _log = new HostingLog((loggers ?? NullLoggerFactory.Instance).CreateGuardedLogger(HostingLog.Category));
     }
 
+    /// <summary>
+    /// Raised at the end of <see cref="HostStep.StartNode"/>, for a part that must begin with the node. A step of its own would move the
+    /// node's start to that part's place among the hosted services.
+    /// </summary>
+    public event Action? NodeStarted;
+
     private Supervisor Supervisor => _services.GetRequiredService<Supervisors>().Of(_name);
 
     /// <summary>Tools such as <c>dotnet ef</c> use the services without starting the host. So there, the first caller that waits starts the node.</summary>
@@ -79,10 +85,11 @@ internal sealed class ClusterHost : IAsyncDisposable
         part.On(HostStep.StopNode, StopAsync);
     }
 
-    private Task StartAsync(CancellationToken cancellationToken)
+    private async Task StartAsync(CancellationToken cancellationToken)
     {
         StartOnDemand(_services, _name);
-        return _standingIn ?? StartClusterAsync(cancellationToken);
+        await (_standingIn ?? StartClusterAsync(cancellationToken));
+        NodeStarted?.Invoke();
     }
 
     private async Task StartClusterAsync(CancellationToken cancellationToken)
@@ -116,8 +123,27 @@ internal sealed class ClusterHost : IAsyncDisposable
                 // A new watch would repeat the joins, and leave out the members that have gone meanwhile.
                 .. _services.GetClusterServices<IEventLoop>(_name).Select(loop => Supervisor.RunWithoutRestartAsync(
                     "passes events to a handler", token => loop.RunAsync(cluster, token), _handling.Token)),
-                MessageDistributor.RunAsync(cluster, messageLoops, Supervisor, _handling.Token),
+                HandleMessagesAsync(cluster, messageLoops),
             ]);
+        }
+    }
+
+    private async Task HandleMessagesAsync(Cluster cluster, IMessageLoop[] loops)
+    {
+        if (loops.Length == 0)
+        {
+            // The application receives the messages itself.
+            return;
+        }
+
+        var distributor = new MessageDistributor(cluster, loops);
+        await distributor.RunAsync(Supervisor, _handling.Token);
+
+        // The node accepts messages until it has shut down.
+        await _supervision;
+        if (distributor.UnfinishedCount > 0)
+        {
+            _log.MessagesDropped(distributor.UnfinishedCount, _accessor.Description);
         }
     }
 
@@ -245,6 +271,16 @@ internal sealed class ClusterHost : IAsyncDisposable
             {
                 _log.SettingIsDoubtful(doubt);
             }
+        }
+
+        foreach (IConfigurationSection setting in UnreadSettings.FindMisplaced(_services, _name))
+        {
+            _log.SettingIsIgnored(setting.Path, setting.Key);
+        }
+
+        if (_options is { Keyring: null, Transport: not ICertifiedTransport } && UnreadSettings.HasKeys(_services))
+        {
+            _log.KeysAreNotRead(_accessor.Description);
         }
 
         if (_options.Label.Length == 0 && _hosting.LabelFromClusterName)

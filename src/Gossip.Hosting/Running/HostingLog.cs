@@ -46,6 +46,24 @@ internal sealed partial class HostingLog(ILogger logger)
     public partial void MessageHandlerFailed(string handler, UserMessage message, Exception exception);
 
     [LoggerMessage(
+        114, LogLevel.Warning,
+        "The node of {Cluster} has no key, so its traffic is not encrypted. Gossip:Keys is set, but no cluster reads that section. "
+        + "Pass it: AddGossip(configuration.GetSection(\"Gossip\")). In a running cluster, turn encryption on in steps, "
+        + "because nodes with and without a key cannot talk to each other")]
+    public partial void KeysAreNotRead(string cluster);
+
+    [LoggerMessage(
+        116, LogLevel.Warning,
+        "{Setting} has no effect, because it is read only from the section 'Gossip', for the whole host. Move it to Gossip:{Name}")]
+    public partial void SettingIsIgnored(string setting, string name);
+
+    [LoggerMessage(
+        119, LogLevel.Warning,
+        "{Count} messages were still waiting for a handler of {Cluster} when the host stopped, and are dropped. "
+        + "Make the handler faster, or give it more time with DrainTime")]
+    public partial void MessagesDropped(long count, string cluster);
+
+    [LoggerMessage(
         118, LogLevel.Warning,
         "The host's ShutdownTimeout had ended before the node of {Cluster} could shut down. Often an open request uses up that time, "
         + "such as a stream of server-sent events. End such requests on IHostApplicationLifetime.ApplicationStopping")]

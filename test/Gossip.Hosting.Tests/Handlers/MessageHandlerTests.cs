@@ -12,6 +12,8 @@ public sealed class MessageHandlerTests
 
     private readonly HostFixture _hosts = new();
 
+    private string[] DropWarnings => [.. _hosts.Log.Lines.Where(line => line.Contains("waiting for a handler", StringComparison.Ordinal))];
+
     [TearDown]
     public async Task TearDown() => await _hosts.DisposeAsync();
 
@@ -48,6 +50,50 @@ public sealed class MessageHandlerTests
         await host.StopAsync().WaitAsync(HostFixture.Enough);
 
         Assert.That(_hosts.Log.Entries.Select(entry => entry.Id), Has.No.Member(104));
+    }
+
+    [Test]
+    public async Task A_stop_warns_once_with_the_number_of_messages_that_it_drops([Values] bool isOnlyDisposed)
+    {
+        IHost host = await StartAsync(services => services.AddGossipMessageHandler<StuckHandler>());
+        await SendAsync(host);
+
+        if (!isOnlyDisposed)
+        {
+            await host.StopAsync().WaitAsync(HostFixture.Enough);
+        }
+
+        await ((IAsyncDisposable)host).DisposeAsync();
+
+        Assert.That(DropWarnings, Has.One.Items.And.All.StartWith($"{Messages} messages were still waiting"));
+    }
+
+    [Test]
+    public async Task Messages_that_a_handler_has_finished_or_failed_on_are_not_dropped()
+    {
+        IHost host = await _hosts.StartAsync(services =>
+        {
+            services.AddSingleton(new Received<FirstHandler>());
+            services.AddGossip(_hosts.Quick("hosted")).AddMessageHandler<FirstHandler>().AddMessageHandler<ThrowingHandler>();
+        });
+        await SendAsync(host);
+        await ReadAsync<FirstHandler>(host);
+        await Eventually.Async(() => _hosts.Log.Entries.Count(entry => entry.Id == 111) == Messages);
+
+        await host.StopAsync().WaitAsync(HostFixture.Enough);
+
+        Assert.That(DropWarnings, Is.Empty);
+    }
+
+    [Test]
+    public async Task Without_a_handler_unread_messages_cause_no_warning()
+    {
+        IHost host = await _hosts.StartAsync(services => services.AddGossip(_hosts.Quick("hosted")));
+        await SendAsync(host);
+
+        await host.StopAsync().WaitAsync(HostFixture.Enough);
+
+        Assert.That(DropWarnings, Is.Empty);
     }
 
     private Task<IHost> StartAsync(Action<IServiceCollection> configure) => _hosts.StartAsync(services =>
