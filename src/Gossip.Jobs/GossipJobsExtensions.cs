@@ -18,8 +18,8 @@ public static class GossipJobsExtensions
     /// </summary>
     /// <typeparam name="TService">
     /// The service, such as a <see cref="BackgroundService"/>. It is created in its own scope each time this instance gets the job, unless the application
-    /// registers the type itself. Other services cannot inject it otherwise. If it throws, <c>HostOptions.BackgroundServiceExceptionBehavior</c>
-    /// applies, and the job moves.
+    /// registers the type itself, before or after this call. Other services cannot inject it otherwise. If it throws or cannot be created,
+    /// <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves.
     /// </typeparam>
     /// <param name="services">The services.</param>
     /// <param name="configure">Changes the options. Called immediately.</param>
@@ -33,11 +33,9 @@ public static class GossipJobsExtensions
         var options = new JobOptions { Name = typeof(TService).Name };
         configure?.Invoke(options);
         options.Validate();
-        if (!services.Any(service => service.ServiceType == typeof(TService) && !service.IsKeyedService))
-        {
-            services.TryAddKeyedScoped<TService>(ServiceWork.Key);
-        }
 
+        // A container does not validate a factory. The application may register the service itself, with arguments that are no services.
+        services.TryAddKeyedScoped(ServiceWork.Key, (provider, _) => ActivatorUtilities.CreateInstance<TService>(provider));
         return Add(services, new JobDefinition(typeof(TService), options, Schedule: null));
     }
 
@@ -45,7 +43,10 @@ public static class GossipJobsExtensions
     /// Runs a job once for each due time of a schedule, on one of the instances that call this. Adds the cluster and its messenger to the host, unless
     /// they are there. Adding the same job again has no effect.
     /// </summary>
-    /// <typeparam name="TJob">The job. It is created in its own scope for each run, unless the type is registered with another lifetime.</typeparam>
+    /// <typeparam name="TJob">
+    /// The job. It is created in its own scope for each run, unless the type is registered with another lifetime. If it needs a factory,
+    /// register that before this call.
+    /// </typeparam>
     /// <param name="services">The services.</param>
     /// <param name="cron">
     /// A cron expression of crontab, Azure Functions, Quartz or AWS, or a macro such as <c>@daily</c>. Separate several with semicolons.
@@ -80,12 +81,16 @@ public static class GossipJobsExtensions
                     + "Set another Name in the options of one.");
         }
 
-        (cluster.Length == 0 ? services.AddGossip() : services.AddGossip(cluster)).AddMessaging();
+        services.AddImpliedGossip(cluster).AddMessaging();
         services.AddSingleton(job);
         services.AddKeyedSingleton(cluster, (provider, _) => Job.Create(job, provider));
-        services.AddSingleton<IHostedService>(provider => new JobHost(
-            provider.GetClusterServices<Job>(cluster).Single(each => each.Name == name),
-            provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster)));
+        services.AddSingleton<IHostedService>(provider =>
+        {
+            ClusterCheck.WarnOfOwnCluster(job.Options, provider);
+            return new JobHost(
+                provider.GetClusterServices<Job>(cluster).Single(each => each.Name == name),
+                provider.GetRequiredService<IOptionsMonitor<GossipHostingOptions>>().Get(cluster));
+        });
         services.TryAddKeyedSingleton<IJobMonitor>(cluster, (provider, _) => new JobMonitor(provider.GetClusterServices<Job>(cluster)));
         if (cluster.Length == 0)
         {

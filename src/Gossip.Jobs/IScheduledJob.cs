@@ -7,7 +7,7 @@ public interface IScheduledJob
     /// <param name="dueTime">When this run was due, with the offset of the job's time zone. With the name of the job, it identifies the run.</param>
     /// <param name="cancellationToken">
     /// Cancelled when the job has to leave this instance and its <see cref="ScheduledJobOptions.TimeToFinish"/> is over, and immediately when its
-    /// lock is lost.
+    /// lock is lost. Only a run that then throws counts as cancelled. One that returns early has succeeded, and is not repeated.
     /// </param>
     /// <returns>A task that completes when the work is done.</returns>
     Task RunAsync(DateTimeOffset dueTime, CancellationToken cancellationToken);

@@ -36,6 +36,13 @@ internal static partial class JobLog
     [LoggerMessage(317, LogLevel.Warning, "The job {Job} has thrown an exception after it was cancelled")]
     public static partial void ThrewAfterCancellation(this ILogger logger, string job, Exception exception);
 
+    [LoggerMessage(
+        318, LogLevel.Warning,
+        "The job {Job} has the Cluster \"{Cluster}\", which nothing else adds. So it starts a further node, and may run on every instance. "
+        + "Set its Cluster to {Others}: that is the name in the call of AddGossip, and not the ClusterName. "
+        + "If you want the further cluster, add it with AddGossip")]
+    public static partial void HasOwnCluster(this ILogger logger, string job, string cluster, string others);
+
     [LoggerMessage(307, LogLevel.Warning, "The run of {Job} that is due at {DueTime:O} begins although not all members know of it")]
     public static partial void RunUnconfirmed(this ILogger logger, string job, DateTimeOffset dueTime);
 

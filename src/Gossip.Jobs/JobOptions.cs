@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace Gossip.Jobs;
 
-/// <summary>The settings of a job.</summary>
+/// <summary>The settings of a job. Set them in the call that adds the job: <c>services.Configure</c> has no effect on them.</summary>
 public class JobOptions
 {
     private const int MaximumNameLength = 200;
@@ -14,7 +14,10 @@ public class JobOptions
     /// </summary>
     public string Name { get; set; } = "";
 
-    /// <summary>The name with which the cluster was added. Default: empty, for the cluster without a name.</summary>
+    /// <summary>
+    /// The name that was passed to <c>AddGossip</c>, which is not the <c>ClusterName</c>. Default: empty, for the cluster without a name.
+    /// Any other name adds a further node.
+    /// </summary>
     public string Cluster { get; set; } = "";
 
     /// <summary>

@@ -28,13 +28,13 @@ public enum JobOutcome
     /// <summary>It has not ended.</summary>
     Running,
 
-    /// <summary>It has returned.</summary>
+    /// <summary>It has returned, even if its token was cancelled.</summary>
     Succeeded,
 
     /// <summary>It has thrown an exception. The log of its instance has it.</summary>
     Failed,
 
-    /// <summary>It has ended because its token was cancelled.</summary>
+    /// <summary>It has thrown an exception after its token was cancelled.</summary>
     Cancelled,
 
     /// <summary>Its instance has crashed, or was cut off.</summary>

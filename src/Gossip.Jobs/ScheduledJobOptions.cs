@@ -5,7 +5,10 @@ public sealed class ScheduledJobOptions : JobOptions
 {
     private TimeSpan? _timeToFinish;
 
-    /// <summary>Which due times run late, if several have passed while the job was moving or still running. Default: the latest.</summary>
+    /// <summary>
+    /// Which due times run late, if several have passed while the job was moving or still running. Default: the latest. Due times that
+    /// passed while no instance had the job can run late too, if an instance with another scheduled job has kept running.
+    /// </summary>
     public CatchUp CatchUp { get; set; }
 
     /// <summary>How late a run may begin; at least a second. A due time that is older is skipped. Default: no limit.</summary>
@@ -23,7 +26,8 @@ public sealed class ScheduledJobOptions : JobOptions
 
     /// <summary>
     /// How often a run begins again after it was cancelled, or lost with its instance. Default: 0. The instance that gets the job next repeats
-    /// it, with the same due time. A run that throws is not repeated.
+    /// it, with the same due time. A run counts as cancelled only if it throws after its token was cancelled. One that returns, or that
+    /// throws before that, is not repeated.
     /// </summary>
     public int MaximumRepeats { get; set; }
 

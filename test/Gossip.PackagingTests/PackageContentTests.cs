@@ -177,7 +177,7 @@ public sealed class PackageContentTests
         "Gossip.AspNetCore",
         "Gossip.Membership Gossip.Caching.Distributed Gossip.Caching.Hybrid Gossip.Caching.Output Gossip.Dashboard Gossip.DataProtection Gossip.Jobs "
         + "Gossip.Hosting Gossip.Messaging Gossip.RateLimiting Gossip.SignalR")]
-    [TestCase("Gossip.Jobs", "Gossip.Membership Cronos DistributedLock.Core Gossip.Messaging")]
+    [TestCase("Gossip.Jobs", "Gossip.Membership Cronos DistributedLock.Core Gossip.Hosting Gossip.Messaging")]
     [TestCase("Gossip.ServiceDiscovery", "Gossip.Membership Gossip.Hosting Microsoft.AspNetCore.Hosting.Server.Abstractions Microsoft.Extensions.ServiceDiscovery")]
     public async Task A_library_package_has_only_the_expected_dependencies(string id, string known)
     {
