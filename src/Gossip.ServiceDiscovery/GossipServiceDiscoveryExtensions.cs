@@ -1,6 +1,7 @@
 using Gossip;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
+using Gossip.Hosting.Running;
 using Gossip.ServiceDiscovery;
 using Gossip.ServiceDiscovery.Catalog;
 using Gossip.ServiceDiscovery.Publishing;
@@ -28,6 +29,21 @@ public static class GossipServiceDiscoveryExtensions
     /// </param>
     /// <param name="configure">Changes the options.</param>
     /// <returns>The services.</returns>
+    /// <remarks>
+    /// <para>
+    /// Add a client's handler for retries before its <c>AddServiceDiscovery()</c>, or each retry goes to the same instance. Without a
+    /// messenger, the host does not wait for the join. A call right after the start then needs retries, or
+    /// <see cref="Cluster.WaitForJoinAsync"/>.
+    /// </para>
+    /// <para>
+    /// For an address with several schemes, such as <c>https+http://orders</c>, <see cref="ServiceDiscoveryOptions.AllowedSchemes"/>
+    /// applies. A gRPC client refuses such an address, so give it one scheme.
+    /// </para>
+    /// <para>
+    /// After this call, the framework no longer polls a provider without a change token every
+    /// <see cref="ServiceDiscoveryOptions.RefreshPeriod"/>. So give a provider of your own a change token.
+    /// </para>
+    /// </remarks>
     public static IServiceCollection AddGossipServiceDiscovery(
         this IServiceCollection services, string? clusterName = null, Action<GossipServiceDiscoveryOptions>? configure = null)
     {
@@ -52,25 +68,31 @@ public static class GossipServiceDiscoveryExtensions
                     ?? throw new InvalidOperationException(
                         $"Service discovery needs a cluster. Also call AddGossip({(name.Length > 0 ? $"\"{name}\"" : "")})."),
                 provider.GetRequiredClusterService<ServiceCatalog>(name));
-            feeder.AddSteps(part);
+            feeder.AddSteps(part, provider.GetClusterService<ClusterHost>(name));
             part.On(HostStep.StartWork, () => ResolverCheck.WarnOfDeadlock(provider.GetRequiredService<ILoggerFactory>()));
         });
 
         // Must come before the existing providers: the last of them assumes that DNS knows every name, and leaves nothing to later providers.
         services.Insert(0, ServiceDescriptor.Singleton<IServiceEndpointProviderFactory>(provider => new GossipEndpointProviderFactory(
             provider.GetRequiredClusterService<ServiceCatalog>(name),
-            provider.GetRequiredService<IOptionsMonitor<GossipServiceDiscoveryOptions>>().Get(name))));
+            provider.GetRequiredService<IOptionsMonitor<GossipServiceDiscoveryOptions>>().Get(name),
+            provider.GetRequiredService<IOptions<ServiceDiscoveryOptions>>().Value)));
         return services;
     }
 
     /// <summary>
-    /// Publishes the ASP.NET Core server of this host: the ports on which it listens for http and https, even if it chose a free port. If no
-    /// server listens on a port, for example with TestServer, nothing is published and a warning is logged.
+    /// Publishes the ASP.NET Core server of this host: its first port for http and its first for https, even if it chose a free port. If it
+    /// has further ports, as for gRPC, a warning is logged. If no server listens on a port, for example with TestServer, nothing is
+    /// published and a warning is logged.
     /// </summary>
     /// <param name="builder">The cluster.</param>
     /// <param name="service">The service's name: 1 to 63 letters, digits, hyphens and dots, the first a letter or digit.</param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">The name is invalid.</exception>
+    /// <remarks>
+    /// Every way of publishing needs a running <see cref="GossipOptions.TimeProvider"/>. If a test gives the node a fake clock, it must
+    /// advance that clock while the host starts.
+    /// </remarks>
     public static GossipBuilder PublishService(this GossipBuilder builder, string service) => Publish(builder, new PublishedServer(service));
 
     /// <summary>Publishes an endpoint of a service at this node's address after the host has started, when the endpoint is available.</summary>
@@ -113,6 +135,7 @@ public static class GossipServiceDiscoveryExtensions
     /// <param name="builder">The cluster.</param>
     /// <param name="section">
     /// The section, "Gossip:Services" by convention. It is read when the host starts. The host does not start if a value is invalid.
+    /// The endpoints of a service are one text with commas, and cannot be an array.
     /// </param>
     /// <returns>The builder.</returns>
     public static GossipBuilder PublishServices(this GossipBuilder builder, IConfiguration section)
@@ -123,7 +146,8 @@ public static class GossipServiceDiscoveryExtensions
 
     /// <summary>
     /// Publishes the services of this node only while none of the host's health checks with a tag is unhealthy. Without this, others go on
-    /// sending requests to an instance that is not ready, for example because it lost its database.
+    /// sending requests to an instance that is not ready, for example because it lost its database. The checks run at the start, when the
+    /// node has joined, and at each interval. Of several calls for one cluster, only the last counts, so give all checks one tag.
     /// </summary>
     /// <param name="builder">The cluster.</param>
     /// <param name="tag">The tag of the health checks, the same as for the readiness of the instance.</param>

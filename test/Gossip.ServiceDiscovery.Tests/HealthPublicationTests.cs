@@ -34,6 +34,45 @@ public sealed class HealthPublicationTests
     }
 
     [Test]
+    public async Task The_join_brings_a_check_without_waiting_for_the_interval()
+    {
+        Cluster peer = await _hosts.StartPeerAsync("peer");
+        IHost host = await _hosts.StartAsync(services =>
+        {
+            services.AddHealthChecks().AddGossip(tags: ["ready"]);
+            services.AddGossip(_hosts.Quick("a")).PublishService("orders", 8080).PublishWhileHealthy("ready", TimeSpan.FromHours(1))
+                .Configure(options => options.Seeds = [$"{_hosts.NextEndPoint()}"])
+                .ConfigureHosting(hosting => hosting.AloneStatus = HealthStatus.Unhealthy);
+        });
+        Assert.That(Published(host), Is.Empty);
+
+        await peer.JoinAsync([$"{host.Cluster().LocalMember.EndPoint}"]);
+
+        await Eventually.Async(() => Published(host).Count == 1);
+    }
+
+    [Test]
+    public async Task The_periodic_checks_go_on_after_the_join()
+    {
+        _isReady = true;
+        Cluster peer = await _hosts.StartPeerAsync("peer");
+        IHost host = await _hosts.StartAsync(services =>
+        {
+            services.AddHealthChecks()
+                .AddCheck("database", () => _isReady ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(), tags: ["ready"]);
+            services.AddGossip(_hosts.Quick("a")).PublishService("orders", 8080)
+                .PublishWhileHealthy("ready", TimeSpan.FromMilliseconds(20));
+        });
+        await peer.JoinAsync([$"{host.Cluster().LocalMember.EndPoint}"]);
+
+        _isReady = false;
+        await Eventually.Async(() => Published(host).Count == 0);
+
+        _isReady = true;
+        await Eventually.Async(() => Published(host).Count == 1);
+    }
+
+    [Test]
     public async Task Withdrawn_services_stay_withdrawn_when_the_metadata_changes()
     {
         IHost host = await _hosts.StartAsync(services =>

@@ -1,6 +1,9 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -26,6 +29,34 @@ public sealed class ServerPublicationTests
 
         Assert.That(published, Is.EqualTo(new PublishedEndpoint("orders", new Uri(app.Urls.First()).Port)));
         Assert.That(published.Port, Is.GreaterThan(0));
+    }
+
+    [Test]
+    public async Task A_second_port_of_one_scheme_causes_a_warning_with_both_and_the_cure()
+    {
+        await using WebApplication app = Build("http://127.0.0.1:0", "http://127.0.0.1:0");
+
+        await app.StartAsync();
+
+        string ports = string.Join(", ", app.Urls.Select(url => new Uri(url).Port));
+        Assert.That(
+            _hosts.Log.Entries.Where(entry => entry.Id == 126).Select(entry => entry.Text),
+            Has.One.Items.And.All.Contain($"http ports: {ports}.").And.All.Contain("PublishService(\"orders\", port, \"http\")"));
+    }
+
+    [TestCase("http://127.0.0.1:8080", "https://127.0.0.1:8443")]
+    [TestCase("http://127.0.0.1:8080", "http://[::]:8080")]
+    [TestCase("http://127.0.0.1:8080", "http://10.0.0.5:8081")]
+    public async Task One_reachable_port_for_each_scheme_causes_no_warning(string first, string second)
+    {
+        await using WebApplication app = Build(
+            server => server.ConfigureServices(services => services.AddSingleton<IServer>(_ => new IdleServer(first, second))),
+            IPAddress.Loopback);
+
+        await app.StartAsync();
+
+        Assert.That(Published(app), Has.Member(new PublishedEndpoint("orders", 8080)));
+        Assert.That(_hosts.Log.Entries.Select(entry => entry.Id), Has.No.Member(126));
     }
 
     [Test]
@@ -81,4 +112,22 @@ public sealed class ServerPublicationTests
 
     private static IReadOnlyList<PublishedEndpoint> Published(WebApplication app) =>
         ServiceRecord.Read(app.Services.GetRequiredService<Cluster>().LocalMember.Metadata.Span);
+
+    /// <summary>Has addresses, and opens no socket.</summary>
+    private sealed class IdleServer : IServer
+    {
+        public IdleServer(string first, string second) =>
+            Features.Set<IServerAddressesFeature>(new ServerAddressesFeature { Addresses = { first, second } });
+
+        public IFeatureCollection Features { get; } = new FeatureCollection();
+
+        public Task StartAsync<TContext>(IHttpApplication<TContext> application, CancellationToken cancellationToken)
+            where TContext : notnull => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public void Dispose()
+        {
+        }
+    }
 }

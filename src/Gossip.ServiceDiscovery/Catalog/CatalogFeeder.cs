@@ -1,5 +1,6 @@
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
+using Gossip.Hosting.Running;
 
 namespace Gossip.ServiceDiscovery.Catalog;
 
@@ -9,10 +10,23 @@ namespace Gossip.ServiceDiscovery.Catalog;
 /// </summary>
 internal sealed class CatalogFeeder(IClusterAccessor accessor, ServiceCatalog catalog)
 {
-    public void AddSteps(HostedPart part)
+    /// <summary>Follows the members from the node's start, so that any service can call another in its own start.</summary>
+    /// <param name="part">The part.</param>
+    /// <param name="node">The node's host; <see langword="null"/> if the application runs the node, behind an accessor of its own.</param>
+    public void AddSteps(HostedPart part, ClusterHost? node)
     {
-        part.On(HostStep.StartWork, () => part.StartLoop("follows the services of the other members", FollowAsync));
+        if (node is null)
+        {
+            part.On(HostStep.StartWork, Begin);
+        }
+        else
+        {
+            node.NodeStarted += Begin;
+        }
+
         part.On(HostStep.StopWork, part.StopLoopsAsync);
+
+        void Begin() => part.StartLoop("follows the services of the other members", FollowAsync);
     }
 
     private async Task FollowAsync(CancellationToken stoppingToken)

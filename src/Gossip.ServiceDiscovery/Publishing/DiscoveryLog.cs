@@ -25,6 +25,12 @@ internal sealed partial class DiscoveryLog(ILoggerFactory loggers)
     public partial void NoRoom(Exception exception);
 
     [LoggerMessage(
+        126, LogLevel.Warning,
+        "Service '{Service}' publishes only the first of the server's {Scheme} ports: {Ports}. Pass the port that callers need, as in "
+        + "PublishService(\"{Service}\", port, \"{Scheme}\"), and give each further port a name in a call of its own")]
+    public partial void SeveralPorts(string service, string scheme, string ports);
+
+    [LoggerMessage(
         125, LogLevel.Warning,
         "Microsoft.Extensions.ServiceDiscovery {Version} can deadlock when the instances of a service change. Until this process restarts, "
         + "calls to that service then hang, and other services keep their old endpoints. "

@@ -21,17 +21,24 @@ internal sealed class PublishedServer(string service) : IPublicationSource
     public IEnumerable<PublishedEndpoint> Resolve(IServiceProvider services, Member member)
     {
         ICollection<string> addresses = AddressesOf(services.GetService<IServer>());
-        PublishedEndpoint[] endpoints =
-        [
-            .. from address in addresses
-               let uri = Read(address)
-               where uri is not null && Schemes.Contains(uri.Scheme) && IsReachable(uri, member.EndPoint.Address)
-               group uri by uri.Scheme into uris
-               select new PublishedEndpoint(service, uris.First().Port, uris.Key),
-        ];
-        if (endpoints.Length == 0)
+        var log = new DiscoveryLog(services.GetRequiredService<ILoggerFactory>());
+        IEnumerable<IGrouping<string, int>> portsByScheme =
+            from address in addresses
+            let uri = Read(address)
+            where uri is not null && Schemes.Contains(uri.Scheme) && IsReachable(uri, member.EndPoint.Address)
+            group uri.Port by uri.Scheme;
+        List<PublishedEndpoint> endpoints = [];
+        foreach (IGrouping<string, int> ports in portsByScheme)
         {
-            var log = new DiscoveryLog(services.GetRequiredService<ILoggerFactory>());
+            endpoints.Add(new PublishedEndpoint(service, ports.First(), ports.Key));
+            if (ports.Distinct().ToArray() is { Length: > 1 } several)
+            {
+                log.SeveralPorts(service, ports.Key, string.Join(", ", several));
+            }
+        }
+
+        if (endpoints.Count == 0)
+        {
             if (addresses.Count == 0)
             {
                 log.NoServer(service);

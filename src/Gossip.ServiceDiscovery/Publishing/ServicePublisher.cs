@@ -11,6 +11,7 @@ namespace Gossip.ServiceDiscovery.Publishing;
 internal sealed class ServicePublisher(
     IServiceProvider services, IClusterAccessor accessor, IEnumerable<IPublicationSource> sources, HealthGate? health, ILoggerFactory loggers)
 {
+    private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isWithdrawn;
 
     /// <summary>Whether the metadata may lag behind <see cref="_isWithdrawn"/>. It stays set if the loop fails meanwhile.</summary>
@@ -65,24 +66,39 @@ internal sealed class ServicePublisher(
         }
     }
 
+    /// <summary>The cluster's own check usually fails until the node has joined. So the join brings one more check.</summary>
     private async Task FollowHealthAsync(HealthGate gate, Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(gate.Interval);
-        while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
+        bool awaitsJoin = true;
+        while (true)
         {
-            bool isWithdrawn = !await gate.IsOpenAsync(stopping).ConfigureAwait(false);
-            if (isWithdrawn != _isWithdrawn)
+            Task tick = timer.WaitForNextTickAsync(stopping).AsTask();
+            if (awaitsJoin && await Task.WhenAny(tick, _joined.Task).ConfigureAwait(false) != tick)
             {
-                _isWithdrawn = isWithdrawn;
-                new DiscoveryLog(loggers).HealthChanged(gate.Failure, isWithdrawn ? "withdrawn" : "published again");
-                _isChangeDue = true;
+                awaitsJoin = false;
+                await CheckHealthAsync(gate, cluster, endpoints, stopping).ConfigureAwait(false);
             }
 
-            if (_isChangeDue)
-            {
-                await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
-                _isChangeDue = false;
-            }
+            await tick.ConfigureAwait(false);
+            await CheckHealthAsync(gate, cluster, endpoints, stopping).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CheckHealthAsync(HealthGate gate, Cluster cluster, PublishedEndpoint[] endpoints, CancellationToken stopping)
+    {
+        bool isWithdrawn = !await gate.IsOpenAsync(stopping).ConfigureAwait(false);
+        if (isWithdrawn != _isWithdrawn)
+        {
+            _isWithdrawn = isWithdrawn;
+            new DiscoveryLog(loggers).HealthChanged(gate.Failure, isWithdrawn ? "withdrawn" : "published again");
+            _isChangeDue = true;
+        }
+
+        if (_isChangeDue)
+        {
+            await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
+            _isChangeDue = false;
         }
     }
 
@@ -91,7 +107,12 @@ internal sealed class ServicePublisher(
         await foreach (NodeEvent change in cluster.WatchAsync(stopping).ConfigureAwait(false))
         {
             bool isLocal = string.Equals(change.Member.Name, cluster.LocalMember.Name, StringComparison.Ordinal);
-            if (isLocal && !_isWithdrawn && !IsPublished(change.Member.Metadata))
+            if (!isLocal)
+            {
+                // Cluster.WaitForJoinAsync would also make the node ask for the application's state.
+                _joined.TrySetResult();
+            }
+            else if (!_isWithdrawn && !IsPublished(change.Member.Metadata))
             {
                 await RepeatAsync(cluster, endpoints, stopping).ConfigureAwait(false);
             }

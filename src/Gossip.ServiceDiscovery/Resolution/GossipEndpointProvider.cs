@@ -6,9 +6,10 @@ namespace Gossip.ServiceDiscovery.Resolution;
 
 /// <summary>
 /// Resolves a service to the live members that offer it. If there are several schemes (<c>https+http://orders</c>), the first one that any
-/// member offers is used. Suspected members are left out, unless there are no others.
+/// member offers and the framework's options allow is used. Suspected members are left out, unless there are no others.
 /// </summary>
-internal sealed class GossipEndpointProvider(ServiceSubscription subscription, ServiceEndpointQuery query, GossipServiceDiscoveryOptions options)
+internal sealed class GossipEndpointProvider(
+    ServiceSubscription subscription, ServiceEndpointQuery query, GossipServiceDiscoveryOptions options, ServiceDiscoveryOptions framework)
     : IServiceEndpointProvider, IHostNameFeature
 {
     /// <inheritdoc />
@@ -49,10 +50,16 @@ internal sealed class GossipEndpointProvider(ServiceSubscription subscription, S
         ServiceLocation[] named = [.. locations.Where(location => string.Equals(location.Name, name, StringComparison.Ordinal))];
         return query.IncludedSchemes.Count == 0
             ? named
-            : query.IncludedSchemes
+            : query.IncludedSchemes.Where(IsAllowed)
                 .Select(scheme => named.Where(location => string.Equals(location.Scheme, scheme, StringComparison.OrdinalIgnoreCase)))
                 .FirstOrDefault(offered => offered.Any()) ?? [];
     }
+
+    /// <summary>The framework defines its list for addresses with several schemes.</summary>
+    private bool IsAllowed(string scheme) =>
+        framework.AllowAllSchemes
+        || query.IncludedSchemes.Count == 1
+        || framework.AllowedSchemes.Contains(scheme, StringComparer.OrdinalIgnoreCase);
 
     private ServiceEndpoint EndpointOf(ServiceLocation location)
     {
