@@ -18,6 +18,8 @@ public static class GossipApplicationBuilderExtensions
     /// <remarks>
     /// In Development and in tests no settings are needed. Elsewhere the host does not start without a key (<c>GOSSIP_KEY</c> or <c>Gossip:Keys</c>) and
     /// a way to find the others (<c>Gossip:Seeds</c> or <c>Gossip:Registry</c>), unless <see cref="GossipWebOptions.Alone"/> is set.
+    /// The caches end with the host's stop, so use them no later than in <c>StopAsync</c> of a hosted service, and not on
+    /// <c>ApplicationStopped</c>.
     /// </remarks>
     public static GossipBuilder AddGossip(this IHostApplicationBuilder builder, Action<GossipWebOptions>? configure = null)
     {

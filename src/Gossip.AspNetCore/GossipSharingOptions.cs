@@ -21,7 +21,12 @@ public sealed class GossipSharingOptions
     /// </summary>
     public bool Connections { get; set; } = true;
 
-    /// <summary>Whether what is set or removed in the framework's <c>HybridCache</c> leaves the memory of the other instances.</summary>
+    /// <summary>
+    /// Whether what is set or removed in the framework's <c>HybridCache</c> leaves the memory of the other instances. If it is off, values
+    /// are still shared through the <c>IDistributedCache</c>, which is that cache's second level. To keep an entry local, give it
+    /// the flag <c>DisableDistributedCache</c>.
+    /// </summary>
+    /// <remarks>Its keys are those of <c>IDistributedCache</c>, so use no key for both, and one type for each key.</remarks>
     public bool HybridCache { get; set; } = true;
 
     /// <summary>

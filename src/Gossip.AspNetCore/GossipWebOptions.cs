@@ -1,6 +1,7 @@
 namespace Gossip.AspNetCore;
 
 /// <summary>The options of <c>builder.AddGossip()</c>. In configuration they are in the section "Gossip", beside those of the node.</summary>
+/// <remarks>In code, set them in the argument of that call. <c>services.Configure</c> only causes a warning.</remarks>
 public sealed class GossipWebOptions
 {
     /// <summary>What the instances share, if the application uses it. By default everything but <c>IMemoryCache</c>.</summary>
@@ -23,6 +24,10 @@ public sealed class GossipWebOptions
     /// application, which is the framework's default. Set it to that path in the deployment that adds Gossip to an application with users.
     /// Changing the name later makes the data unreadable that was protected in between.
     /// </summary>
+    /// <remarks>
+    /// <c>SetApplicationName</c> with the instance's own content root looks like the default, and is replaced. So set a path here. This
+    /// option has no effect if <see cref="GossipSharingOptions.LoginKeys"/> is off, or if the application calls <c>PersistKeysToGossip</c>.
+    /// </remarks>
     public string? DataProtectionName { get; set; }
 
     /// <summary>

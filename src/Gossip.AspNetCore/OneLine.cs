@@ -61,6 +61,7 @@ internal sealed class OneLine
         var application = Application.Read(context, services, _changes, wasExtended);
         Array.ForEach(_watches, watch => services.Remove(watch));
         StartCheck.Add(services, application);
+        WebOptionsCheck.Add(services);
         NodeSettings.Add(services, application);
         SharedParts.Add(services, application);
         ForwardingSetup.Add(services, application.Options);

@@ -23,6 +23,10 @@ public static class GossipRateLimitingExtensions
     /// <param name="builder">The cluster.</param>
     /// <param name="configure">Changes the options, after they were read from the section <c>Gossip:RateLimiting</c>. The host does not start if one is not valid.</param>
     /// <returns>The cluster.</returns>
+    /// <remarks>
+    /// This wraps <see cref="RateLimiterOptions.GlobalLimiter"/>, so that no request counts twice. Set that with <c>AddRateLimiter</c> or
+    /// <c>Configure</c>: a <c>PostConfigure</c> after this call replaces the wrapper, and a request can then take two of its permits.
+    /// </remarks>
     public static GossipBuilder AddRateLimiting(this GossipBuilder builder, Action<SharedRateLimitOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);

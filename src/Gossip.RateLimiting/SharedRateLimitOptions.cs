@@ -1,6 +1,9 @@
 namespace Gossip.RateLimiting;
 
-/// <summary>The options that apply to all shared rate limits of an instance.</summary>
+/// <summary>
+/// The options that apply to all shared rate limits of an instance. They have no name, and are read from <c>Gossip:RateLimiting</c>, even
+/// if the cluster has a name and a section of its own.
+/// </summary>
 public sealed class SharedRateLimitOptions
 {
     /// <summary>
