@@ -120,7 +120,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     /// <inheritdoc />
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) => key is null
         ? _cache.RemoveAsync(key!, cancellationToken)
-        : RemoveAsync(() => RemoveKeyAsync(key, cancellationToken), key, ChangeKind.Key);
+        : RemoveAsync(() => RemoveKeyAsync(key, cancellationToken), key, ChangeKind.Key, cancellationToken);
 
     /// <inheritdoc />
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
@@ -130,7 +130,7 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
             return _cache.RemoveByTagAsync(tag, cancellationToken);
         }
 
-        return RemoveAsync(() => RemoveTagAsync(tag, cancellationToken), tag, ChangeKind.Tag);
+        return RemoveAsync(() => RemoveTagAsync(tag, cancellationToken), tag, ChangeKind.Tag, cancellationToken);
     }
 
     /// <inheritdoc />
@@ -192,10 +192,17 @@ internal sealed class GossipHybridCache : HybridCache, INoticeTarget, IAsyncDisp
     private ValueTask Start(WatchedLevel.Change change, Func<ValueTask> call) => _level is null ? call() : _level.Watch(change, call);
 
     /// <summary>A removal is announced even if its call throws before it returns a task.</summary>
-    private ValueTask RemoveAsync(Func<ValueTask> call, string name, ChangeKind kind)
+    private async ValueTask RemoveAsync(Func<ValueTask> call, string name, ChangeKind kind, CancellationToken cancellationToken)
     {
         var change = new WatchedLevel.Change();
-        return AnnounceAfterAsync(() => Start(change, call), change, name, kind);
+        try
+        {
+            await AnnounceAfterAsync(() => Start(change, call), change, name, kind).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested && _level is { IsAdded: true })
+        {
+            // The removal is repaired. Without the added level the call would return, and one for several keys or tags would go on.
+        }
     }
 
     /// <summary>Until now, a read could still find the old value in the second level.</summary>

@@ -1,5 +1,7 @@
+using Gossip.Caching.Hybrid;
 using Gossip.Messaging;
 using Gossip.TestSupport.Hosting;
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -39,6 +41,30 @@ public sealed class HybridCacheChangeTests
             Throws.InstanceOf(isCancelled ? typeof(OperationCanceledException) : typeof(IOException)));
 
         await receiver.LosesAsync("price");
+    }
+
+    [Test]
+    public async Task With_an_added_level_a_cancelled_removal_reaches_every_key_and_tag([Values] bool byTag)
+    {
+        var level = new SecondLevel();
+        await using var hosts = new GossipHosts();
+        HybridCache[] caches = [await StartAsync(), await StartAsync()];
+        string[] names = ["price", "stock"];
+        foreach (HybridCache cache in caches)
+        {
+            await Task.WhenAll(names.Select(name => cache.FillAsync(name, tag: name)));
+        }
+
+        var cancelled = new CancellationToken(canceled: true);
+        await (byTag ? caches[0].RemoveByTagAsync(names, cancelled) : caches[0].RemoveAsync(names, cancelled));
+
+        await Task.WhenAll(caches.SelectMany(cache => names.Select(cache.LosesAsync)));
+
+        async Task<HybridCache> StartAsync() => (await hosts.StartAsync(services => services
+            .AddSingleton<IDistributedCache>(level)
+            .AddSingleton<ISecondLevelFilter>(new AddedLevel())
+            .AddHybridCache()
+            .AddGossipInvalidation())).HybridCache();
     }
 
     [Test]
@@ -210,4 +236,13 @@ public sealed class HybridCacheChangeTests
         "all" => cache.RemoveByTagAsync("*", token),
         _ => cache.SetAsync("price", 2, cancellationToken: token),
     };
+
+    private sealed class AddedLevel : ISecondLevelFilter
+    {
+        public bool IsLevelAdded => true;
+
+        public IDistributedCache Wrap(IDistributedCache cache) => cache;
+
+        public IHybridCacheSerializer<T> Wrap<T>(IHybridCacheSerializer<T> serializer) => serializer;
+    }
 }
