@@ -316,7 +316,7 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
                 while (subscription.TryTake(out string key, out MapEntry? entry))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    yield return entry is not null && !_replica.HasExpired(entry) && TryRead(entry, out T? value)
+                    yield return entry is not null && TryRead(entry, out T? value)
                         ? new MapChange<T>(key, IsRemoved: false, value)
                         : new MapChange<T>(key, IsRemoved: true, default);
                 }

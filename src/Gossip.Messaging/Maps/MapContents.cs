@@ -212,6 +212,15 @@ internal sealed class MapContents
         _subscriptions.Add(subscription);
     }
 
+    /// <summary>Takes over a later deadline. It can revive an entry that a watcher has seen expire.</summary>
+    public void Extend(ExpiringEntry entry, long deadline)
+    {
+        if (entry.Extend(deadline) && _subscriptions.Count > 0)
+        {
+            Tell(entry.Key, Find(entry.Key, entry.KeyHash));
+        }
+    }
+
     public void Unsubscribe(MapSubscription subscription) => _subscriptions.Remove(subscription);
 
     /// <summary>Ends all subscriptions once they have been read to their end.</summary>
@@ -261,6 +270,11 @@ internal sealed class MapContents
         MapEntry? latest = Find(key, keyHash);
         _preview?.TryRemove(key, out _);
         VisibleCount += (latest is null ? 0 : 1) - (shown is null ? 0 : 1);
+        Tell(key, latest);
+    }
+
+    private void Tell(string key, MapEntry? latest)
+    {
         foreach (MapSubscription subscription in _subscriptions)
         {
             subscription.Offer(key, latest);

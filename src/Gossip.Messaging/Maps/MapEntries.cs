@@ -155,7 +155,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
 
             if (present is ExpiringEntry { IsRemoval: false } renewed && !entry.IsRemoval && entry.Stamp == present.Stamp)
             {
-                renewed.Extend(entry.Deadline);
+                _contents.Extend(renewed, entry.Deadline);
                 _contents.Shared.Renew(renewed, entry.Renewed);
             }
             else
@@ -242,7 +242,7 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         if (isSameWrite && !entry.IsRemoval)
         {
             // Of two renewals at the same time, the one with the earlier stamp can have the later deadline.
-            ((ExpiringEntry)present).Extend(present.Renewed.Outdoes(entry.Renewed) ? entry.Deadline : 0);
+            _contents.Extend((ExpiringEntry)present, present.Renewed.Outdoes(entry.Renewed) ? entry.Deadline : 0);
         }
         else if (present.IsLapse ? !entry.IsRemoval : entry.IsLapse && entry.Stamp == present.Stamp)
         {

@@ -93,7 +93,7 @@ internal sealed partial class MapReplica
         SharedEntries shared = _map.Contents.Shared;
         if (shared.Find(loaded.Key, loaded.KeyHash) is ExpiringEntry { IsRemoval: false } entry && journals.RenewalOf(entry) is { } renewal)
         {
-            entry.Extend(renewal.Deadline);
+            _map.Contents.Extend(entry, renewal.Deadline);
             shared.Renew(entry, renewal.Renewed);
             _links.Offer(entry.Key, MapOffer.Shared);
         }

@@ -223,7 +223,7 @@ internal sealed partial class MapReplica
 
     public MapSubscription Subscribe()
     {
-        var subscription = new MapSubscription();
+        var subscription = new MapSubscription(HasExpired);
         lock (_gate)
         {
             _map.Contents.Subscribe(subscription);

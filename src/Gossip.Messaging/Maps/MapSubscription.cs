@@ -6,7 +6,8 @@ namespace Gossip.Messaging.Maps;
 /// The unread changes of one watcher of a map, at most one for each key. So the memory of a watcher that never reads is limited by the number of
 /// entries. Merging drops intermediate states, but never the last one.
 /// </summary>
-internal sealed class MapSubscription
+/// <param name="hasExpired">Tells an entry that readers no longer see, although the map has not dropped it yet.</param>
+internal sealed class MapSubscription(Predicate<MapEntry> hasExpired)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<(string Key, MapEntry? Entry)> _unread = new();
@@ -53,7 +54,7 @@ internal sealed class MapSubscription
     public async ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
         await _signal.Reader.WaitToReadAsync(cancellationToken) && _signal.Reader.TryRead(out _);
 
-    /// <summary>Takes the oldest unread change.</summary>
+    /// <summary>Takes the oldest unread change. An entry that has expired comes as a removal.</summary>
     /// <returns><see langword="false"/> when all changes have been read.</returns>
     public bool TryTake(out string key, out MapEntry? entry)
     {
@@ -67,8 +68,9 @@ internal sealed class MapSubscription
 
             _unread.RemoveFirst();
             _unreadByKey.Remove(key);
-            if (entry is null)
+            if (entry is null || hasExpired(entry))
             {
+                entry = null;
                 _told.Remove(key);
             }
             else
