@@ -88,6 +88,9 @@ public sealed class ReplicatedMapOptions
     /// is one that has got another name. A file that is not encrypted is never loaded, and is renamed to end in <c>.unread</c>. So set this
     /// on one member at a time, while another has the entries.
     /// </summary>
+    /// <remarks>
+    /// Without <see cref="SaveOnlyAtStop"/>, a file that has a former key is written again with the primary one, within 10 seconds.
+    /// </remarks>
     public Keyring? FileKeyring { get; set; }
 
     /// <summary>

@@ -46,7 +46,7 @@ internal sealed class HostedDisk(Disk disk) : IMapDisk
     public void WriteSealed(Stream output, IEnumerable<ReadOnlyMemory<byte>> parts, Keyring keys, string purpose) =>
         Seal.Write(output, parts, keys, purpose);
 
-    public void ReadSealed(Stream input, Keyring keys, string purpose, Action<ReadOnlySpan<byte>> take) =>
+    public bool ReadSealed(Stream input, Keyring keys, string purpose, Action<ReadOnlySpan<byte>> take) =>
         Seal.Read(input, keys, purpose, take);
 
     public ReadOnlyMemory<byte> OpenSealed(ArraySegment<byte> data, Keyring keys, string purpose) => Seal.Open(data, keys, purpose).Content;

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Gossip.Messaging.Ports;
 using Gossip.Security;
 using Gossip.Wire;
@@ -27,6 +28,12 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
     /// <summary>The time of the file that was read last.</summary>
     private DateTime _read;
 
+    /// <summary>
+    /// The hash of the key with which this member has last read or written the file. Empty if that was a former key even then, and
+    /// <see langword="null"/> if there was no such file or key.
+    /// </summary>
+    private byte[]? _key;
+
     /// <summary>Whether the file of a stop is still expected. Another instance can write it while this one starts.</summary>
     private bool _isExpected = true;
 
@@ -52,7 +59,9 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
                 return null;
             }
 
-            MapImage image = Format.Read(file, isWanted: _ => true);
+            byte[]? primary = HashPrimaryKey();
+            MapImage image = Format.Read(file, isWanted: _ => true, out bool hasFormerKey);
+            _key = hasFormerKey ? [] : primary;
             (_saved, _read) = (image.Hash, written);
             return image;
         }
@@ -91,10 +100,12 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
         }
     }
 
-    /// <summary>Writes the content, unless the file has the same entries.</summary>
+    /// <summary>Writes the content, unless the file has the same entries and the primary key.</summary>
     public void Write(MapReplica replica)
     {
-        if (replica.Hash == _saved && (_saved == 0 || IsStillThere(replica)))
+        byte[]? primary = HashPrimaryKey();
+        bool hasSameEntries = replica.Hash == _saved && (_saved == 0 || IsStillThere(replica));
+        if (hasSameEntries && !HasOtherKey(primary, replica))
         {
             return;
         }
@@ -109,7 +120,15 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
             return true;
         });
         _saved = image.Hash;
+        _key = primary;
     }
+
+    /// <summary>A key that is removed from its keyring must not stay in memory here.</summary>
+    private byte[]? HashPrimaryKey() => keys is null ? null : SHA256.HashData(keys.GetPrimaryKey());
+
+    /// <summary>Such a file would be lost with its key, although the map has not changed.</summary>
+    private bool HasOtherKey(byte[]? primary, MapReplica replica) =>
+        _key is not null && !_key.AsSpan().SequenceEqual(primary) && IsStillThere(replica);
 
     /// <summary>A volume can come back empty. Another instance can delete the file of a stop at any moment.</summary>
     private bool IsStillThere(MapReplica replica) => !replica.Options.SaveOnlyAtStop && disk.Exists(_path);

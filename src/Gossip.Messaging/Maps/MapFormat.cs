@@ -42,12 +42,16 @@ internal sealed class MapFormat(IMapDisk disk, string map, MapClock clock, Keyri
     /// <param name="file">The file.</param>
     /// <param name="isWanted">Chooses the entries to return. It sees them before they are verified.</param>
     /// <exception cref="InvalidDataException">The bytes are damaged, or of another map. The message ends a sentence.</exception>
-    public MapImage Read(Stream file, Predicate<MapEntry> isWanted)
+    public MapImage Read(Stream file, Predicate<MapEntry> isWanted) => Read(file, isWanted, out _);
+
+    /// <summary>Does the same, and tells whether a key other than the primary one has opened the file.</summary>
+    public MapImage Read(Stream file, Predicate<MapEntry> isWanted, out bool hasFormerKey)
     {
+        hasFormerKey = false;
         var parser = new MapImageParser(map, ToOwnAge(clock), isWanted);
         if (keys is not null)
         {
-            disk.ReadSealed(file, keys, Purpose, parser.Add);
+            hasFormerKey = !disk.ReadSealed(file, keys, Purpose, parser.Add);
             return parser.Finish();
         }
 

@@ -49,7 +49,8 @@ internal interface IMapDisk
     void WriteSealed(Stream output, IEnumerable<ReadOnlyMemory<byte>> parts, Keyring keys, string purpose);
 
     /// <summary>Decrypts what <see cref="WriteSealed"/> wrote, one part at a time.</summary>
-    void ReadSealed(Stream input, Keyring keys, string purpose, Action<ReadOnlySpan<byte>> take);
+    /// <returns>Whether the primary key has opened it.</returns>
+    bool ReadSealed(Stream input, Keyring keys, string purpose, Action<ReadOnlySpan<byte>> take);
 
     /// <summary>Decrypts what <see cref="WriteSealed"/> wrote, all in one piece.</summary>
     ReadOnlyMemory<byte> OpenSealed(ArraySegment<byte> data, Keyring keys, string purpose);
