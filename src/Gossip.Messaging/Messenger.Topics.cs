@@ -34,7 +34,7 @@ public sealed partial class Messenger
     /// </remarks>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or the message is too long.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
+    /// <exception cref="ObjectDisposedException">The messenger is disposed, or its node has shut down.</exception>
     public ValueTask PublishAsync<T>(string topic, T message, CancellationToken cancellationToken = default) => Boundary.CallAsync(
         static call => call.Messenger.PublishInOrderAsync(call.Topic, call.Message, call.Token),
         (Messenger: this, Topic: topic, Message: message, Token: cancellationToken));

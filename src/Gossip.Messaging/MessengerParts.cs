@@ -308,6 +308,7 @@ internal sealed class MessengerParts
     private void End()
     {
         Context.Supervisor.ExpectDisposal();
+        Topics.Close();
         _ending.Cancel();
         Requests.Close();
         Streams.Close();

@@ -30,4 +30,15 @@ public sealed class CrashedNodeTests
         cluster.Run(() => messengers[2].DisposeAsync().AsTask());
         Assert.That(log.Entries.Where(entry => entry.Level >= LogLevel.Error), Is.Empty);
     }
+
+    [Test]
+    public void Publishing_throws_after_the_node_has_shut_down()
+    {
+        using var messengers = new MessengerFixture(2);
+
+        messengers.Cluster.Run(async () => await messengers[0].Cluster.DisposeAsync());
+        messengers.Advance(0.01);
+
+        Assert.That(() => messengers.Publish(0, "numbers", 1), Throws.TypeOf<ObjectDisposedException>());
+    }
 }
