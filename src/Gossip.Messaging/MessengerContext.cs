@@ -24,6 +24,7 @@ internal sealed class MessengerContext
         (Log, QuorumLog) = (new MessengerLog(Logger), new QuorumLog(Logger));
         Supervisor = options.Supervisor ?? new Supervisor("the cluster", Time, node.LoggerFactory);
         Host = new ActorHost(scheduler, Time, (part, exception, _) => Node.PartFailed(part, exception));
+        IsSimulated = scheduler is ISimulatedScheduler;
         Errands = new Errands((part, exception) => Node.PartFailed(part, exception));
 
         // With a fixed seed, the time keeps the messengers of one node apart.
@@ -40,6 +41,9 @@ internal sealed class MessengerContext
 
     /// <inheritdoc cref="ActorHost.Boundary"/>
     public CallerBoundary Boundary => Host.Boundary;
+
+    /// <summary>Whether the messenger runs in a simulation, where nothing may continue on the thread pool.</summary>
+    public bool IsSimulated { get; }
 
     public TimeProvider Time => NodeOptions.TimeProvider;
 

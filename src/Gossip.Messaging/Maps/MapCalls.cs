@@ -6,7 +6,7 @@ namespace Gossip.Messaging.Maps;
 /// The application's calls that wait on one map: until this copy has caught up, and until the others have confirmed a write. The writes of
 /// one key take effect here in the order of the calls. Their confirmations overlap.
 /// </summary>
-internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoundary boundary)
+internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoundary boundary, bool isSimulated)
 {
     private readonly CallOrder _order = new();
 
@@ -41,7 +41,10 @@ internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoun
         }
     }
 
-    /// <summary>The bare task of a completion runs no caller inside the library, and wakes a blocked one without the thread pool.</summary>
+    /// <summary>
+    /// The bare task of a completion runs no caller inside the library, and wakes a blocked one without the thread pool. A simulation
+    /// cannot use it, because <see cref="Task.WhenAll(Task[])"/> over such tasks continues on the pool.
+    /// </summary>
     public ValueTask WaitForConfirmationAsync(TaskCompletionSource? confirmed, CancellationToken cancellationToken)
     {
         if (confirmed is null)
@@ -49,7 +52,7 @@ internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoun
             return default;
         }
 
-        return cancellationToken.CanBeCanceled
+        return cancellationToken.CanBeCanceled || isSimulated
             ? boundary.CallAsync(
                 static call => new ValueTask(call.Done.AwaitAsync(call.Token)), (Done: confirmed, Token: cancellationToken))
             : new ValueTask(confirmed.Task);

@@ -55,6 +55,9 @@ internal sealed class MapExchange(
     /// <inheritdoc cref="MessengerOptions.UsesFiles"/>
     public bool UsesFiles { get; init; } = true;
 
+    /// <inheritdoc cref="MessengerContext.IsSimulated"/>
+    public bool IsSimulated { get; init; }
+
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
 
@@ -247,7 +250,7 @@ internal sealed class MapExchange(
         MapSaver? file = !replica.IsSavedTogether && options.File is { } path
             ? new MapSaver(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring), diagnostics)
             : null;
-        var calls = new MapCalls(replica, timeProvider, Boundary);
+        var calls = new MapCalls(replica, timeProvider, Boundary, IsSimulated);
         var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file);
         using IDisposable? watch = WatchOpening(name, options.File);
         file?.Open();

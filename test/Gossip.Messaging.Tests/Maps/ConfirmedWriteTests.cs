@@ -19,6 +19,16 @@ public sealed class ConfirmedWriteTests
     }
 
     [Test]
+    public void Writes_that_are_awaited_together_stay_in_the_simulation()
+    {
+        using var maps = new MapCluster(2, new ReplicatedMapOptions { ConfirmWrites = true });
+
+        maps.Cluster.Run(async () => await Task.WhenAll(maps[0].SetAsync("one", "1").AsTask(), maps[0].SetAsync("two", "2").AsTask()));
+
+        Assert.That(maps[1].Keys, Is.EquivalentTo(["one", "two"]));
+    }
+
+    [Test]
     public void Concurrent_writes_share_their_round_trip()
     {
         using var maps = new MapCluster(3, Confirmed);
