@@ -30,6 +30,9 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
     private readonly ShardLog _log = new(logger);
     private readonly Dictionary<string, ShardGroup> _groups = new(StringComparer.Ordinal);
 
+    /// <summary>The groups for which ignored options were reported.</summary>
+    private readonly HashSet<ShardGroup> _warnedOf = [];
+
     /// <summary>What each linked member has said about its groups, including those that this node has not opened.</summary>
     private readonly Dictionary<Connection, Dictionary<string, ShardMember>> _connections = [];
 
@@ -80,6 +83,11 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
         if (group.Count != count)
         {
             throw new ArgumentException($"This node has opened '{name}' with {group.Count} shards.", nameof(count));
+        }
+
+        if (options is not null)
+        {
+            CheckOptions(options, group);
         }
 
         foreach (ShardMember member in others)
@@ -197,6 +205,19 @@ internal sealed class ShardExchange(string node, Func<Member> self, TimeProvider
         {
             group.Follow();
         }
+    }
+
+    private void CheckOptions(ShardOptions options, ShardGroup group)
+    {
+        lock (_gate)
+        {
+            if (options == group.Options || !_warnedOf.Add(group))
+            {
+                return;
+            }
+        }
+
+        _log.OptionsIgnored(group.Name, options, group.Options);
     }
 
     private void CheckCount(ShardMember member, ShardGroup group)
