@@ -177,7 +177,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <summary>Returns the replicated map of this name. The first call of a process creates it, reads its file if it has one, and begins to load it.</summary>
     /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
-    /// <param name="options">The options; used by the first call only.</param>
+    /// <param name="options">
+    /// The options; by default those of <c>AddMap</c>. Only the first call uses them. Other values in a later call are logged as a warning.
+    /// </param>
     /// <returns>The map. One that is opened before the start is loaded when the messenger is ready.</returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or an option is out of range.</exception>
     /// <exception cref="InvalidOperationException">This process has a map of this name with values of another type.</exception>

@@ -94,6 +94,9 @@ public sealed record MessengerOptions
     /// <summary>Whether <see cref="GossipLimits.RestartTime"/> is infinite only because the host has the WAN preset.</summary>
     internal bool PresetHidesCrashes { get; init; }
 
+    /// <summary>The options that the host has registered for maps, by name. A call without options uses them.</summary>
+    internal IReadOnlyDictionary<string, ReplicatedMapOptions?>? RegisteredMaps { get; init; }
+
     /// <summary>Whether maps use their files. They do not under a design-time tool.</summary>
     internal bool UsesFiles { get; init; } = true;
 

@@ -68,6 +68,7 @@ internal sealed class MessengerParts
             WaitUntilLinkedAsync = LinkedAsync,
             UsesFiles = Context.Options.UsesFiles,
             IsSimulated = context.IsSimulated,
+            Registered = context.Options.RegisteredMaps,
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)

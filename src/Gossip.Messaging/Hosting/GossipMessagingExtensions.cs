@@ -59,13 +59,15 @@ public static class GossipMessagingExtensions
     /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
     /// <param name="builder">The cluster.</param>
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
-    /// <param name="options">The options of the map.</param>
+    /// <param name="options">The options of the map. They also apply if a service calls <c>Map</c> earlier, without options.</param>
     /// <returns>The cluster.</returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public static GossipBuilder AddMap<T>(this GossipBuilder builder, string name, ReplicatedMapOptions? options = null)
     {
         MessengerGuard.CheckName(name);
-        builder.AddMessaging().Services.OpenWithMessenger((_, messenger) => messenger.Map<T>(name, options), builder.Name);
+        builder.AddMessaging().Services
+            .AddKeyedSingleton(builder.Name, new RegisteredMap(name, options))
+            .OpenWithMessenger((_, messenger) => messenger.Map<T>(name, options), builder.Name);
         return builder;
     }
 

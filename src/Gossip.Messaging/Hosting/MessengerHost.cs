@@ -129,6 +129,9 @@ internal sealed class MessengerHost : IMessengerAccessor, IConditionSource, IAsy
                 _services, $"epoch of a map 1\n{(scope == MessageScope.Application ? application : "")}\n{map}", _name)),
             Supervisor = _services.GetRequiredService<Supervisors>().Of(_name),
             Registry = registry is null ? null : new HostedRegistry(registry),
+            RegisteredMaps = _services.GetClusterServices<RegisteredMap>(_name)
+                .DistinctBy(map => map.Name)
+                .ToDictionary(map => map.Name, map => map.Options),
             IsDevelopment = IsDesignTime || _services.GetService<IHostEnvironment>()?.IsDevelopment() == true,
             PresetHidesCrashes = node.Limits.RestartTime == Timeout.InfiniteTimeSpan && IsRestartTimeOfWanPreset(),
         });
@@ -205,3 +208,8 @@ internal sealed class MessengerHost : IMessengerAccessor, IConditionSource, IAsy
 /// <summary>Something that is opened before the messenger starts.</summary>
 /// <param name="Open">Opens it.</param>
 internal sealed record SharedPart(Action<IServiceProvider, Messenger> Open);
+
+/// <summary>A map that was added to the host.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Options">Its options, if it has any.</param>
+internal sealed record RegisteredMap(string Name, ReplicatedMapOptions? Options);

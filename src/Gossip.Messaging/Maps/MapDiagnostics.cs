@@ -80,6 +80,8 @@ internal sealed class MapDiagnostics(ILogger logger, GuardedMeter meter, TimePro
 
     public void LimitsDiffer(string map, long limit, long largest) => _log.LimitsDiffer(map, limit, largest);
 
+    public void OptionsIgnored(string map, string ignored, string used) => _log.OptionsIgnored(map, ignored, used);
+
     public void Withdrawn(string reason) => _log.Withdrawn(reason);
 
     public void FileNotRead(string map, string reason) => _log.FileNotRead(map, reason);
@@ -140,6 +142,13 @@ internal sealed partial class MapLog(ILogger logger)
         LogLevel.Warning,
         "Map '{Map}' has waited for {Path} for over {Seconds} s, and cannot be saved meanwhile. Check the disk or the network share")]
     public partial void DiskHangs(string map, string path, double seconds);
+
+    [LoggerMessage(
+        208,
+        LogLevel.Warning,
+        "Map '{Map}' ignores the options {Ignored}, because an earlier call has opened it with {Used}. Pass the options to AddMap, or to "
+        + "the first call of Map, and leave them out of the other calls")]
+    public partial void OptionsIgnored(string map, string ignored, string used);
 
     [LoggerMessage(
         270,

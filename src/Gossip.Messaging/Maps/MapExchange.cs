@@ -58,6 +58,9 @@ internal sealed class MapExchange(
     /// <inheritdoc cref="MessengerContext.IsSimulated"/>
     public bool IsSimulated { get; init; }
 
+    /// <inheritdoc cref="MessengerOptions.RegisteredMaps"/>
+    public IReadOnlyDictionary<string, ReplicatedMapOptions?>? Registered { get; init; }
+
     /// <inheritdoc cref="LifeCycle.WaitUntilLinkedAsync"/>
     public Func<CancellationToken, ValueTask> WaitUntilLinkedAsync { get; init; } = _ => default;
 
@@ -72,10 +75,19 @@ internal sealed class MapExchange(
     public ReplicatedMap<T> Map<T>(string name, ReplicatedMapOptions? options = null)
     {
         MessengerGuard.CheckName(name);
-        options ??= new ReplicatedMapOptions();
-        options.Validate();
-        return (FindOpen(name) ?? Open<T>(name, options)).Map as ReplicatedMap<T>
-            ?? throw new InvalidOperationException($"The map '{name}' exists, but its values are not of the type {typeof(T)}.");
+        options?.Validate();
+        Entry entry = FindOpen(name) ?? Open<T>(name, options ?? FindRegistered(name));
+        if (entry.Map is not ReplicatedMap<T> map)
+        {
+            throw new InvalidOperationException($"The map '{name}' exists, but its values are not of the type {typeof(T)}.");
+        }
+
+        if (options is not null)
+        {
+            entry.Options.Compare(options);
+        }
+
+        return map;
     }
 
     /// <inheritdoc />
@@ -232,6 +244,13 @@ internal sealed class MapExchange(
         return _mapsByName.GetValueOrDefault(name) is { IsOpen: true } entry ? entry : null;
     }
 
+    private ReplicatedMapOptions FindRegistered(string name)
+    {
+        ReplicatedMapOptions options = Registered?.GetValueOrDefault(name) ?? new ReplicatedMapOptions();
+        options.Validate();
+        return options;
+    }
+
     private Entry Open<T>(string name, ReplicatedMapOptions options)
     {
         lock (_opening)
@@ -243,6 +262,7 @@ internal sealed class MapExchange(
 
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
+        var first = new FirstOptions(name, options.Copy(), diagnostics);
         options = options.Copy();
         options.File = UsesFiles ? options.File : null;
         var state = new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set };
@@ -251,7 +271,7 @@ internal sealed class MapExchange(
             ? new MapSaver(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring), diagnostics)
             : null;
         var calls = new MapCalls(replica, timeProvider, Boundary, IsSimulated);
-        var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file);
+        var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file, first);
         using IDisposable? watch = WatchOpening(name, options.File);
         file?.Open();
         lock (_creation)
@@ -309,7 +329,8 @@ internal sealed class MapExchange(
     /// <param name="Replica">Its content.</param>
     /// <param name="Calls">The calls that wait on it.</param>
     /// <param name="File">Its file, if it has one for itself.</param>
-    private sealed record Entry(object Map, MapReplica Replica, MapCalls Calls, MapSaver? File)
+    /// <param name="Options">What it was opened with.</param>
+    private sealed record Entry(object Map, MapReplica Replica, MapCalls Calls, MapSaver? File, FirstOptions Options)
     {
         private volatile bool _isOpen;
 
