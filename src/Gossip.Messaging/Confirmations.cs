@@ -37,10 +37,6 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
         return missing.Length > 0 || MayHaveMissedAll() ? new FlushFailedException(missing) : null;
     }
 
-    /// <summary>Waits until each peer that is connected now has handled what was sent so far, and its replies have arrived.</summary>
-    public Task RoundTripWithAllAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(peers.Connections.Select(connection => requests.RoundTripAsync(connection, cancellationToken)));
-
     /// <summary>Returns whether no seed has answered, and others may be running. One that drains is a peer, but no member.</summary>
     private bool MayHaveMissedAll()
     {

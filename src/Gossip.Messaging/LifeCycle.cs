@@ -132,9 +132,15 @@ internal sealed class LifeCycle(MessengerContext context, Mesh mesh, SeedCheck s
         if (_state != MessengerState.Stopped)
         {
             await mesh.WaitForMembersAsync(cancellationToken);
-            await _changes.UntilAsync(IsLoaded, cancellationToken);
         }
 
+        await WaitUntilLoadedAsync(cancellationToken);
+    }
+
+    /// <summary>Waits until no load is left.</summary>
+    public async Task WaitUntilLoadedAsync(CancellationToken cancellationToken)
+    {
+        await _changes.UntilAsync(IsLoaded, cancellationToken);
         ObjectDisposedException.ThrowIf(_state == MessengerState.Stopped, typeof(Messenger));
     }
 

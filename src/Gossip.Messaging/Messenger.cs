@@ -107,13 +107,14 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// it after <see cref="Cluster.JoinAsync"/>, or after opening a map, to wait for these too. Members that do not answer are waited for no longer
     /// than <see cref="MessengerOptions.StartTimeout"/> says, unless a map confirms its writes or something is <see cref="RequireBeforeReady">required</see>.
     /// </summary>
+    /// <remarks>A map without confirmed writes that has met no other copy yet is loaded once more, from the members found since.</remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when the messenger is ready. It may be alone: see <see cref="LinkCount"/>.</returns>
     /// <exception cref="InvalidOperationException">The messenger was injected, and its host has not started in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger has stopped.</exception>
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
-        Boundary.CallAsync(() => _parts.Life.WaitUntilReadyAsync(cancellationToken));
+        Boundary.CallAsync(() => _parts.WaitUntilReadyAsync(cancellationToken));
 
     /// <summary>Adds a step to the start, for a library that shares its own state: the messenger is not ready before that is loaded.</summary>
     /// <param name="what">What is loaded, for the log, such as "the exchange rates".</param>

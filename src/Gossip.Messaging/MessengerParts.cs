@@ -27,6 +27,7 @@ internal sealed class MessengerParts
 
     private readonly CancellationTokenSource _ending = new();
     private readonly Confirmations _confirmations;
+    private readonly MapFetches _fetches;
     private readonly Leases _leases;
     private readonly GuardedMeter _metrics;
     private volatile bool _isClosing;
@@ -53,6 +54,7 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Publications = new Publications(context, Life, Topics);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
+        _fetches = new MapFetches(Peers, Requests, Life);
         var diagnostics = new MapDiagnostics(context.Logger, _metrics, context.Time);
         Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(
             context.Instance, context.Time, context.Services, serializer, diagnostics)
@@ -61,7 +63,7 @@ internal sealed class MessengerParts
             Changes = Peers.Changes,
             Confirm = (replica, parts) => new ConfirmedMap(replica, parts, _leases) { Keep = Snapshots.Add },
             Opened = map => Life.Load(
-                $"the entries of the map '{map.Name}'",
+                MapFetches.Describe(map),
                 timeout => LoadAsync(map, timeout),
                 map.Options.ConfirmWrites,
                 () => map.BehindReason),
@@ -171,6 +173,15 @@ internal sealed class MessengerParts
     public ValueTask LinkedAsync(CancellationToken cancellationToken) =>
         Life.IsLinked && !_isClosing && !cancellationToken.IsCancellationRequested ? default : WaitUntilLinkedAsync(cancellationToken);
 
+    /// <inheritdoc cref="Messenger.WaitUntilReadyAsync"/>
+    public async Task WaitUntilReadyAsync(CancellationToken cancellationToken)
+    {
+        MapReplica[] uncompared = [.. Maps.Replicas.Where(map => !map.HasCompared)];
+        await Life.WaitUntilReadyAsync(cancellationToken);
+        Array.ForEach(uncompared, _fetches.FetchFromNewMembers);
+        await Life.WaitUntilLoadedAsync(cancellationToken);
+    }
+
     /// <summary>Waits until all peers have handled everything so far, for at most <see cref="MessengerOptions.FlushTimeout"/>.</summary>
     /// <returns>What has not been confirmed; <see langword="null"/> if all is well.</returns>
     public async Task<FlushFailedException?> FlushAsync(CancellationToken cancellationToken)
@@ -252,7 +263,6 @@ internal sealed class MessengerParts
         ThrowIfClosing();
     }
 
-    /// <summary>A peer without the map does not answer. After a round trip, all that have it have answered.</summary>
     private async Task LoadAsync(MapReplica map, CancellationToken timeout)
     {
         try
@@ -264,7 +274,7 @@ internal sealed class MessengerParts
             }
             else
             {
-                await FetchAsync(map, timeout);
+                await _fetches.FetchAsync(map, timeout);
             }
         }
         catch (ObjectDisposedException)
@@ -278,16 +288,10 @@ internal sealed class MessengerParts
         }
     }
 
-    private async Task FetchAsync(MapReplica map, CancellationToken timeout)
-    {
-        await _confirmations.RoundTripWithAllAsync(timeout);
-        await Peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
-    }
-
     /// <summary>Only the registry can keep a copy behind for good. The health check says so, and needs the web server for that.</summary>
     private async Task CatchUpAsync(MapReplica map, CancellationToken stopping)
     {
-        await FetchAsync(map, stopping);
+        await _fetches.FetchAsync(map, stopping);
         map.TakePart();
         if (map.Options.Precondition is { } precondition)
         {

@@ -20,7 +20,7 @@ public sealed class LayeringTests
     ];
 
     /// <summary>The types that stand on all folders. Of the folders, only Hosting knows them.</summary>
-    private static readonly string[] Face = ["Messenger", "MessengerParts", "LifeCycle", "Confirmations", "Publications"];
+    private static readonly string[] Face = ["Messenger", "MessengerParts", "LifeCycle", "Confirmations", "Publications", "MapFetches"];
 
     private static readonly Type[] Types = typeof(Messenger).Assembly.GetTypes();
 

@@ -18,6 +18,9 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
     /// <summary>Whether routine comparisons have to wait, because they would find what is just expiring.</summary>
     public bool IsPostponed { get; set; }
 
+    /// <summary>Whether this copy has ever had all that another member had to send.</summary>
+    public bool HasCompared { get; private set; }
+
     /// <summary>Begins a comparison with the next member, or with all.</summary>
     public void AskNext()
     {
@@ -92,6 +95,11 @@ internal sealed class MapComparison(MapState map, MapLinks links, MapEntries ent
         if (loads)
         {
             loading.Add(link);
+        }
+
+        if (isSame || message == MapMessage.Complete)
+        {
+            HasCompared |= !loading.IsBusy;
         }
     }
 

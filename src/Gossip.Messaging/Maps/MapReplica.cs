@@ -116,6 +116,9 @@ internal sealed partial class MapReplica
     /// <inheritdoc cref="MapLoading.IsBusy"/>
     public bool IsFetching => Read(() => _loading.IsBusy && !_map.IsWithdrawn);
 
+    /// <inheritdoc cref="MapComparison.HasCompared"/>
+    public bool HasCompared => Read(() => _comparison.HasCompared);
+
     /// <summary>The hash of what a file keeps.</summary>
     public ulong Hash => Read(() => _map.Contents.Shared.Hash);
 
