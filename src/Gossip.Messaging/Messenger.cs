@@ -208,8 +208,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     }
 
     /// <summary>
-    /// Refuses further work, waits like <see cref="FlushAsync"/>, saves maps that have a file, and closes all connections, which takes at most 2 seconds more. Subscriptions end,
-    /// and requests fail. May be called any number of times.
+    /// Gives the application's handlers that are answering a request up to 1.5 seconds to finish. Then refuses further work, waits like
+    /// <see cref="FlushAsync"/>, saves maps that have a file, and closes all connections, which takes at most 2 seconds more. Subscriptions
+    /// end, and requests fail. May be called any number of times.
     /// </summary>
     /// <returns>A task that completes when everything has ended.</returns>
     public ValueTask DisposeAsync() => new(Boundary.CallAsync(() => _stopping.Value));
@@ -227,8 +228,8 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <inheritdoc cref="Maps.FileWatch.WatchOpening"/>
     internal IDisposable? WatchOpening(string map, string? path) => _parts.Maps.WatchOpening(map, path);
 
-    /// <inheritdoc cref="Snapshots.SnapshotStop.Hurry"/>
-    internal void Hurry() => _parts.Snapshots.Hurry();
+    /// <inheritdoc cref="MessengerParts.Hurry"/>
+    internal void Hurry() => _parts.Hurry();
 
     /// <inheritdoc cref="MessengerParts.ReportCancelledStart"/>
     internal void ReportCancelledStart(string advice) => _parts.ReportCancelledStart(advice);

@@ -196,13 +196,21 @@ internal sealed class MessengerParts
         return await _confirmations.ConfirmAllAsync(isLast: _isClosing, deadline.Token);
     }
 
-    /// <summary>Refuses further work, delivers what was accepted, says goodbye to the peers, and ends all loops.</summary>
+    /// <summary>The host's time for the stop is over. Ends the waits that can be left out.</summary>
+    public void Hurry()
+    {
+        Requests.Handlers.Running.GiveUp();
+        Snapshots.Hurry();
+    }
+
+    /// <summary>Lets running handlers finish, refuses further work, delivers what was accepted, says goodbye, and ends all loops.</summary>
     public async Task StopAsync()
     {
         Context.Supervisor.ExpectDisposal();
+        Life.MoveTo(MessengerState.Draining);
+        await Requests.Handlers.Running.FinishAsync();
         _isClosing = true;
         Peers.IsStopping = true;
-        Life.MoveTo(MessengerState.Draining);
         Maps.ApplyDueWrites();
         Maps.Close();
         await CloseTopicsAsync();

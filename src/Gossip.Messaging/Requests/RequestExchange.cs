@@ -100,6 +100,7 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
             }
         }
 
+        Handlers.Running.GiveUp();
         peers.Changes.Announce();
     }
 
@@ -157,13 +158,24 @@ internal sealed class RequestExchange(MessengerContext context, Peers peers) : I
         MessengerGuard.ThrowIfStopped(_isClosed);
         Question own = question with { Bytes = question.Bytes[RequestHeaderLength..], Scope = MessageScope.Application };
         TaskCompletionSource<Memory<byte>> answered = Completions.New<Memory<byte>>();
+        bool isCounted = Handlers.TryBegin(question.Type);
         context.Errands.Start("answering a request of this node", async stopping =>
         {
-            using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
-            Memory<byte> answer = await Aside.RunAsync(() => Handlers.AnswerAsync(own, member, over.Token));
-            if (!cancellationToken.IsCancellationRequested)
+            try
             {
-                answered.TrySetResult(answer);
+                using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
+                Memory<byte> answer = await Aside.RunAsync(() => Handlers.AnswerAsync(own, member, over.Token));
+                if (!cancellationToken.IsCancellationRequested)
+                {
+                    answered.TrySetResult(answer);
+                }
+            }
+            finally
+            {
+                if (isCounted)
+                {
+                    Handlers.Running.End();
+                }
             }
         });
         return Read(member, (await answered.AwaitAsync(cancellationToken)).Span[(1 + sizeof(ulong))..]);

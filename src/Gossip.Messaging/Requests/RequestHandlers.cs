@@ -29,6 +29,9 @@ internal sealed class RequestHandlers(MessengerContext context)
     private readonly RequestBudget _requests = new();
     private readonly RequestBudget _unsentAnswers = new();
 
+    /// <summary>The requests that a graceful shutdown waits for.</summary>
+    public RunningHandlers Running { get; } = new(context.Time);
+
     /// <summary>Answers requests of a type from now on.</summary>
     /// <returns>Whether nothing answered them before.</returns>
     public bool TryAdd(string name, Answerer answerer, MessageScope scope = MessageScope.Cluster)
@@ -45,6 +48,15 @@ internal sealed class RequestHandlers(MessengerContext context)
         lock (_gate)
         {
             _answerers.Remove(type);
+        }
+    }
+
+    /// <inheritdoc cref="RunningHandlers.TryBegin"/>
+    public bool TryBegin(ulong type)
+    {
+        lock (_gate)
+        {
+            return _answerers.TryGetValue(type, out Handler? handler) && Running.TryBegin(handler.Name);
         }
     }
 
@@ -98,6 +110,8 @@ internal sealed class RequestHandlers(MessengerContext context)
             }
         }
 
+        bool isCounted = TryBegin(request.Type);
+
         // Not through the strand: each change of thread delays the answer.
         Task answering = context.Host.RunAsideAsync(async () =>
         {
@@ -120,6 +134,10 @@ internal sealed class RequestHandlers(MessengerContext context)
                 }
 
                 _requests.Return(connection, request.Bytes.Length);
+                if (isCounted)
+                {
+                    Running.End();
+                }
             }
         });
         context.Errands.Start("answering a request", _ => answering);

@@ -1,0 +1,96 @@
+namespace Gossip.Messaging.Requests;
+
+/// <summary>Counts the requests that the application is answering, so that a graceful shutdown can let them finish.</summary>
+internal sealed class RunningHandlers(TimeProvider time)
+{
+    /// <summary>How long a shutdown waits for them. Snapshots come afterwards, and need most of the time that a platform allows.</summary>
+    public static readonly TimeSpan TimeToFinish = TimeSpan.FromSeconds(1.5);
+
+    /// <summary>Begins the names of the requests of Gossip's own packages.</summary>
+    private const string OwnPrefix = "gossip: ";
+
+    /// <summary>Those of their requests that lack the prefix. Earlier releases know them by these names.</summary>
+    private static readonly string[] OtherOwnNames = ["signalr/serves hub", "Microsoft.AspNetCore.OutputCaching/tags"];
+
+    private readonly Lock _gate = new();
+    private readonly Changes _changes = new();
+    private int _count;
+    private Stage _stage;
+
+    private enum Stage
+    {
+        Counting,
+        Finishing,
+        GivenUp,
+    }
+
+    /// <summary>Counts a request, unless it is one of Gossip's own, or the shutdown has begun.</summary>
+    /// <returns>Whether it is counted. <see cref="End"/> must then follow.</returns>
+    public bool TryBegin(string name)
+    {
+        if (name.StartsWith(OwnPrefix, StringComparison.Ordinal) || OtherOwnNames.Contains(name))
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            if (_stage != Stage.Counting)
+            {
+                return false;
+            }
+
+            _count++;
+            return true;
+        }
+    }
+
+    /// <summary>A request that was counted has its answer, or needs none any more.</summary>
+    public void End()
+    {
+        lock (_gate)
+        {
+            _count--;
+            if (_stage == Stage.Finishing)
+            {
+                _changes.Announce();
+            }
+        }
+    }
+
+    /// <summary>Waits for the requests that are counted now, for at most <see cref="TimeToFinish"/>.</summary>
+    public async ValueTask FinishAsync()
+    {
+        lock (_gate)
+        {
+            if (_stage == Stage.Counting)
+            {
+                _stage = Stage.Finishing;
+            }
+        }
+
+        if (!IsWaitOver())
+        {
+            await _changes.UntilAsync(IsWaitOver, TimeToFinish, time, CancellationToken.None);
+        }
+    }
+
+    /// <summary>Ends the wait of <see cref="FinishAsync"/>, even if that has not begun.</summary>
+    public void GiveUp()
+    {
+        lock (_gate)
+        {
+            _stage = Stage.GivenUp;
+        }
+
+        _changes.Announce();
+    }
+
+    private bool IsWaitOver()
+    {
+        lock (_gate)
+        {
+            return _count == 0 || _stage == Stage.GivenUp;
+        }
+    }
+}
