@@ -75,7 +75,8 @@ internal sealed class MessagePackMessages : IMessageSerializer
 
         private static class Cached<T>
         {
-            public static IMessagePackFormatter<T>? Formatter => field ??= DeclaredDefaults<T>.Around(ContractlessStandardResolver.Instance.GetFormatter<T>());
+            public static IMessagePackFormatter<T>? Formatter => field ??=
+                JsonValues.FindFormatter<T>() ?? DeclaredDefaults<T>.Around(ContractlessStandardResolver.Instance.GetFormatter<T>());
         }
     }
 
