@@ -16,6 +16,10 @@ public static class GossipHybridCacheExtensions
     /// take effect on all instances of the application. An instance that missed notices invalidates all its entries. Adds the cluster and its
     /// <see cref="Messenger"/> to the host, unless they are there.
     /// </summary>
+    /// <remarks>
+    /// If the application's <c>IDistributedCache</c> is the second level, it has the values under the same keys. So do not use a key for
+    /// both, and use one type for each key, because other instances read what this one has stored.
+    /// </remarks>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <param name="builder">
     /// The result of <c>AddHybridCache</c> or <c>AddKeyedHybridCache</c>. It does not name its cache. So this connects the cache that was added last,

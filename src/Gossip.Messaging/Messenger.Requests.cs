@@ -31,7 +31,8 @@ public sealed partial class Messenger
 
     /// <summary>
     /// Sends a request to one member, and waits for its answer. If there is no connection at the moment, waits for that too. Fails immediately if
-    /// the member has ended, or is suspected and has been silent for a second.
+    /// the member has just ended, or is suspected and has been silent for a second. A request to a member that ended minutes ago or before
+    /// this messenger started, or that has no messenger, fails only after the timeout.
     /// </summary>
     /// <typeparam name="TRequest">The type of the request.</typeparam>
     /// <typeparam name="TAnswer">The type of the answer.</typeparam>
@@ -39,7 +40,10 @@ public sealed partial class Messenger
     /// <param name="request">The request, at most <see cref="MaximumMessageLength"/> bytes when serialised.</param>
     /// <param name="cancellationToken">Cancels the request, also at the member.</param>
     /// <returns>The answer.</returns>
-    /// <exception cref="RequestFailedException">There is no answer, after at most <see cref="MessengerOptions.RequestTimeout"/>.</exception>
+    /// <exception cref="RequestFailedException">
+    /// There is no answer, after at most <see cref="MessengerOptions.RequestTimeout"/>. While this messenger starts, the wait for its links
+    /// comes on top.
+    /// </exception>
     /// <exception cref="ArgumentException">The request is too long.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>

@@ -104,8 +104,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
 
     /// <summary>
     /// Waits until this messenger is linked with the members that its node has found, and has loaded its maps. A host does this when it starts. Call
-    /// it after <see cref="Cluster.JoinAsync"/>, or after opening a map, to wait for these too. Members that do not answer are waited for no longer
-    /// than <see cref="MessengerOptions.StartTimeout"/> says, unless a map confirms its writes or something is <see cref="RequireBeforeReady">required</see>.
+    /// it after <see cref="Cluster.JoinAsync"/>, or after opening a map, to wait for these too. Members that do not answer, and maps that
+    /// are still loading, are waited for no longer than <see cref="MessengerOptions.StartTimeout"/> says, unless a map confirms its writes
+    /// or something is <see cref="RequireBeforeReady">required</see>.
     /// </summary>
     /// <remarks>A map without confirmed writes that has met no other copy yet is loaded once more, from the members found since.</remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -120,7 +121,8 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <param name="what">What is loaded, for the log, such as "the exchange rates".</param>
     /// <param name="load">
     /// Loads it. Called once, when the messenger is linked, so it can ask the other members. Its token is cancelled after
-    /// <see cref="MessengerOptions.StartTimeout"/>. If it throws, that is logged, and the start continues.
+    /// <see cref="MessengerOptions.StartTimeout"/>, and the start waits until it has ended. If it throws, that is logged, and the start
+    /// continues.
     /// </param>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public void LoadBeforeReady(string what, Func<CancellationToken, Task> load)
@@ -153,7 +155,10 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// Waits until every other member has received what this messenger has published, and applied what it has written to maps. Disposing does the
     /// same, and logs a failure. Call this where the caller has to know, such as at the end of a job.
     /// </summary>
-    /// <remarks>It includes earlier calls that were not awaited, except for writes that still wait for their map to catch up.</remarks>
+    /// <remarks>
+    /// It includes earlier calls that were not awaited, except for writes that still wait for their map to catch up. It waits for every
+    /// member with a messenger, also for one without the topic or the map. A notice of missed messages counts as their delivery.
+    /// </remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when all have confirmed it. Their subscribers may not have read the messages yet.</returns>
     /// <exception cref="FlushFailedException">
@@ -189,7 +194,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
 
     /// <summary>Returns a group of numbered shards of work that members share. Members with different counts share no work with each other.</summary>
     /// <param name="name">The name of the group, 1 to 255 bytes as UTF-8.</param>
-    /// <param name="count">The number of shards, 1 to 4,096: about ten for each member that you expect.</param>
+    /// <param name="count">The number of shards, 1 to 4,096: about 100 for each member, if their shares must be even.</param>
     /// <returns>The shards. This node takes part in the work while it watches them.</returns>
     /// <exception cref="ArgumentException">The name or the count is out of range, or this process uses the name with another count.</exception>
     /// <exception cref="InvalidOperationException">This process uses 256 other groups already.</exception>
@@ -212,6 +217,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <see cref="FlushAsync"/>, saves maps that have a file, and closes all connections, which takes at most 2 seconds more. Subscriptions
     /// end, and requests fail. May be called any number of times.
     /// </summary>
+    /// <remarks>For a handler that ignores its token, <see cref="GossipLimits.LeaveTimeout"/> comes on top.</remarks>
     /// <returns>A task that completes when everything has ended.</returns>
     public ValueTask DisposeAsync() => new(Boundary.CallAsync(() => _stopping.Value));
 

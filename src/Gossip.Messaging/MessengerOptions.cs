@@ -12,6 +12,10 @@ public sealed record MessengerOptions
     /// Turns messages into bytes and back. By default MessagePack for public types, without attributes. For ahead-of-time compilation, use one
     /// that creates no code at run time.
     /// </summary>
+    /// <remarks>
+    /// The default one sends the public members that can be set, or passed to a constructor. So a property with a private setter arrives
+    /// empty, and so does a type such as <c>Color</c>. docs/cluster/messaging.md names the values that change.
+    /// </remarks>
     public IMessageSerializer Serializer { get; set; } = RuntimeFeature.IsDynamicCodeSupported ? new MessagePackMessages() : new NoSerializer();
 
     /// <summary>
@@ -36,13 +40,16 @@ public sealed record MessengerOptions
     /// <summary>The maximum number of bytes of the messages that wait for one subscriber; at least 1 MiB, by default 64 MiB.</summary>
     public long MaximumSubscriberBytes { get; set; } = 64 << 20;
 
-    /// <summary>How long a request waits for its answer, unless its token is cancelled earlier; above zero, by default 10 seconds.</summary>
+    /// <summary>
+    /// How long a request waits for its answer, unless its token is cancelled earlier; above zero, by default 10 seconds. While the
+    /// messenger starts, the wait for its links comes on top.
+    /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// How long the start waits for seeds and members that do not answer, and then as long again for what it loads from them; above zero, by default
-    /// 5 seconds. After that the messenger logs a warning, and is ready without them. Maps with confirmed writes and login keys are waited for however
-    /// long that takes.
+    /// 5 seconds. After that the messenger logs a warning, and is ready without them. That includes a large map whose entries are still
+    /// arriving. Maps with confirmed writes and login keys are waited for however long that takes.
     /// </summary>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(5);
 

@@ -14,16 +14,22 @@ namespace Gossip.Messaging;
 /// <remarks>
 /// <para>
 /// Shared entries stay until they are removed or replaced. Owned entries (<see cref="SetOwnedAsync"/>) belong to the member that wrote them. They
-/// disappear on each other member when it loses the link to the owner: because the owner left, failed or restarted. If it was only cut off,
-/// they come back with the link. Several members can own entries with the same key, beside a shared one. Readers see the one that was written last; when it disappears, they
-/// see the next.
+/// disappear on each other member when it loses the link to the owner: because the owner's messenger stopped, or it failed. If it was
+/// only cut off, they come back with the link. Several members can own entries with the same key, beside a shared one. Readers see the one
+/// that was written last; when it disappears, they see the next.
 /// </para>
 /// <para>
 /// After a partition, members exchange only their differences. A member whose clock differs from most others' by more than 30 seconds uses
 /// their time, so its writes neither win nor lose for that reason.
 /// </para>
 /// <para>
-/// Readers of a value share one object: do not change it. An entry whose value cannot be deserialized as <typeparamref name="T"/> is logged
+/// The later write does not always win. Without confirmed writes, a removal has no effect on an entry that has not reached this member
+/// yet. And a member that was stopped can bring back the value in its file, if the one that replaced it has expired and the others have
+/// restarted.
+/// </para>
+/// <para>
+/// Readers of a value share one object: do not change it. Such a change would show on this member only, until the entry is written again.
+/// An entry whose value cannot be deserialized as <typeparamref name="T"/> is logged
 /// and left out, but counted in <see cref="Count"/>. All members are safe to call from any thread.
 /// </para>
 /// <para>The writes and removals that one thread starts for one key take effect in the order of the calls, awaited or not.</para>
@@ -91,7 +97,10 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
     /// <exception cref="KeyNotFoundException">There is no entry with this key.</exception>
     public T this[string key] => TryGetValue(key, out T? value) ? value : throw new KeyNotFoundException($"The map '{Name}' has no entry '{key}'.");
 
-    /// <summary>Waits until the entries of the other members have arrived, as long as <see cref="MessengerOptions.StartTimeout"/> says.</summary>
+    /// <summary>
+    /// Waits until the entries of the other members have arrived, as long as <see cref="MessengerOptions.StartTimeout"/> says, even if more
+    /// are arriving. For members that the node has joined only after that, use <see cref="Messenger.WaitUntilReadyAsync"/>.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when <see cref="IsLoaded"/> is true.</returns>
     /// <exception cref="ObjectDisposedException">The messenger has been disposed before that.</exception>
@@ -251,12 +260,18 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
         _diagnostics.WriteRefused(Name, reason);
     }
 
-    /// <summary>Adds an entry that belongs to this member, or replaces its value. It disappears everywhere when this member leaves, fails or restarts.</summary>
+    /// <summary>
+    /// Adds an entry that belongs to this member, or replaces its value. It disappears everywhere when this messenger stops, or this member
+    /// fails. It stays while the node has only left the cluster.
+    /// </summary>
     /// <inheritdoc cref="SetAsync"/>
     public ValueTask SetOwnedAsync(string key, T value, CancellationToken cancellationToken = default) => Set(key, value, isOwned: true, life: null, cancellationToken);
 
     /// <summary>Removes the shared entry with this key, and this member's own. Entries that other members own stay. Waits until the map is loaded.</summary>
-    /// <remarks>With <see cref="ReplicatedMapOptions.ConfirmWrites"/>, it waits and fails as <see cref="SetAsync"/> does.</remarks>
+    /// <remarks>
+    /// With <see cref="ReplicatedMapOptions.ConfirmWrites"/>, it waits and fails as <see cref="SetAsync"/> does. Without, it does not
+    /// remove an entry that has not reached this member yet.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Checked before the removal, and stops waiting for the load.</param>
     /// <returns>Whether there was an entry to remove.</returns>

@@ -8,7 +8,7 @@ public sealed record ShardOptions
 
     /// <summary>
     /// Whether a shard stays with its holder when other members join. It then moves only when its holder stops or fails, and without a pause if the
-    /// holder's process is known to have ended. Default: <see langword="false"/>, so shards move until each member has about the same number.
+    /// holder's process is known to have ended. Default: <see langword="false"/>, so a member that joins takes its share from the others.
     /// </summary>
     public bool IsSticky { get; init; }
 

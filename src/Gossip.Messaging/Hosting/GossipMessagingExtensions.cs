@@ -12,8 +12,9 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class GossipMessagingExtensions
 {
     /// <summary>
-    /// Adds a <see cref="Messenger"/> to the cluster, which can be injected anywhere. It starts right after the node, and the host starts its other
-    /// services when it is ready. If the cluster has a name, that is the key of the service. Can be called several times.
+    /// Adds a <see cref="Messenger"/> to the cluster, which can be injected anywhere, except into a service that the node itself uses, such
+    /// as its transport or a member filter. It starts right after the node, and the host starts its other services when it is ready.
+    /// If the cluster has a name, that is the key of the service. Can be called several times.
     /// </summary>
     /// <param name="builder">The cluster.</param>
     /// <param name="configure">Changes the options. Called when the host starts, or when the messenger is injected before that.</param>

@@ -7,8 +7,9 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging;
 
 /// <summary>
-/// A group of numbered shards of work that members share. Each member that watches the group gets about the same number of shards. When members
-/// come and go, as few shards as possible move. Members that do not watch can look up the holder of a shard.
+/// A group of numbered shards of work that members share. They are spread by a hash over the members that watch the group: with 100
+/// shards for each member, the shares are within about 15 % of the mean, and with ten, one is usually twice another. When members come and
+/// go, as few shards as possible move. Members that do not watch can look up the holder of a shard.
 /// </summary>
 /// <remarks>
 /// Two members rarely work on a shard at the same time, but it happens: when the network is divided, each side works on all shards, unless
