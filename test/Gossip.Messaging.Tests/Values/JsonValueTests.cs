@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MessagePack;
-using MessagePack.Resolvers;
 
 namespace Gossip.Messaging.Tests.Values;
 
@@ -10,9 +9,7 @@ public sealed class JsonValueTests
 {
     private const string Json = """{"size":[2,0.5,null,false],"name":"tea"}""";
 
-    /// <summary>The formatters that the releases up to 0.14 have for these types.</summary>
-    private static readonly MessagePackSerializerOptions Former =
-        ContractlessStandardResolver.Options.WithSecurity(MessagePackSecurity.UntrustedData);
+    private static readonly MessagePackSerializerOptions Former = ValueTable.Former;
 
     [Test]
     public void A_JsonElement_reaches_a_subscriber_on_another_member()

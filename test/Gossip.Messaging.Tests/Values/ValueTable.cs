@@ -12,6 +12,8 @@ using System.Security.Claims;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MessagePack;
+using MessagePack.Resolvers;
 using Microsoft.Extensions.Primitives;
 
 namespace Gossip.Messaging.Tests.Values;
@@ -23,6 +25,10 @@ internal static class ValueTable
     private const string NotSettable = "no public setter";
 
     private static readonly DateTime Noon = new(2030, 5, 6, 12, 0, 0, DateTimeKind.Utc);
+
+    /// <summary>The formatters of the releases up to 0.14, which send JSON without its content.</summary>
+    public static MessagePackSerializerOptions Former { get; } =
+        ContractlessStandardResolver.Options.WithSecurity(MessagePackSecurity.UntrustedData);
 
     /// <summary>The values that arrive equal.</summary>
     public static IEnumerable<Row> Equal =>
@@ -66,7 +72,8 @@ internal static class ValueTable
         Of(new Hidden(1)), Of<Payment>(new Cash(1)), Of<IHasCents>(new Voucher(1)), Of(new WithUnmatchedParameter(1)),
         Of(IPAddress.Loopback), Of(new IPEndPoint(IPAddress.Loopback, 1)), Of(CultureInfo.InvariantCulture), Of(TimeZoneInfo.Utc),
         Of(Int128.MinValue), Of(UInt128.MaxValue), Of(new StringValues(["a", "b"])), Of(Stock.ToFrozenDictionary()),
-        Of(JsonValue.Create(double.NaN), "NaN"),
+        Of(JsonValue.Create(double.NaN), "NaN"), Of<object>(JsonValue.Create(double.NaN), "NaN"),
+        Of<JsonNode>(new JsonObject { ["a"] = double.NaN }, "NaN"), Of(DisposedDocument(), "disposed"),
     ];
 
     /// <summary>The values that arrive changed, each with the words of the manual that say so.</summary>
@@ -82,6 +89,7 @@ internal static class ValueTable
         (Of<object>(new Vehicle("a"), "record"), "declared as `object`"),
         (Of<object>(Guid.AllBitsSet, "Guid"), "declared as `object`"),
         (Of<object>(JsonNode.Parse(Json)!, "JsonNode", value => value.GetType()), "declared as `object`"),
+        (Of<object>(default(JsonElement), "default JsonElement", value => value.GetType()), "declared as `object`"),
         (Of(new HashSet<string>(["a"], StringComparer.OrdinalIgnoreCase), "comparer", set => set.Contains("A")), "comparer"),
         (Of(ElementOfDisposedDocument(), "disposed", element => element.Equals(default(JsonElement))), "disposed `JsonDocument`"),
         (Of(new JsonObject { ["a"] = double.NaN }, "NaN", node => node.Count), "JSON that cannot be written"),
@@ -110,6 +118,7 @@ internal static class ValueTable
             $"{NameOf(typeof(T))} {variant}".TrimEnd(),
             Sent: () => show(value),
             Write: () => Write(new Envelope<T>(value, 1)),
+            WriteAsBefore: () => MessagePackSerializer.Serialize(new Envelope<T>(value, 1), Former),
             Read: bytes => show(Read<Envelope<T>>(bytes).Value));
     }
 
@@ -118,6 +127,12 @@ internal static class ValueTable
 
     private static string Text<T>(T value) => string.Create(CultureInfo.InvariantCulture, $"{value}");
 
+    private static JsonDocument DisposedDocument()
+    {
+        using var document = JsonDocument.Parse(Json);
+        return document;
+    }
+
     private static JsonElement ElementOfDisposedDocument()
     {
         using var document = JsonDocument.Parse(Json);
@@ -125,5 +140,5 @@ internal static class ValueTable
     }
 
     /// <summary>A value, and how to send and compare it.</summary>
-    internal sealed record Row(string Name, Func<object?> Sent, Func<byte[]> Write, Func<byte[], object?> Read);
+    internal sealed record Row(string Name, Func<object?> Sent, Func<byte[]> Write, Func<byte[]> WriteAsBefore, Func<byte[], object?> Read);
 }

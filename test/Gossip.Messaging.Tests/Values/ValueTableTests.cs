@@ -27,6 +27,10 @@ public sealed class ValueTableTests
     [TestCaseSource(nameof(RefusedNames))]
     public void A_value_that_cannot_arrive_is_refused_by_its_sender(string name) => Assert.That(Refused[name].Write, Throws.Exception);
 
+    [TestCaseSource(nameof(RefusedNames))]
+    public void A_refused_value_was_refused_by_earlier_releases_too(string name) =>
+        Assert.That(Refused[name].WriteAsBefore, Throws.Exception);
+
     [TestCaseSource(nameof(ChangedNames))]
     public void A_value_that_arrives_changed_is_named_in_the_manual(string name)
     {
