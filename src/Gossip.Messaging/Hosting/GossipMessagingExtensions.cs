@@ -60,7 +60,10 @@ public static class GossipMessagingExtensions
     /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
     /// <param name="builder">The cluster.</param>
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
-    /// <param name="options">The options of the map. They also apply if a service calls <c>Map</c> earlier, without options.</param>
+    /// <param name="options">
+    /// The options of the map. They also apply if a service calls <c>Map</c> earlier, without options. With <c>ConfirmWrites</c>, reads
+    /// and writes wait for the host's start. So one that is awaited before the start throws a <see cref="MapBehindException"/>.
+    /// </param>
     /// <returns>The cluster.</returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public static GossipBuilder AddMap<T>(this GossipBuilder builder, string name, ReplicatedMapOptions? options = null)
