@@ -104,22 +104,25 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
 
     /// <summary>
     /// Waits until this messenger is linked with the members that its node has found, and has loaded its maps. A host does this when it starts. Call
-    /// it after <see cref="Cluster.JoinAsync"/>, or after opening a map, to wait for these too. Members that do not answer are waited for no longer
-    /// than <see cref="MessengerOptions.StartTimeout"/> says, unless a map confirms its writes or something is <see cref="RequireBeforeReady">required</see>.
+    /// it after <see cref="Cluster.JoinAsync"/>, or after opening a map, to wait for these too. Members that do not answer, and maps that
+    /// are still loading, are waited for no longer than <see cref="MessengerOptions.StartTimeout"/> says, unless a map confirms its writes
+    /// or something is <see cref="RequireBeforeReady">required</see>.
     /// </summary>
+    /// <remarks>A map without confirmed writes that has met no other copy yet is loaded once more, from the members found since.</remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when the messenger is ready. It may be alone: see <see cref="LinkCount"/>.</returns>
     /// <exception cref="InvalidOperationException">The messenger was injected, and its host has not started in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The messenger has stopped.</exception>
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken = default) =>
-        Boundary.CallAsync(() => _parts.Life.WaitUntilReadyAsync(cancellationToken));
+        Boundary.CallAsync(() => _parts.WaitUntilReadyAsync(cancellationToken));
 
     /// <summary>Adds a step to the start, for a library that shares its own state: the messenger is not ready before that is loaded.</summary>
     /// <param name="what">What is loaded, for the log, such as "the exchange rates".</param>
     /// <param name="load">
     /// Loads it. Called once, when the messenger is linked, so it can ask the other members. Its token is cancelled after
-    /// <see cref="MessengerOptions.StartTimeout"/>. If it throws, that is logged, and the start continues.
+    /// <see cref="MessengerOptions.StartTimeout"/>, and the start waits until it has ended. If it throws, that is logged, and the start
+    /// continues.
     /// </param>
     /// <exception cref="ObjectDisposedException">The messenger is disposed.</exception>
     public void LoadBeforeReady(string what, Func<CancellationToken, Task> load)
@@ -152,7 +155,10 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// Waits until every other member has received what this messenger has published, and applied what it has written to maps. Disposing does the
     /// same, and logs a failure. Call this where the caller has to know, such as at the end of a job.
     /// </summary>
-    /// <remarks>It includes earlier calls that were not awaited, except for writes that still wait for their map to catch up.</remarks>
+    /// <remarks>
+    /// It includes earlier calls that were not awaited, except for writes that still wait for their map to catch up. It waits for every
+    /// member with a messenger, also for one without the topic or the map. A notice of missed messages counts as their delivery.
+    /// </remarks>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>A task that completes when all have confirmed it. Their subscribers may not have read the messages yet.</returns>
     /// <exception cref="FlushFailedException">
@@ -177,7 +183,9 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <summary>Returns the replicated map of this name. The first call of a process creates it, reads its file if it has one, and begins to load it.</summary>
     /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
-    /// <param name="options">The options; used by the first call only.</param>
+    /// <param name="options">
+    /// The options; by default those of <c>AddMap</c>. Only the first call uses them. Other values in a later call are logged as a warning.
+    /// </param>
     /// <returns>The map. One that is opened before the start is loaded when the messenger is ready.</returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or an option is out of range.</exception>
     /// <exception cref="InvalidOperationException">This process has a map of this name with values of another type.</exception>
@@ -186,7 +194,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
 
     /// <summary>Returns a group of numbered shards of work that members share. Members with different counts share no work with each other.</summary>
     /// <param name="name">The name of the group, 1 to 255 bytes as UTF-8.</param>
-    /// <param name="count">The number of shards, 1 to 4,096: about ten for each member that you expect.</param>
+    /// <param name="count">The number of shards, 1 to 4,096: about 100 for each member, if their shares must be even.</param>
     /// <returns>The shards. This node takes part in the work while it watches them.</returns>
     /// <exception cref="ArgumentException">The name or the count is out of range, or this process uses the name with another count.</exception>
     /// <exception cref="InvalidOperationException">This process uses 256 other groups already.</exception>
@@ -195,7 +203,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <summary>Like <see cref="Shards(string, int)"/>, with options.</summary>
     /// <param name="name">The name of the group, 1 to 255 bytes as UTF-8.</param>
     /// <param name="count">The number of shards, 1 to 4,096.</param>
-    /// <param name="options">The options; used by the first call only.</param>
+    /// <param name="options">The options. Only the first call uses them. Other values in a later call are logged as a warning.</param>
     /// <returns>The shards. This node takes part in the work while it watches them.</returns>
     public Shards Shards(string name, int count, ShardOptions options)
     {
@@ -205,9 +213,11 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     }
 
     /// <summary>
-    /// Refuses further work, waits like <see cref="FlushAsync"/>, saves maps that have a file, and closes all connections, which takes at most 2 seconds more. Subscriptions end,
-    /// and requests fail. May be called any number of times.
+    /// Gives the application's handlers that are answering a request up to 1.5 seconds to finish. Then refuses further work, waits like
+    /// <see cref="FlushAsync"/>, saves maps that have a file, and closes all connections, which takes at most 2 seconds more. Subscriptions
+    /// end, and requests fail. May be called any number of times.
     /// </summary>
+    /// <remarks>For a handler that ignores its token, <see cref="GossipLimits.LeaveTimeout"/> comes on top.</remarks>
     /// <returns>A task that completes when everything has ended.</returns>
     public ValueTask DisposeAsync() => new(Boundary.CallAsync(() => _stopping.Value));
 
@@ -224,8 +234,8 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <inheritdoc cref="Maps.FileWatch.WatchOpening"/>
     internal IDisposable? WatchOpening(string map, string? path) => _parts.Maps.WatchOpening(map, path);
 
-    /// <inheritdoc cref="Snapshots.SnapshotStop.Hurry"/>
-    internal void Hurry() => _parts.Snapshots.Hurry();
+    /// <inheritdoc cref="MessengerParts.Hurry"/>
+    internal void Hurry() => _parts.Hurry();
 
     /// <inheritdoc cref="MessengerParts.ReportCancelledStart"/>
     internal void ReportCancelledStart(string advice) => _parts.ReportCancelledStart(advice);

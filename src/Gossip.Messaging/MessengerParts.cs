@@ -27,6 +27,7 @@ internal sealed class MessengerParts
 
     private readonly CancellationTokenSource _ending = new();
     private readonly Confirmations _confirmations;
+    private readonly MapFetches _fetches;
     private readonly Leases _leases;
     private readonly GuardedMeter _metrics;
     private volatile bool _isClosing;
@@ -53,6 +54,7 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Publications = new Publications(context, Life, Topics);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
+        _fetches = new MapFetches(Peers, Requests, Life);
         var diagnostics = new MapDiagnostics(context.Logger, _metrics, context.Time);
         Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(
             context.Instance, context.Time, context.Services, serializer, diagnostics)
@@ -61,12 +63,14 @@ internal sealed class MessengerParts
             Changes = Peers.Changes,
             Confirm = (replica, parts) => new ConfirmedMap(replica, parts, _leases) { Keep = Snapshots.Add },
             Opened = map => Life.Load(
-                $"the entries of the map '{map.Name}'",
+                MapFetches.Describe(map),
                 timeout => LoadAsync(map, timeout),
                 map.Options.ConfirmWrites,
                 () => map.BehindReason),
             WaitUntilLinkedAsync = LinkedAsync,
             UsesFiles = Context.Options.UsesFiles,
+            IsSimulated = context.IsSimulated,
+            Registered = context.Options.RegisteredMaps,
         };
         Peers.Exchanges[ExchangeKind.Shards] = Shards = new ShardExchange(
             context.Name, () => context.Cluster.LocalMember, context.Time, context.Logger, ShardExchange.DefaultPause, _ending.Token)
@@ -169,6 +173,15 @@ internal sealed class MessengerParts
     public ValueTask LinkedAsync(CancellationToken cancellationToken) =>
         Life.IsLinked && !_isClosing && !cancellationToken.IsCancellationRequested ? default : WaitUntilLinkedAsync(cancellationToken);
 
+    /// <inheritdoc cref="Messenger.WaitUntilReadyAsync"/>
+    public async Task WaitUntilReadyAsync(CancellationToken cancellationToken)
+    {
+        MapReplica[] uncompared = [.. Maps.Replicas.Where(map => !map.HasCompared)];
+        await Life.WaitUntilReadyAsync(cancellationToken);
+        Array.ForEach(uncompared, _fetches.FetchFromNewMembers);
+        await Life.WaitUntilLoadedAsync(cancellationToken);
+    }
+
     /// <summary>Waits until all peers have handled everything so far, for at most <see cref="MessengerOptions.FlushTimeout"/>.</summary>
     /// <returns>What has not been confirmed; <see langword="null"/> if all is well.</returns>
     public async Task<FlushFailedException?> FlushAsync(CancellationToken cancellationToken)
@@ -183,13 +196,21 @@ internal sealed class MessengerParts
         return await _confirmations.ConfirmAllAsync(isLast: _isClosing, deadline.Token);
     }
 
-    /// <summary>Refuses further work, delivers what was accepted, says goodbye to the peers, and ends all loops.</summary>
+    /// <summary>The host's time for the stop is over. Ends the waits that can be left out.</summary>
+    public void Hurry()
+    {
+        Requests.Handlers.Running.GiveUp();
+        Snapshots.Hurry();
+    }
+
+    /// <summary>Lets running handlers finish, refuses further work, delivers what was accepted, says goodbye, and ends all loops.</summary>
     public async Task StopAsync()
     {
         Context.Supervisor.ExpectDisposal();
+        Life.MoveTo(MessengerState.Draining);
+        await Requests.Handlers.Running.FinishAsync();
         _isClosing = true;
         Peers.IsStopping = true;
-        Life.MoveTo(MessengerState.Draining);
         Maps.ApplyDueWrites();
         Maps.Close();
         await CloseTopicsAsync();
@@ -250,7 +271,6 @@ internal sealed class MessengerParts
         ThrowIfClosing();
     }
 
-    /// <summary>A peer without the map does not answer. After a round trip, all that have it have answered.</summary>
     private async Task LoadAsync(MapReplica map, CancellationToken timeout)
     {
         try
@@ -262,7 +282,7 @@ internal sealed class MessengerParts
             }
             else
             {
-                await FetchAsync(map, timeout);
+                await _fetches.FetchAsync(map, timeout);
             }
         }
         catch (ObjectDisposedException)
@@ -276,16 +296,10 @@ internal sealed class MessengerParts
         }
     }
 
-    private async Task FetchAsync(MapReplica map, CancellationToken timeout)
-    {
-        await _confirmations.RoundTripWithAllAsync(timeout);
-        await Peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
-    }
-
     /// <summary>Only the registry can keep a copy behind for good. The health check says so, and needs the web server for that.</summary>
     private async Task CatchUpAsync(MapReplica map, CancellationToken stopping)
     {
-        await FetchAsync(map, stopping);
+        await _fetches.FetchAsync(map, stopping);
         map.TakePart();
         if (map.Options.Precondition is { } precondition)
         {
@@ -308,6 +322,7 @@ internal sealed class MessengerParts
     private void End()
     {
         Context.Supervisor.ExpectDisposal();
+        Topics.Close();
         _ending.Cancel();
         Requests.Close();
         Streams.Close();

@@ -12,8 +12,9 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class GossipMessagingExtensions
 {
     /// <summary>
-    /// Adds a <see cref="Messenger"/> to the cluster, which can be injected anywhere. It starts right after the node, and the host starts its other
-    /// services when it is ready. If the cluster has a name, that is the key of the service. Can be called several times.
+    /// Adds a <see cref="Messenger"/> to the cluster, which can be injected anywhere, except into a service that the node itself uses, such
+    /// as its transport or a member filter. It starts right after the node, and the host starts its other services when it is ready.
+    /// If the cluster has a name, that is the key of the service. Can be called several times.
     /// </summary>
     /// <param name="builder">The cluster.</param>
     /// <param name="configure">Changes the options. Called when the host starts, or when the messenger is injected before that.</param>
@@ -59,13 +60,18 @@ public static class GossipMessagingExtensions
     /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
     /// <param name="builder">The cluster.</param>
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
-    /// <param name="options">The options of the map.</param>
+    /// <param name="options">
+    /// The options of the map. They also apply if a service calls <c>Map</c> earlier, without options. With <c>ConfirmWrites</c>, reads
+    /// and writes wait for the host's start. So one that is awaited before the start throws a <see cref="MapBehindException"/>.
+    /// </param>
     /// <returns>The cluster.</returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode.</exception>
     public static GossipBuilder AddMap<T>(this GossipBuilder builder, string name, ReplicatedMapOptions? options = null)
     {
         MessengerGuard.CheckName(name);
-        builder.AddMessaging().Services.OpenWithMessenger((_, messenger) => messenger.Map<T>(name, options), builder.Name);
+        builder.AddMessaging().Services
+            .AddKeyedSingleton(builder.Name, new RegisteredMap(name, options))
+            .OpenWithMessenger((_, messenger) => messenger.Map<T>(name, options), builder.Name);
         return builder;
     }
 
