@@ -8,6 +8,9 @@ namespace Gossip.Transports.Tls;
 /// packets alone keeps the old certificate for at most <see cref="TlsTransportOptions.MaximumLinkAge"/>. A lasting stream, such as the link
 /// between two members, keeps it until it expires, or until the peer no longer trusts it.
 /// </summary>
+/// <remarks>
+/// On Windows, .NET adds the certificate's intermediate authorities to the machine's or the user's store of intermediates, where they stay.
+/// </remarks>
 public abstract class TlsCertificateSource
 {
     private readonly Lock _gate = new();
@@ -70,6 +73,11 @@ public abstract class TlsCertificateSource
     /// </param>
     /// <param name="authoritiesBetween">The intermediate authorities between the certificate and a trusted authority, if any.</param>
     /// <returns>The source.</returns>
+    /// <remarks>
+    /// On Windows, TLS refuses a private key that is only in memory, such as one from <c>CreateFromPem</c>, <c>CopyWithPrivateKey</c> or
+    /// <see cref="X509KeyStorageFlags.EphemeralKeySet"/>. Export such a certificate as PKCS #12, and load that with
+    /// <see cref="X509CertificateLoader"/>. The sources that read files need no such step.
+    /// </remarks>
     public static TlsCertificateSource FromCallback(Func<X509Certificate2> certificate, X509Certificate2Collection? authoritiesBetween = null)
     {
         ArgumentNullException.ThrowIfNull(certificate);

@@ -39,6 +39,7 @@ public sealed record TlsTransportOptions
     /// Whether to ask the authorities, over the network, if they have revoked an otherwise valid certificate. The default is not to ask. If this is
     /// on and there is no answer within half of <see cref="HandshakeTimeout"/>, the certificate is refused.
     /// </summary>
+    /// <remarks>macOS downloads no revocation lists, so there the authority must answer by OCSP.</remarks>
     public X509RevocationMode RevocationMode { get; init; } = X509RevocationMode.NoCheck;
 
     /// <summary>
