@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using static Gossip.Cli.Tests.Agents;
 
@@ -18,7 +17,8 @@ public sealed class AgentTlsTests
     [Test]
     public async Task Agents_with_certificates_of_one_authority_find_each_other_and_talk()
     {
-        using X509Certificate2 authority = CreateAuthority("ca");
+        UnderWine.RequireMutualTls();
+        using TestAuthority authority = CreateAuthority("ca");
         await using CommandRun first = Start("a", Tls(authority, "a"));
         await using CommandRun second = await JoinAsync("b", first, Tls(authority, "b"));
         await first.LineAsync("\"joined\",\"name\":\"b\"");
@@ -33,7 +33,8 @@ public sealed class AgentTlsTests
     [Test]
     public async Task An_agent_with_a_certificate_for_another_name_is_refused_with_the_reason()
     {
-        using X509Certificate2 authority = CreateAuthority("ca");
+        UnderWine.RequireMutualTls();
+        using TestAuthority authority = CreateAuthority("ca");
         await using CommandRun first = Start("a", Tls(authority, "a"));
         await using CommandRun second = await JoinAsync("b", first, Tls(authority, "c"));
 
@@ -45,7 +46,7 @@ public sealed class AgentTlsTests
     [Test]
     public async Task Invalid_certificate_files_are_named()
     {
-        using X509Certificate2 authority = CreateAuthority("ca");
+        using TestAuthority authority = CreateAuthority("ca");
         string[] options = Tls(authority, "a");
         await File.WriteAllTextAsync(options[1], "nothing");
         await using CommandRun agent = Start("a", options);
@@ -70,32 +71,29 @@ public sealed class AgentTlsTests
     [Test]
     public async Task A_file_that_does_not_exist_is_refused_by_name()
     {
-        using X509Certificate2 authority = CreateAuthority("ca");
+        using TestAuthority authority = CreateAuthority("ca");
         await using CommandRun agent = Start("a", "--tls-cert", Path.Combine(_folder, "none"), "--tls-ca", Path.Combine(_folder, "ca.pem"));
 
         Assert.That(await agent.EndAsync(), Is.Not.Zero);
         Assert.That(agent.Error, Does.Contain($"--tls-cert '{Path.Combine(_folder, "none")}' is not a file"));
     }
 
-    private X509Certificate2 CreateAuthority(string name)
+    private TestAuthority CreateAuthority(string name)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        X509Certificate2 authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        File.WriteAllText(Path.Combine(_folder, "ca.pem"), authority.ExportCertificatePem());
+        var authority = new TestAuthority(name);
+        File.WriteAllText(Path.Combine(_folder, "ca.pem"), authority.Certificate.ExportCertificatePem());
         return authority;
     }
 
     /// <summary>The options of an agent with a certificate for this name.</summary>
-    private string[] Tls(X509Certificate2 authority, string name)
+    private string[] Tls(TestAuthority authority, string name)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
-        using X509Certificate2 certificate = request.Create(authority, authority.NotBefore, authority.NotAfter, RandomNumberGenerator.GetBytes(8));
+        using TestKey key = TestKey.Create();
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        using X509Certificate2 certificate = authority.Sign(key.Request(new($"CN={name}")), now.AddDays(-1), now.AddDays(1));
         string path = Path.Combine(_folder, name);
         File.WriteAllText($"{path}.pem", certificate.ExportCertificatePem());
-        File.WriteAllText($"{path}.key", key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText($"{path}.key", key.ExportPem());
         return ["--tls-cert", $"{path}.pem", "--tls-key", $"{path}.key", "--tls-ca", Path.Combine(_folder, "ca.pem")];
     }
 }

@@ -13,6 +13,7 @@ internal sealed class TlsHealthTests
     [Test]
     public async Task An_unusable_revocation_list_degrades_the_check_until_it_is_repaired()
     {
+        UnderWine.RequireMutualTls();
         using var authority = new TestAuthority();
         await using var hosts = new HostFixture();
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);

@@ -12,6 +12,7 @@ public sealed class LastingLinkTests
     [Category("Medium")]
     public async Task A_link_lasts_until_the_certificate_of_its_member_is_revoked()
     {
+        UnderWine.RequireMutualTls();
         using var authority = new TestAuthority();
         using var limit = new CancellationTokenSource(2 * Patience.Limit);
         bool isRevoked = false;

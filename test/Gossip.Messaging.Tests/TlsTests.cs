@@ -12,6 +12,9 @@ public sealed class TlsTests
     private readonly CancellationTokenSource _limit = new(2 * Patience.Limit);
     private readonly TestAuthority _authority = new();
 
+    [SetUp]
+    public void RequireMutualTls() => UnderWine.RequireMutualTls();
+
     [TearDown]
     public void Dispose()
     {

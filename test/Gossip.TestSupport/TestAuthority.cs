@@ -8,43 +8,42 @@ namespace Gossip.TestSupport;
 /// <summary>A certificate authority of the test's own, real but for its short life.</summary>
 internal sealed class TestAuthority : IDisposable
 {
-    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    private readonly TestKey _key = TestKey.Create();
+    private readonly bool _isIntermediate;
 
+    /// <param name="name">Its common name. That of an intermediate authority gets a unique ending, so that no store has its namesake.</param>
+    /// <param name="parent">The issuer, if this is an intermediate authority.</param>
     public TestAuthority(string name = "Test authority", TestAuthority? parent = null)
     {
-        var request = new CertificateRequest($"CN={name}", _key, HashAlgorithmName.SHA256);
+        _isIntermediate = parent is not null;
+        CertificateRequest request = _key.Request(new(_isIntermediate ? $"CN={name} {Guid.NewGuid():N}" : $"CN={name}"));
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         DateTimeOffset now = DateTimeOffset.UtcNow;
-        if (parent is null)
-        {
-            Certificate = request.CreateSelfSigned(now.AddYears(-1), now.AddYears(1));
-        }
-        else
-        {
-            using X509Certificate2 signed = request.Create(parent.Certificate, now.AddDays(-300), now.AddDays(300), RandomNumberGenerator.GetBytes(8));
-            Certificate = signed.CopyWithPrivateKey(_key);
-        }
+        Certificate = parent is null
+            ? _key.Sign(request, request.SubjectName, now.AddYears(-1), now.AddYears(1))
+            : parent.Sign(request, now.AddDays(-300), now.AddDays(300));
     }
 
+    /// <summary>Without the private key.</summary>
     public X509Certificate2 Certificate { get; }
+
+    private X509AuthorityKeyIdentifierExtension KeyIdentifier =>
+        X509AuthorityKeyIdentifierExtension.CreateFromCertificate(Certificate, includeKeyIdentifier: true, includeIssuerAndSerial: false);
 
     /// <summary>A certificate for a node, valid from and until this many hours from now.</summary>
     public X509Certificate2 Issue(string nodeName, double fromHours = -1, double untilHours = 24, string? usage = null)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        CertificateRequest request = Request(nodeName, key, usage);
-        DateTimeOffset now = DateTimeOffset.UtcNow;
-        using X509Certificate2 signed = request.Create(Certificate, now.AddHours(fromHours), now.AddHours(untilHours), RandomNumberGenerator.GetBytes(8));
-        return signed.CopyWithPrivateKey(key);
+        using TestKey key = TestKey.Create();
+        return Issue(Request(nodeName, key, usage), key, fromHours, untilHours);
     }
 
     /// <summary>A certificate for a subject and alternative names of any kind.</summary>
     public X509Certificate2 IssueFor(X500DistinguishedName subject, Action<SubjectAlternativeNameBuilder>? addNames = null)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        using TestKey key = TestKey.Create();
+        CertificateRequest request = key.Request(subject);
         if (addNames is not null)
         {
             var names = new SubjectAlternativeNameBuilder();
@@ -52,28 +51,28 @@ internal sealed class TestAuthority : IDisposable
             request.CertificateExtensions.Add(names.Build());
         }
 
-        DateTimeOffset now = DateTimeOffset.UtcNow;
-        using X509Certificate2 signed = request.Create(Certificate, now.AddHours(-1), now.AddHours(1), RandomNumberGenerator.GetBytes(8));
-        return signed.CopyWithPrivateKey(key);
+        return Issue(request, key, fromHours: -1, untilHours: 1);
     }
 
     /// <summary>A certificate that says where this authority publishes what it has revoked.</summary>
     public X509Certificate2 IssueWithListAt(string nodeName, string address)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using TestKey key = TestKey.Create();
         CertificateRequest request = Request(nodeName, key, usage: null);
         request.CertificateExtensions.Add(CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([address]));
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(Certificate, true, false));
-        DateTimeOffset now = DateTimeOffset.UtcNow;
-        using X509Certificate2 signed = request.Create(Certificate, now.AddHours(-1), now.AddHours(1), RandomNumberGenerator.GetBytes(8));
-        return signed.CopyWithPrivateKey(key);
+        request.CertificateExtensions.Add(KeyIdentifier);
+        return Issue(request, key, fromHours: -1, untilHours: 1);
     }
+
+    /// <summary>Signs any request. The certificate has no private key.</summary>
+    public X509Certificate2 Sign(CertificateRequest request, DateTimeOffset from, DateTimeOffset until) =>
+        _key.Sign(request, Certificate.SubjectName, from, until);
 
     /// <summary>A self-signed certificate.</summary>
     public static X509Certificate2 SelfSigned(string nodeName)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        return Request(nodeName, key, usage: null).CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddHours(1));
+        using TestKey key = TestKey.Create();
+        return key.SelfSign(Request(nodeName, key, usage: null));
     }
 
     /// <summary>The list of what this authority has revoked.</summary>
@@ -84,7 +83,8 @@ internal sealed class TestAuthority : IDisposable
     {
         var builder = new CertificateRevocationListBuilder();
         Array.ForEach(revoked, certificate => builder.AddEntry(certificate));
-        return builder.Build(Certificate, 1, renewalDue, HashAlgorithmName.SHA256, thisUpdate: renewalDue.AddDays(-2));
+        return builder.Build(
+            Certificate.SubjectName, _key.Signer, 1, renewalDue, HashAlgorithmName.SHA256, KeyIdentifier, renewalDue.AddDays(-2));
     }
 
     /// <summary>Options of a node on loopback that trusts this authority and has a certificate of it.</summary>
@@ -101,13 +101,26 @@ internal sealed class TestAuthority : IDisposable
 
     public void Dispose()
     {
+        // macOS has no such stores.
+        if (_isIntermediate && !OperatingSystem.IsMacOS())
+        {
+            IntermediateStores.Remove(Certificate);
+        }
+
         Certificate.Dispose();
         _key.Dispose();
     }
 
-    private static CertificateRequest Request(string nodeName, ECDsa key, string? usage)
+    private X509Certificate2 Issue(CertificateRequest request, TestKey key, double fromHours, double untilHours)
     {
-        var request = new CertificateRequest($"CN={nodeName}", key, HashAlgorithmName.SHA256);
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        using X509Certificate2 signed = Sign(request, now.AddHours(fromHours), now.AddHours(untilHours));
+        return key.AttachTo(signed);
+    }
+
+    private static CertificateRequest Request(string nodeName, TestKey key, string? usage)
+    {
+        CertificateRequest request = key.Request(new($"CN={nodeName}"));
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(nodeName);
         request.CertificateExtensions.Add(names.Build());

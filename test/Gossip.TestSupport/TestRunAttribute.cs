@@ -35,6 +35,12 @@ internal sealed class TestRunAttribute : TestActionAttribute, IApplyToContext
     {
         TestInventory.Write(test, TestExecutionContext.CurrentContext.CurrentResult);
         TemporaryFolder.Remove();
+        if (OperatingSystem.IsWindows())
+        {
+            // The key of a certificate is a file there, which is deleted only when the certificate is disposed or finalized.
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+        }
     }
 
     /// <summary>For this process and its children. Other addresses keep their proxy, which a restore of packages may need.</summary>

@@ -54,6 +54,7 @@ public sealed partial class ComparisonTests
     [Category("Medium")]
     public async Task A_request_that_is_passed_on_differs_only_in_what_the_manual_lists()
     {
+        UnderWine.RequireMutualTls();
         using var authority = new TestAuthority();
         using X509Certificate2 ofServer = authority.Issue("shop"), ofClient = authority.Issue("ada");
         var witness = new Witness();

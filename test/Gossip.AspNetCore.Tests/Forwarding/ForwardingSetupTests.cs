@@ -49,6 +49,7 @@ public sealed class ForwardingSetupTests
     [Test]
     public async Task Requests_are_passed_on_over_the_TLS_transport()
     {
+        UnderWine.RequireMutualTls();
         using var authority = new TestAuthority();
         await using var farm = new Farm
         {

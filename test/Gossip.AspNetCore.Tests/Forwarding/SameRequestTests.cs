@@ -24,6 +24,7 @@ public sealed class SameRequestTests
     [Category("Medium")]
     public async Task Scheme_host_path_address_certificate_and_headers_are_those_of_the_client([Values] bool isBehindProxy, [Values(1, 2)] int version)
     {
+        UnderWine.RequireMutualTls();
         using var authority = new TestAuthority();
         using X509Certificate2 ofServer = authority.Issue("shop"), ofClient = authority.Issue("ada");
         await using var farm = new Farm

@@ -53,7 +53,14 @@ internal sealed class ApiServer : IAsyncDisposable
     public string ChangeCertificate(IPAddress address)
     {
         using var authority = new TestAuthority();
-        using X509Certificate2 issued = authority.IssueFor(new X500DistinguishedName("CN=api"), names => names.AddIpAddress(address));
+        using X509Certificate2 issued = authority.IssueFor(new X500DistinguishedName("CN=api"), names =>
+        {
+            names.AddIpAddress(address);
+            if (UnderWine.IsRunning)
+            {
+                names.AddDnsName($"{address}"); // Wine compares only the DNS names
+            }
+        });
         Present(issued);
         return authority.Certificate.ExportCertificatePem();
     }
@@ -61,10 +68,8 @@ internal sealed class ApiServer : IAsyncDisposable
     /// <summary>Sets the certificate, and the issuers that are sent with it.</summary>
     public void Present(X509Certificate2 certificate, params X509Certificate2[] issuers)
     {
-        // Windows cannot serve with a key that is only in memory.
-        X509Certificate2 stored = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
         _certificate?.TargetCertificate.Dispose();
-        _certificate = SslStreamCertificateContext.Create(stored, [.. issuers], offline: true);
+        _certificate = SslStreamCertificateContext.Create(new X509Certificate2(certificate), [.. issuers], offline: true);
     }
 
     public async ValueTask DisposeAsync()

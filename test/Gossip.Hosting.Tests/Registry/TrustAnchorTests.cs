@@ -15,13 +15,18 @@ public sealed class TrustAnchorTests(bool sendsIssuer) : IDisposable
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1", ClientUsage = "1.3.6.1.5.5.7.3.2";
 
     private readonly TestAuthority _company = new("company");
-    private readonly List<X509Certificate2> _issued = [];
+    private readonly Dictionary<X509Certificate2, TestKey> _issued = [];
 
     private X509Certificate2 Anchor => field ??= IssueAuthority("cluster");
 
     public void Dispose()
     {
-        _issued.ForEach(certificate => certificate.Dispose());
+        foreach ((X509Certificate2 certificate, TestKey key) in _issued)
+        {
+            certificate.Dispose();
+            key.Dispose();
+        }
+
         _company.Dispose();
     }
 
@@ -96,15 +101,15 @@ public sealed class TrustAnchorTests(bool sendsIssuer) : IDisposable
     /// <summary>Without key identifiers, so that only the signature tells two issuers of one name apart.</summary>
     private X509Certificate2 Issue(string name, X509Certificate2 issuer, int days, params X509Extension[] extensions)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using ECDsa issuersKey = issuer.GetECDsaPrivateKey()!;
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        var key = TestKey.Create();
+        CertificateRequest request = key.Request(new($"CN={name}"));
         Array.ForEach(extensions, request.CertificateExtensions.Add);
         DateTimeOffset now = TimeProvider.System.GetUtcNow();
-        var signer = X509SignatureGenerator.CreateForECDsa(issuersKey);
-        using X509Certificate2 signed =
-            request.Create(issuer.SubjectName, signer, now.AddDays(-2), now.AddDays(days), RandomNumberGenerator.GetBytes(8));
-        _issued.Add(signed.CopyWithPrivateKey(key));
-        return _issued[^1];
+        using X509Certificate2 signed = ReferenceEquals(issuer, _company.Certificate)
+            ? _company.Sign(request, now.AddDays(-2), now.AddDays(days))
+            : _issued[issuer].Sign(request, issuer.SubjectName, now.AddDays(-2), now.AddDays(days));
+        X509Certificate2 certificate = key.AttachTo(signed);
+        _issued.Add(certificate, key);
+        return certificate;
     }
 }

@@ -17,6 +17,11 @@ internal sealed class RawTlsPeer(Socket socket, SslStream stream) : IAsyncDispos
 
     public static async Task<RawTlsPeer> ConnectAsync(IPEndPoint endPoint, X509Certificate2? certificate, CancellationToken cancellationToken)
     {
+        if (certificate is not null)
+        {
+            UnderWine.RequireMutualTls();
+        }
+
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         await socket.ConnectAsync(endPoint, cancellationToken);
         var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));

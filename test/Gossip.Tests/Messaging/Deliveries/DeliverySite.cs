@@ -56,8 +56,11 @@ internal sealed class DeliverySite(TransportKind kind) : IAsyncDisposable
         return node;
     }
 
-    private TlsTransport Tls(string name, IPEndPoint endPoint) =>
-        new(Unhurried.Tls(_authority.Value.Options(name)) with { BindEndPoints = [endPoint] });
+    private TlsTransport Tls(string name, IPEndPoint endPoint)
+    {
+        UnderWine.RequireMutualTls();
+        return new(Unhurried.Tls(_authority.Value.Options(name)) with { BindEndPoints = [endPoint] });
+    }
 
     private async Task<ITransport> ShareAsync(IPEndPoint endPoint)
     {

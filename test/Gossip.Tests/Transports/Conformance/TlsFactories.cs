@@ -22,6 +22,7 @@ public abstract class TlsFactory : PortFactory, IDisposable
 
     public override ITransport TryCreateAt(IReadOnlyList<IPEndPoint> localEndPoints)
     {
+        UnderWine.RequireMutualTls();
         string name = $"node-{Interlocked.Increment(ref _count)}";
         return new TlsTransport(Unhurried.Tls(_authority.Options(name)) with
         {

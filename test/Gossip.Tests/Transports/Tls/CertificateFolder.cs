@@ -23,6 +23,7 @@ internal sealed class CertificateFolder : IDisposable
 
     public void WriteKey(string name, X509Certificate2 certificate)
     {
+        UnderWine.RequireKeysOfCertificates();
         using ECDsa key = certificate.GetECDsaPrivateKey()!;
         File.WriteAllText(KeyPath(name), key.ExportPkcs8PrivateKeyPem());
     }

@@ -77,6 +77,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     [Test]
     public void A_certificate_in_use_outlives_the_applications_own()
     {
+        UnderWine.RequireKeysOfCertificates();
         X509Certificate2 certificate = Authority.Issue("bob");
         TlsCertificateSource source = TlsCertificateSource.FromCallback(() => certificate);
         SslStreamCertificateContext context = source.Get(DateTimeOffset.UtcNow);
@@ -94,7 +95,8 @@ public sealed class TlsCertificateSourceTests : TlsFixture
         X509Certificate2 certificate = between.Issue("bob");
         _folder.Write("bob", certificate);
         TlsTransport alice = await StartAsync("alice"), bob = await StartAsync(Options("bob") with { Certificate = _folder.Source("bob") });
-        Assert.That(await RefusalAsync(bob, AddressOf("alice", alice)), Does.Contain("issued by CN=Between, which is not trusted"));
+        Assert.That(
+            await RefusalAsync(bob, AddressOf("alice", alice)), Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
 
         await File.AppendAllTextAsync(_folder.CertificatePath("bob"), "\n" + between.Certificate.ExportCertificatePem());
 
@@ -104,6 +106,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     [Test]
     public async Task A_certificate_may_come_from_a_PFX_file()
     {
+        UnderWine.RequireKeysOfCertificates();
         string path = _folder.CertificatePath("bob");
         await File.WriteAllBytesAsync(path, Authority.Issue("bob").Export(X509ContentType.Pkcs12, "secret"));
         TlsTransport alice = await StartAsync("alice");

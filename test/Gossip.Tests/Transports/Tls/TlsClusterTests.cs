@@ -26,6 +26,7 @@ public sealed class TlsClusterTests
     [Test]
     public async Task Five_nodes_join_exchange_messages_and_see_a_crash_and_a_leave(CancellationToken cancellationToken)
     {
+        UnderWine.RequireMutualTls();
         for (int number = 1; number <= 5; number++)
         {
             await StartAsync(_authority.Options($"node-{number}"));
@@ -62,6 +63,7 @@ public sealed class TlsClusterTests
     [Test]
     public async Task A_node_of_another_authority_is_refused_with_the_reason(CancellationToken cancellationToken)
     {
+        UnderWine.RequireMutualTls();
         using var strangers = new TestAuthority("Strangers");
         Cluster member = await StartAsync(_authority.Options("member"));
         Cluster stranger = await StartAsync(strangers.Options("stranger"));
@@ -76,6 +78,7 @@ public sealed class TlsClusterTests
     [Test]
     public async Task A_node_refused_for_too_many_handshakes_joins_a_moment_later(CancellationToken cancellationToken)
     {
+        UnderWine.RequireMutualTls();
         string name = $"seed-{Guid.NewGuid():N}";
         using var measured = MetricRecorder.OfMeter("Gossip", name);
         var transport = new TlsTransport(Unhurried.Tls(_authority.Options(name)) with { MaximumHandshakes = 2 });
@@ -143,6 +146,7 @@ public sealed class TlsClusterTests
     [Test]
     public async Task A_failed_connection_to_a_former_run_holds_back_no_packet(CancellationToken cancellationToken)
     {
+        UnderWine.RequireMutualTls();
         TlsTransportOptions restarting = _authority.Options("restarting") with { BindEndPoints = [FreePort.Next()] };
         Cluster sender = await StartAsync(_authority.Options("sender") with { RetryDelay = TimeSpan.FromHours(1) });
         Cluster former = await StartAsync(restarting);

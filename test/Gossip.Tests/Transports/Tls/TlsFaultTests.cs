@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
@@ -25,6 +24,7 @@ public sealed class TlsFaultTests : TlsFixture
     [TestCaseSource(nameof(MalformedExtensions))]
     public async Task A_malformed_certificate_fails_the_connection_as_documented(string extension)
     {
+        UnderWine.RequireMutualTls();
         using X509Certificate2 malformed = Malformed("bob", extension);
         using Socket listener = RawTlsPeer.Listen();
         TlsTransport alice = await StartAsync("alice");
@@ -39,6 +39,7 @@ public sealed class TlsFaultTests : TlsFixture
     [Test]
     public async Task Packets_reach_a_peer_again_after_a_stranger_answered_at_its_address()
     {
+        UnderWine.RequireMutualTls();
         using X509Certificate2 malformed = Malformed("bob", MalformedExtensions[0]);
         IPEndPoint place = FreePort.Next();
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -125,7 +126,8 @@ public sealed class TlsFaultTests : TlsFixture
         TlsTransport bob = await StartAsync("bob");
         foreach (TestAuthority authority in (TestAuthority[])[strangers, Authority])
         {
-            X509Certificate2 certificate = authority.IssueFor(new($"CN={new string('x', 40_000)}"));
+            // Windows takes no message of a handshake above 32 KiB.
+            X509Certificate2 certificate = authority.IssueFor(new($"CN={new string('x', 10_000)}"));
             await using RawTlsPeer raw = await RawTlsPeer.ConnectAsync(bob.LocalEndPoints[0], certificate, Deadline);
             await TlsPreamble.WriteAsync(raw.Stream, new TlsPreamble(TlsPreambleKind.Stream, 0, "raw"), Deadline);
 
@@ -138,10 +140,10 @@ public sealed class TlsFaultTests : TlsFixture
 
     private static X509Certificate2 Malformed(string name, string extension)
     {
-        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        using TestKey key = TestKey.Create();
+        CertificateRequest request = key.Request(new($"CN={name}"));
         request.CertificateExtensions.Add(new X509Extension(extension, [0x30, 0x03, 0x06, 0x05, 0x00], critical: false));
-        return request.CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddHours(1));
+        return key.SelfSign(request);
     }
 
     /// <summary>Shows a certificate to the next that connects, and hangs up when it has had an answer.</summary>

@@ -40,6 +40,7 @@ public abstract class TlsFixture : TransportFixture
     /// <summary>Connects, and says why that fails.</summary>
     private protected async Task<string> RefusalAsync(ITransport from, NodeAddress to)
     {
+        UnderWine.RequireMutualTls();
         try
         {
             await using Stream stream = await from.ConnectAsync(to, Deadline);
@@ -54,6 +55,7 @@ public abstract class TlsFixture : TransportFixture
     /// <summary>Sends until it arrives, and returns from where.</summary>
     private protected async Task<System.Net.IPEndPoint> DeliverAsync(ITransport from, ITransport to, NodeAddress destination, byte[] payload)
     {
+        UnderWine.RequireMutualTls();
         await EventuallyAsync(() => from.TrySendPacket(payload, destination));
         (byte[] received, System.Net.IPEndPoint source) = await ReceiveAsync(to);
         Assert.That(received, Is.EqualTo(payload));

@@ -42,6 +42,7 @@ public sealed class TlsLinkTests : TlsFixture
     [Test]
     public async Task Peers_that_dial_each_other_keep_one_connection()
     {
+        UnderWine.RequireMutualTls();
         TlsTransport alice = await StartAsync(Unhurried.Tls(Authority.Options(_name))), bob = await StartAsync(Unhurried.Tls(Authority.Options("bob")));
 
         alice.TrySendPacket([1], AddressOf("bob", bob));
@@ -69,6 +70,7 @@ public sealed class TlsLinkTests : TlsFixture
     [Test]
     public async Task A_peer_that_does_not_read_loses_packets_and_blocks_no_other()
     {
+        UnderWine.RequireMutualTls();
         using Socket listener = RawTlsPeer.Listen();
         var stuckAddress = new NodeAddress("stuck", (IPEndPoint)listener.LocalEndPoint!);
         TlsTransport alice = await StartAsync(Options(_name) with { SendQueueDepth = 16 }), bob = await StartAsync("bob");
@@ -149,6 +151,7 @@ public sealed class TlsLinkTests : TlsFixture
     [Test]
     public async Task A_peer_that_stops_answering_is_dialled_again()
     {
+        UnderWine.RequireMutualTls();
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         using Socket listener = RawTlsPeer.Listen();
         var address = new NodeAddress("silent", (IPEndPoint)listener.LocalEndPoint!);

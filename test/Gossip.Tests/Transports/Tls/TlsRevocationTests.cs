@@ -7,6 +7,8 @@ namespace Gossip.Tests.Transports.Tls;
 /// <summary>What an authority has taken back is worth nothing any more.</summary>
 public sealed class TlsRevocationTests : TlsFixture
 {
+    private const string NoLists = "macOS downloads no revocation lists.";
+
     private string _path = null!;
 
     [SetUp]
@@ -83,6 +85,7 @@ public sealed class TlsRevocationTests : TlsFixture
     }
 
     [Test]
+    [Platform(Exclude = "MacOsX", Reason = NoLists)]
     public async Task An_authority_that_publishes_its_list_is_asked()
     {
         using var server = new ListServer();
@@ -97,8 +100,10 @@ public sealed class TlsRevocationTests : TlsFixture
     }
 
     [Test]
+    [Platform(Exclude = "MacOsX", Reason = NoLists)]
     public async Task Certificates_are_refused_when_the_authority_does_not_answer_in_time()
     {
+        UnderWine.RequireMutualTls();
         using var server = new ListServer();
         var clock = new SkippingClock(Patience.Limit / 2);
         TlsTransport alice = await StartAsync(Asking("alice") with { TimeProvider = clock });
@@ -139,15 +144,16 @@ public sealed class TlsRevocationTests : TlsFixture
     [Test]
     public void An_RSA_signed_list_revokes_only_certificates_of_its_issuer()
     {
-        using RSA key = RSA.Create(2048);
-        var request = new CertificateRequest("CN=RSA authority", key, HashAlgorithmName.SHA384, RSASignaturePadding.Pkcs1);
+        using TestKey key = TestKey.CreateRsa();
+        CertificateRequest request = key.Request(new("CN=RSA authority"));
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
-        using X509Certificate2 authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        using X509Certificate2 authority = key.SelfSign(request);
         X509Certificate2 ofAnother = Authority.Issue("bob");
         var builder = new CertificateRevocationListBuilder();
         builder.AddEntry(ofAnother.SerialNumberBytes.Span);
-        byte[] list = builder.Build(authority, 1, DateTimeOffset.UtcNow.AddDays(1), HashAlgorithmName.SHA384, RSASignaturePadding.Pkcs1);
+        var identifier = X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, true, false);
+        byte[] list = builder.Build(authority.SubjectName, key.Signer, 1, authority.NotAfter, HashAlgorithmName.SHA384, identifier);
 
         Assert.That(RevocationLists.Read(list, [Authority.Certificate, authority]).Contains(ofAnother), Is.False);
     }

@@ -11,6 +11,7 @@ public sealed class TlsSilenceTests : TlsFixture
     [Test]
     public async Task A_cancelled_handshake_says_that_the_connection_was_accepted()
     {
+        UnderWine.RequireMutualTls();
         using Socket listener = RawTlsPeer.Listen();
         TlsTransport alice = await StartAsync("alice");
         using var patience = new CancellationTokenSource();

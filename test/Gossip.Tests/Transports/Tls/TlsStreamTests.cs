@@ -10,8 +10,10 @@ namespace Gossip.Tests.Transports.Tls;
 public sealed class TlsStreamTests : TlsFixture
 {
     [Test]
+    [Platform(Exclude = "MacOsX", Reason = "There the closing message of TLS ends both directions.")]
     public async Task A_half_closed_stream_can_still_be_read()
     {
+        UnderWine.RequireMutualTls();
         (Stream near, Stream far) = await ConnectAsync(await StartAsync("alice"), await StartAsync("bob"));
 
         await near.WriteAsync(new byte[] { 1 }, Deadline);
@@ -28,6 +30,7 @@ public sealed class TlsStreamTests : TlsFixture
     [Test]
     public async Task A_stream_that_is_reset_has_no_orderly_end()
     {
+        UnderWine.RequireMutualTls();
         (Stream near, Stream far) = await ConnectAsync(await StartAsync("alice"), await StartAsync("bob"));
 
         near.Reset();
@@ -53,6 +56,7 @@ public sealed class TlsStreamTests : TlsFixture
     [Test]
     public async Task A_stream_whose_write_was_given_up_has_no_orderly_end()
     {
+        UnderWine.RequireMutualTls();
         (Stream near, Stream far) = await ConnectAsync(await StartAsync("alice"), await StartAsync("bob"));
         using var giveUp = new CancellationTokenSource();
         Task writing = near.WriteAsync(new byte[64 << 20], giveUp.Token).AsTask();
@@ -68,6 +72,7 @@ public sealed class TlsStreamTests : TlsFixture
     [Test]
     public async Task Silent_strangers_are_disconnected_and_do_not_block_others()
     {
+        UnderWine.RequireMutualTls();
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         TlsTransport bob = await StartAsync(Options("bob") with { MaximumHandshakes = 16, HandshakeTimeout = TimeSpan.FromSeconds(1), TimeProvider = time });
         TlsTransport alice = await StartAsync("alice");
@@ -136,6 +141,7 @@ public sealed class TlsStreamTests : TlsFixture
     [Test]
     public async Task A_port_without_TLS_is_reported_as_such()
     {
+        UnderWine.RequireMutualTls();
         TlsTransport alice = await StartAsync("alice");
         SocketTransport plain = await StartAsync(new SocketTransport(new SocketTransportOptions { BindEndPoints = [new IPEndPoint(IPAddress.Loopback, 0)] }));
         Task<string> refusal = RefusalAsync(alice, AddressOf("plain", plain));

@@ -49,6 +49,7 @@ public sealed class TlsTrustTests : TlsFixture
     [TestCaseSource(nameof(BadCertificates))]
     public async Task Packets_from_a_peer_with_a_bad_certificate_are_dropped(object issue, string reason)
     {
+        UnderWine.RequireMutualTls();
         TlsTransport alice = await StartAsync("alice", ((Func<TestAuthority, string, X509Certificate2>)issue)(Authority, "alice"));
         TlsTransport bob = await StartAsync("bob");
 
@@ -169,12 +170,43 @@ public sealed class TlsTrustTests : TlsFixture
         X509Certificate2 certificate = between.Issue("alice");
         TlsTransportOptions options = Options("alice", certificate);
         TlsTransport alone = await StartAsync(options);
-        TlsTransport alice = await StartAsync(options with { Certificate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]) });
         TlsTransport bob = await StartAsync("bob");
+        Assert.That(
+            await RefusalAsync(alone, AddressOf("bob", bob)), Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
+
+        // Only now, because on Windows this start makes the intermediate known to all nodes of the machine.
+        TlsTransport alice = await StartAsync(options with { Certificate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]) });
 
         Assert.That(await RefusalAsync(alice, AddressOf("bob", bob)), Is.EqualTo("no refusal"));
         Assert.That(await RefusalAsync(bob, AddressOf("alice", alice)), Is.EqualTo("no refusal"));
-        Assert.That(await RefusalAsync(alone, AddressOf("bob", bob)), Does.Contain("issued by CN=Between, which is not trusted"));
+    }
+
+    [Test]
+    [Platform("Win", Reason = "Only there does .NET store the intermediates of a certificate.")]
+    public async Task On_Windows_a_start_adds_the_intermediate_authority_to_a_store()
+    {
+        using var between = new TestAuthority("Between", Authority);
+        X509Certificate2 certificate = between.Issue("alice");
+        Assert.That(IntermediateStores.Have(between.Certificate), Is.False);
+
+        await StartAsync(Options("alice") with { Certificate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]) });
+
+        Assert.That(IntermediateStores.Have(between.Certificate));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Imitates what .NET does on Windows.")]
+    public void An_intermediate_authority_of_a_test_does_not_stay_in_the_users_store()
+    {
+        var between = new TestAuthority("Between", Authority);
+        using X509Certificate2 intermediate = X509CertificateLoader.LoadCertificate(between.Certificate.RawData);
+        using var store = new X509Store(StoreName.CertificateAuthority, StoreLocation.CurrentUser, OpenFlags.ReadWrite);
+        store.Add(intermediate);
+        Assert.That(IntermediateStores.Have(intermediate));
+
+        between.Dispose();
+
+        Assert.That(IntermediateStores.Have(intermediate), Is.False);
     }
 
     private static void WriteName(AsnWriter writer, string type, string value)
