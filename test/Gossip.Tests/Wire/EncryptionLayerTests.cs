@@ -31,7 +31,7 @@ public sealed class EncryptionLayerTests
     public void Decryption_works_with_a_secondary_key(string name)
     {
         WireVector vector = WireVectors.Named(name);
-        var ring = new Keyring(Layers.Key(16), Layers.Key(24), Layers.Key(32), vector.Hex("key"));
+        var ring = new Keyring(Layers.Key(16), Layers.Key(vector.Hex("key").Length, 9), Layers.Key(32), vector.Hex("key"));
 
         Assert.That(Layers.TryOpen(vector.Bytes, ring, vector.Hex("aad"), out byte[] message), Is.True);
         Assert.That(message, Is.EqualTo(vector.Hex("inner")));
@@ -71,9 +71,9 @@ public sealed class EncryptionLayerTests
     }
 
     [Test]
-    public void Any_message_of_any_length_opens_again_and_takes_the_stated_room() =>
-        Gen.Select(Gen.Int[2, 4].Select(i => 8 * i), Gen.Byte[0, 1], Gen.Byte.Array[0, 300], Gen.Byte.Array[0, 255])
-            .Seeded().Sample((keyLength, version, message, label) =>
+    public void Any_message_of_any_length_opens_again_and_takes_the_stated_room([Values(16, 24, 32)] int keyLength) =>
+        Gen.Select(Gen.Byte[0, 1], Gen.Byte.Array[0, 300], Gen.Byte.Array[0, 255])
+            .Seeded().Sample((version, message, label) =>
             {
                 Keyring ring = Layers.Ring(keyLength);
                 byte[] payload = Seal(ring, version, message, label);

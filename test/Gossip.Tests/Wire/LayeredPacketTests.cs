@@ -51,9 +51,9 @@ public sealed class LayeredPacketTests
     }
 
     [Test]
-    public void The_size_limit_holds_for_the_packet_with_all_its_layers() =>
-        Gen.Select(Gen.Int[0, 3].Select(i => KeyLengths[i]), Gen.Byte[0, 1], Gen.Int[0, 255], Gen.Bool, Gen.Int[0, 1400], Gen.Int[1, 300])
-            .Seeded().Sample((keyLength, version, labelLength, crc, limit, messageLength) =>
+    public void The_size_limit_holds_for_the_packet_with_all_its_layers([ValueSource(nameof(KeyLengths))] int keyLength) =>
+        Gen.Select(Gen.Byte[0, 1], Gen.Int[0, 255], Gen.Bool, Gen.Int[0, 1400], Gen.Int[1, 300])
+            .Seeded().Sample((version, labelLength, crc, limit, messageLength) =>
             {
                 string label = new('a', labelLength);
                 LayerSettings settings = keyLength == 0 ? Layers.Labelled(label) : Layers.Encrypted(Layers.Ring(keyLength), label, version);
