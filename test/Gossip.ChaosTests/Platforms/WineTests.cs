@@ -9,7 +9,7 @@ namespace Gossip.ChaosTests.Platforms;
 /// </summary>
 [NonParallelizable]
 [Platform("Linux", Reason = "Compares Windows with Linux")]
-[RequiresPeer("wine", Package = "wine wine64")]
+[RequiresWine]
 [Category("Release")]
 internal sealed class WineTests
 {
@@ -19,14 +19,14 @@ internal sealed class WineTests
 
     private readonly string _key = Convert.ToBase64String(Keyring.GenerateKey());
     private readonly CookieContainer _cookies = new();
-    private readonly List<LoopbackSite> _sites = [];
+    private readonly List<VisitedSite> _sites = [];
     private int _visits;
 
     [OneTimeSetUp]
     public static async Task BootAsync()
     {
         s_wine = new Wine();
-        await Task.WhenAll(s_wine.BootAsync(), SiteProgram.ForWindowsAsync());
+        await s_wine.BootAsync();
     }
 
     [OneTimeTearDown]
@@ -35,10 +35,31 @@ internal sealed class WineTests
     [TearDown]
     public async Task KillAllAsync()
     {
-        foreach (LoopbackSite site in _sites)
+        foreach (VisitedSite site in _sites)
         {
             await site.DisposeAsync();
         }
+    }
+
+    [Test]
+    public async Task The_web_program_of_the_README_counts_on_two_instances_and_through_a_kill()
+    {
+        string program = await ReadmeProgram.BuildAsync();
+        VisitedSite first = await StartReadmeAsync("first", program);
+        string firstProcess = await VisitAsync(first);
+        VisitedSite second = await StartReadmeAsync("second", program);
+        string secondProcess = await VisitAsync(second);
+
+        Assert.That(secondProcess, Is.Not.EqualTo(firstProcess));
+        Assert.That(await VisitAsync(first), Is.EqualTo(firstProcess));
+        Assert.That(await VisitAsync(second), Is.EqualTo(secondProcess));
+        Assert.That(await first.GetAsync("/cluster"), Does.Contain("<title>Cluster</title>"));
+
+        await first.Process.KillAsync();
+        Assert.That(await VisitAsync(second), Is.EqualTo(secondProcess));
+
+        await VisitAsync(await StartReadmeAsync("first, restarted", program));
+        Assert.That(await VisitAsync(second), Is.EqualTo(secondProcess));
     }
 
     [Test]
@@ -47,6 +68,24 @@ internal sealed class WineTests
 
     [Test]
     public Task Two_instances_for_Windows_and_one_for_Linux_share_their_work_and_outlive_a_kill() => ShareAndKillAsync(third: null);
+
+    /// <summary>Without settings, and in the project's folder, as <c>dotnet run</c> starts it.</summary>
+    private async Task<VisitedSite> StartReadmeAsync(string name, string program)
+    {
+        var site = new VisitedSite(name, _cookies);
+        _sites.Add(site);
+        await site.StartProgramAsync(s_wine, program, Path.GetFullPath($"{program}/../.."), "--environment=Development");
+        return site;
+    }
+
+    /// <summary>Asserts that the README's program counts the next visit, and returns the process that it names.</summary>
+    private async Task<string> VisitAsync(VisitedSite site)
+    {
+        string counted = $"Visit {++_visits}, served by process ";
+        string page = await site.GetAsync("/");
+        Assert.That(page, Does.StartWith(counted));
+        return page[counted.Length..];
+    }
 
     /// <summary>The instance that has the job is killed, and one for Windows takes its name and port.</summary>
     private async Task ShareAndKillAsync(Wine? third, string? registry = null)
