@@ -11,7 +11,7 @@ internal sealed class TestAuthority : IDisposable
     private readonly TestKey _key = TestKey.Create();
     private readonly bool _isIntermediate;
 
-    /// <param name="name">Its common name. That of an intermediate authority gets a unique ending, so that no store has its namesake.</param>
+    /// <param name="name">Its common name. That of an intermediate gets a unique ending, so that no store has its namesake.</param>
     /// <param name="parent">The issuer, if this is an intermediate authority.</param>
     public TestAuthority(string name = "Test authority", TestAuthority? parent = null)
     {

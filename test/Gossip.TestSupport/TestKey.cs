@@ -59,7 +59,9 @@ internal sealed class TestKey : IDisposable
         }
 
         // The TLS of Windows refuses a key that is only in memory. Loading it from PKCS #12 stores it, until the certificate is released.
-        using X509Certificate2 inMemory = _key is RSA rsa ? certificate.CopyWithPrivateKey(rsa) : certificate.CopyWithPrivateKey((ECDsa)_key);
+        using X509Certificate2 inMemory = _key is RSA rsa
+            ? certificate.CopyWithPrivateKey(rsa)
+            : certificate.CopyWithPrivateKey((ECDsa)_key);
         return X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), password: null, X509KeyStorageFlags.Exportable);
     }
 

@@ -4,8 +4,8 @@ using System.Runtime.Versioning;
 namespace Gossip.TestSupport;
 
 /// <summary>
-/// Ends a test at a gap of Wine that would otherwise show as a timeout or a crash. test/on-wine reports such a test as not run. On every real
-/// system, the test goes on.
+/// Ends a test at a gap of Wine that would otherwise show as a timeout or a crash. test/on-wine reports such a test as not run. On every
+/// real system, the test goes on.
 /// </summary>
 internal static class UnderWine
 {

@@ -9,7 +9,8 @@ internal static class ReadmeProgram
     public static async Task<string> BuildAsync()
     {
         string folder = Directory.CreateDirectory(Path.Combine(TemporaryFolder.Create("readme"), "My Projects")).FullName;
-        string code = new DocumentationPage("README.md").CSharpBlocks.Single(block => block.Contains("served by", StringComparison.Ordinal));
+        var readme = new DocumentationPage("README.md");
+        string code = readme.CSharpBlocks.Single(block => block.Contains("served by", StringComparison.Ordinal));
         await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), code);
         await File.WriteAllTextAsync(Path.Combine(folder, "Visits.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">

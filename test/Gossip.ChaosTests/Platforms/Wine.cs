@@ -29,7 +29,8 @@ internal sealed class Wine : IAsyncDisposable
     }
 
     /// <summary>Returns what starts a program. Its output goes to a file: Wine's services would inherit a pipe, and keep it open.</summary>
-    public ProcessStartInfo Run(IEnumerable<string> commandLine, string log) => Command(["sh", "-c", """exec wine64 "$@" </dev/null >"$0" 2>&1""", log, .. commandLine]);
+    public ProcessStartInfo Run(IEnumerable<string> commandLine, string log) =>
+        Command(["sh", "-c", """exec wine64 "$@" </dev/null >"$0" 2>&1""", log, .. commandLine]);
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync()

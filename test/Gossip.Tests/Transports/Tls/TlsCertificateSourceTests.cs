@@ -96,7 +96,8 @@ public sealed class TlsCertificateSourceTests : TlsFixture
         _folder.Write("bob", certificate);
         TlsTransport alice = await StartAsync("alice"), bob = await StartAsync(Options("bob") with { Certificate = _folder.Source("bob") });
         Assert.That(
-            await RefusalAsync(bob, AddressOf("alice", alice)), Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
+            await RefusalAsync(bob, AddressOf("alice", alice)),
+            Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
 
         await File.AppendAllTextAsync(_folder.CertificatePath("bob"), "\n" + between.Certificate.ExportCertificatePem());
 

@@ -172,10 +172,12 @@ public sealed class TlsTrustTests : TlsFixture
         TlsTransport alone = await StartAsync(options);
         TlsTransport bob = await StartAsync("bob");
         Assert.That(
-            await RefusalAsync(alone, AddressOf("bob", bob)), Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
+            await RefusalAsync(alone, AddressOf("bob", bob)),
+            Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
 
         // Only now, because on Windows this start makes the intermediate known to all nodes of the machine.
-        TlsTransport alice = await StartAsync(options with { Certificate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]) });
+        var withIntermediate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]);
+        TlsTransport alice = await StartAsync(options with { Certificate = withIntermediate });
 
         Assert.That(await RefusalAsync(alice, AddressOf("bob", bob)), Is.EqualTo("no refusal"));
         Assert.That(await RefusalAsync(bob, AddressOf("alice", alice)), Is.EqualTo("no refusal"));
@@ -187,9 +189,10 @@ public sealed class TlsTrustTests : TlsFixture
     {
         using var between = new TestAuthority("Between", Authority);
         X509Certificate2 certificate = between.Issue("alice");
+        var withIntermediate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]);
         Assert.That(IntermediateStores.Have(between.Certificate), Is.False);
 
-        await StartAsync(Options("alice") with { Certificate = TlsCertificateSource.FromCallback(() => certificate, [between.Certificate]) });
+        await StartAsync(Options("alice") with { Certificate = withIntermediate });
 
         Assert.That(IntermediateStores.Have(between.Certificate));
     }
