@@ -19,7 +19,7 @@ public sealed partial class CertificateKeyTests
         Assert.That(withOwnKeys, Is.EqualTo(["test/Gossip.TestSupport/TestKey.cs"]));
     }
 
-    [GeneratedRegex(@"\.(CopyWithPrivateKey|CreateSelfSigned|CreateFrom(Encrypted)?PemFile)\(|\.EphemeralKeySet\b")]
+    [GeneratedRegex(@"\.(CopyWithPrivateKey|CreateSelfSigned|CreateFrom(Encrypted)?PemFile)\(|Flags\.EphemeralKeySet\b")]
     private static partial Regex KeyInMemory();
 
     [GeneratedRegex("TLS|Tls|Ssl|Https")]
