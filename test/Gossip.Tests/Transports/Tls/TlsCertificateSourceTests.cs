@@ -120,6 +120,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     [Test]
     public async Task A_certificate_may_come_from_a_store_and_one_that_is_valid_is_preferred()
     {
+        UnderWine.RequireMutualTls();
         string name = $"gossip-test-{Guid.NewGuid():N}";
         X509Certificate2[] certificates = [Authority.Issue(name, -3, -1), Authority.Issue(name), Authority.Issue(name, 1, 48)];
         using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadWrite);
