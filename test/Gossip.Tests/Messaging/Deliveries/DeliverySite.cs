@@ -69,8 +69,11 @@ internal sealed class DeliverySite(TransportKind kind) : IAsyncDisposable
         _ => options with { Transport = await ShareAsync(endPoint), Label = "shop", SkipInboundLabelCheck = true },
     };
 
-    private TlsTransport Tls(string name, IPEndPoint endPoint) =>
-        new(Unhurried.Tls(_authority.Value.Options(name)) with { BindEndPoints = [endPoint] });
+    private TlsTransport Tls(string name, IPEndPoint endPoint)
+    {
+        UnderWine.RequireMutualTls();
+        return new(Unhurried.Tls(_authority.Value.Options(name)) with { BindEndPoints = [endPoint] });
+    }
 
     private async Task<ITransport> ShareAsync(IPEndPoint endPoint)
     {

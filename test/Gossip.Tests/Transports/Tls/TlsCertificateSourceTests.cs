@@ -77,6 +77,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     [Test]
     public void A_certificate_in_use_outlives_the_applications_own()
     {
+        UnderWine.RequireKeysOfCertificates();
         X509Certificate2 certificate = Authority.Issue("bob");
         TlsCertificateSource source = TlsCertificateSource.FromCallback(() => certificate);
         SslStreamCertificateContext context = source.Get(DateTimeOffset.UtcNow);
@@ -94,7 +95,9 @@ public sealed class TlsCertificateSourceTests : TlsFixture
         X509Certificate2 certificate = between.Issue("bob");
         _folder.Write("bob", certificate);
         TlsTransport alice = await StartAsync("alice"), bob = await StartAsync(Options("bob") with { Certificate = _folder.Source("bob") });
-        Assert.That(await RefusalAsync(bob, AddressOf("alice", alice)), Does.Contain("issued by CN=Between, which is not trusted"));
+        Assert.That(
+            await RefusalAsync(bob, AddressOf("alice", alice)),
+            Does.Contain($"issued by {between.Certificate.Subject}, which is not trusted"));
 
         await File.AppendAllTextAsync(_folder.CertificatePath("bob"), "\n" + between.Certificate.ExportCertificatePem());
 
@@ -104,6 +107,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     [Test]
     public async Task A_certificate_may_come_from_a_PFX_file()
     {
+        UnderWine.RequireKeysOfCertificates();
         string path = _folder.CertificatePath("bob");
         await File.WriteAllBytesAsync(path, Authority.Issue("bob").Export(X509ContentType.Pkcs12, "secret"));
         TlsTransport alice = await StartAsync("alice");
@@ -116,6 +120,7 @@ public sealed class TlsCertificateSourceTests : TlsFixture
     [Test]
     public async Task A_certificate_may_come_from_a_store_and_one_that_is_valid_is_preferred()
     {
+        UnderWine.RequireMutualTls();
         string name = $"gossip-test-{Guid.NewGuid():N}";
         X509Certificate2[] certificates = [Authority.Issue(name, -3, -1), Authority.Issue(name), Authority.Issue(name, 1, 48)];
         using var store = new X509Store(StoreName.My, StoreLocation.CurrentUser, OpenFlags.ReadWrite);
