@@ -184,7 +184,8 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <typeparam name="T">The type of the values, the same on every member.</typeparam>
     /// <param name="name">The name of the map, 1 to 512 bytes as UTF-8.</param>
     /// <param name="options">
-    /// The options; by default those of <c>AddMap</c>. Only the first call uses them. Other values in a later call are logged as a warning.
+    /// The options; by default those of <c>AddMap</c>. If these have <c>ConfirmWrites</c>, a call before the host's start must pass them
+    /// too. Only the first call uses options. Other values in a later call are logged as a warning.
     /// </param>
     /// <returns>The map. One that is opened before the start is loaded when the messenger is ready.</returns>
     /// <exception cref="ArgumentException">The name is empty, too long or not valid Unicode, or an option is out of range.</exception>

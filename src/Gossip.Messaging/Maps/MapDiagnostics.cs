@@ -146,8 +146,8 @@ internal sealed partial class MapLog(ILogger logger)
     [LoggerMessage(
         208,
         LogLevel.Warning,
-        "Map '{Map}' ignores the options {Ignored}, because an earlier call has opened it with {Used}. Pass the options to AddMap, or to "
-        + "the first call of Map, and leave them out of the other calls")]
+        "Map '{Map}' ignores the options {Ignored}, because an earlier call has opened it with {Used}. Pass the same options to the first "
+        + "call of Map. Those of AddMap suffice, unless they have ConfirmWrites and that call comes before the host's start")]
     public partial void OptionsIgnored(string map, string ignored, string used);
 
     [LoggerMessage(

@@ -30,18 +30,25 @@ public sealed class MapOptionsTests
     }
 
     [Test]
-    [Category("Medium")]
-    public async Task A_map_that_is_opened_before_the_start_keeps_its_entries_in_its_file([Values] bool isSnapshot)
+    public async Task A_map_with_confirmed_writes_can_be_filled_before_the_start_and_warns()
     {
-        string path = Path.Combine(TemporaryFolder.Create("early-map"), "map");
-        ReplicatedMapOptions options = new()
-        {
-            File = path,
-            ConfirmWrites = isSnapshot,
-            SaveOnlyAtStop = isSnapshot,
-            CatchUpTimeout = Patience.Limit,
-            SaveTime = Patience.Limit,
-        };
+        await using var hosts = new HostFixture();
+        IHost host = hosts.Build(services => Add(hosts, services).AddMap<int>("map", new() { ConfirmWrites = true }));
+        ReplicatedMap<int> map = host.Services.GetRequiredService<Messenger>().Map<int>("map");
+
+        await map.SetAsync("default", 1);
+        await host.StartAsync();
+
+        Assert.That((await map.ReadAsync("default")).Value, Is.EqualTo(1));
+        Assert.That(
+            hosts.Log.Entries.Single(entry => entry.Id == OptionsIgnored).Text, Does.Contain("ignores the options ConfirmWrites = True"));
+    }
+
+    [Test]
+    [Category("Medium")]
+    public async Task A_map_that_is_opened_before_the_start_keeps_its_entries_in_its_file()
+    {
+        ReplicatedMapOptions options = new() { File = Path.Combine(TemporaryFolder.Create("early-map"), "map") };
 
         await RunAsync(async map => await map.SetAsync("key", 1));
 
