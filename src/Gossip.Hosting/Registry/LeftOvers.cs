@@ -1,4 +1,7 @@
+using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Gossip.Scheduling;
 
 namespace Gossip.Hosting.Registry;
 
@@ -8,49 +11,107 @@ namespace Gossip.Hosting.Registry;
 /// </summary>
 /// <param name="time">The time provider.</param>
 /// <param name="listPorts">Lists the TCP ports on which this machine listens. It may block.</param>
-internal sealed class LeftOvers(TimeProvider time, Func<int[]> listPorts)
+/// <param name="isWindows">
+/// Whether the list is trusted, because Windows takes seconds to refuse a connection. Elsewhere only a refusal proves an end: macOS 27
+/// lists only the caller's own ports (dotnet/runtime#133960).
+/// </param>
+internal sealed class LeftOvers(TimeProvider time, Func<int[]> listPorts, bool isWindows)
 {
-    /// <summary>How long a round waits for the list of ports. Without the list, an entry ages like any other.</summary>
+    /// <summary>How long a round waits for the list of ports and the refusals. Without them, an entry ages like any other.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);
 
     private HashSet<string> _knownRows = [];
     private Task<int[]>? _listing;
-    private int[] _ports = [];
+    private IPEndPoint[] _closed = [];
 
     public LeftOvers(TimeProvider time)
-        : this(time, ListeningPorts)
+        : this(time, ListeningPorts, OperatingSystem.IsWindows())
     {
     }
 
-    /// <summary>Lists the ports, if a row of this machine is new. A list that never comes holds one thread, and no other is asked for.</summary>
+    /// <summary>Opens a connection, and closes it again.</summary>
+    public Func<IPEndPoint, CancellationToken, Task> Connect { get; init; } = ConnectAsync;
+
+    /// <summary>Finds out on which ports of this machine's new rows no process listens.</summary>
     public async Task LookAsync(IReadOnlyList<RegistryRow> rows, RegistryEntry own, CancellationToken cancellationToken)
     {
-        bool isNeeded = rows.Any(row => !_knownRows.Contains(row.Id) && row.Entry is { } entry && IsNear(entry, own) && entry.EndPoint.Port != own.EndPoint.Port);
-        (_knownRows, _ports) = ([.. rows.Select(row => row.Id)], []);
-        if (!isNeeded || _listing is { IsCompleted: false })
+        IPEndPoint[] neighbours =
+        [
+            .. rows.Where(row => !_knownRows.Contains(row.Id)).Select(row => row.Entry).OfType<RegistryEntry>()
+                .Where(entry => IsNear(entry, own) && entry.EndPoint.Port != own.EndPoint.Port)
+                .Select(entry => entry.EndPoint)
+                .Distinct(),
+        ];
+        _knownRows = [.. rows.Select(row => row.Id)];
+        _closed = [];
+        if (neighbours.Length == 0)
         {
             return;
+        }
+
+        using LinkedTimeout limit = time.CreateTimeout(Limit, cancellationToken);
+        IPEndPoint[] unlisted = await FindUnlistedAsync(neighbours, own, limit.Token);
+        _closed = isWindows ? unlisted : await FindRefusingAsync(unlisted, limit.Token);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Returns whether a new entry of the latest look has this machine and IP address, and no other process listens on its port.</summary>
+    public bool Contains(RegistryEntry entry, RegistryEntry own) =>
+        IsNear(entry, own) && (entry.EndPoint.Port == own.EndPoint.Port || _closed.Contains(entry.EndPoint));
+
+    private static bool IsNear(RegistryEntry entry, RegistryEntry own) => entry.Machine == own.Machine && entry.EndPoint.Address.Equals(own.EndPoint.Address);
+
+    /// <summary>A list that never comes holds one thread, and no other is asked for.</summary>
+    private async Task<IPEndPoint[]> FindUnlistedAsync(IPEndPoint[] neighbours, RegistryEntry own, CancellationToken limit)
+    {
+        if (_listing is { IsCompleted: false })
+        {
+            return [];
         }
 
         try
         {
             _listing = Task.Run(listPorts, CancellationToken.None);
-            _ports = await _listing.WaitAsync(Limit, time, cancellationToken);
+            int[] ports = await _listing.WaitAsync(limit);
+
+            // Without this node's own port, advertised ports are not those of this machine's sockets, and the list proves nothing.
+            return ports.Contains(own.EndPoint.Port) ? Array.FindAll(neighbours, neighbour => !ports.Contains(neighbour.Port)) : [];
         }
-        catch (TimeoutException)
+        catch (OperationCanceledException)
         {
-            // A late list is never used: it lacks the processes that have started since.
+            return []; // a late list is never used: it lacks the processes that have started since
         }
     }
 
-    /// <summary>Returns whether a new entry of the latest look has this machine and IP address, and no other process listens on its port.</summary>
-    /// <remarks>If this node's own port is not in the list, advertised ports are not those of this machine's sockets, and the list proves nothing.</remarks>
-    public bool Contains(RegistryEntry entry, RegistryEntry own) =>
-        IsNear(entry, own) && (entry.EndPoint.Port == own.EndPoint.Port || (_ports.Contains(own.EndPoint.Port) && !_ports.Contains(entry.EndPoint.Port)));
+    private async Task<IPEndPoint[]> FindRefusingAsync(IPEndPoint[] unlisted, CancellationToken limit)
+    {
+        bool[] refuses = await Task.WhenAll(unlisted.Select(endPoint => RefusesAsync(endPoint, limit)));
+        return [.. unlisted.Where((_, index) => refuses[index])];
+    }
 
-    private static bool IsNear(RegistryEntry entry, RegistryEntry own) => entry.Machine == own.Machine && entry.EndPoint.Address.Equals(own.EndPoint.Address);
+    private async Task<bool> RefusesAsync(IPEndPoint endPoint, CancellationToken limit)
+    {
+        try
+        {
+            await Connect(endPoint, limit);
+            return false;
+        }
+        catch (SocketException exception)
+        {
+            return exception.SocketErrorCode == SocketError.ConnectionRefused;
+        }
+        catch (OperationCanceledException)
+        {
+            return false; // the queue of a paused process can be full
+        }
+    }
 
-    /// <summary>Asks the system, because Windows takes seconds to refuse a connection.</summary>
+    private static async Task ConnectAsync(IPEndPoint endPoint, CancellationToken cancellationToken)
+    {
+        using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(endPoint, cancellationToken);
+    }
+
     private static int[] ListeningPorts()
     {
         try

@@ -1,10 +1,12 @@
 using System.Net;
+using System.Net.Sockets;
 using Gossip.Hosting.Registry;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Hosting.Tests.Registry;
 
-/// <summary>The look at this machine's ports, which some systems take long to list.</summary>
+/// <summary>The look at this machine's ports, which some systems take long to list, or list only in part.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class LeftOversTests
 {
     private static readonly RegistryEntry Own = Entry(7946);
@@ -15,7 +17,7 @@ public sealed class LeftOversTests
     [Test]
     public async Task The_ports_are_listed_once_for_all_new_rows_of_this_machine()
     {
-        var leftOvers = new LeftOvers(_clock, () => List(7946, 7947));
+        var leftOvers = new LeftOvers(_clock, () => List(7946, 7947), isWindows: true);
 
         await LookAsync(leftOvers, 7946, 7947, 7948);
         Assert.That((leftOvers.Contains(Entry(7947), Own), leftOvers.Contains(Entry(7948), Own)), Is.EqualTo((false, true)));
@@ -33,7 +35,7 @@ public sealed class LeftOversTests
             int[] ports = List(7946);
             answer.Wait(2 * Patience.Limit);
             return ports;
-        });
+        }, isWindows: true);
 
         Task look = LookAsync(leftOvers, 7947);
         await Eventually.Async(() => Volatile.Read(ref _lists) == 1);
@@ -44,6 +46,75 @@ public sealed class LeftOversTests
         answer.Set();
 
         Assert.That((leftOvers.Contains(Entry(7948), Own), _lists), Is.EqualTo((false, 1)));
+    }
+
+    [Test]
+    public async Task A_running_neighbour_that_the_list_lacks_is_no_left_over()
+    {
+        using var neighbour = new TcpListener(IPAddress.Loopback, 0);
+        neighbour.Start();
+        int port = ((IPEndPoint)neighbour.LocalEndpoint).Port;
+        var leftOvers = new LeftOvers(_clock, () => List(7946), isWindows: false);
+
+        await LookAsync(leftOvers, port);
+
+        Assert.That(leftOvers.Contains(Entry(port), Own), Is.False);
+    }
+
+    [Test]
+    public async Task A_port_that_the_list_lacks_and_that_refuses_is_a_left_over()
+    {
+        int port = FreePort.Next().Port;
+        var leftOvers = new LeftOvers(_clock, () => List(7946), isWindows: false);
+
+        await LookAsync(leftOvers, port);
+
+        Assert.That(leftOvers.Contains(Entry(port), Own), Is.True);
+    }
+
+    [Test]
+    public async Task Silence_and_other_errors_prove_nothing_and_do_not_hide_a_refusal()
+    {
+        var connecting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var leftOvers = new LeftOvers(_clock, () => List(7946), isWindows: false)
+        {
+            Connect = (endPoint, limit) =>
+            {
+                connecting.TrySetResult();
+                return endPoint.Port switch
+                {
+                    7947 => Task.Delay(Timeout.Infinite, limit),
+                    7948 => Task.FromException(new SocketException((int)SocketError.HostUnreachable)),
+                    _ => Task.FromException(new SocketException((int)SocketError.ConnectionRefused)),
+                };
+            },
+        };
+
+        Task look = LookAsync(leftOvers, 7947, 7948, 7949);
+        await connecting.Task.WaitAsync(Patience.Limit);
+        _clock.Advance(LeftOvers.Limit);
+        await look;
+
+        Assert.That(Enumerable.Range(7947, 3).Where(port => leftOvers.Contains(Entry(port), Own)), Is.EqualTo([7949]));
+    }
+
+    [Test]
+    public async Task Only_unlisted_ports_get_a_connection_and_none_on_Windows([Values] bool isWindows)
+    {
+        List<int> connected = [];
+        var leftOvers = new LeftOvers(_clock, () => List(7946, 7947), isWindows)
+        {
+            Connect = (endPoint, _) =>
+            {
+                connected.Add(endPoint.Port);
+                return Task.CompletedTask;
+            },
+        };
+
+        await LookAsync(leftOvers, 7946, 7947, 7948);
+
+        Assert.That(connected, isWindows ? Is.Empty : Is.EqualTo([7948]));
+        Assert.That(leftOvers.Contains(Entry(7946), Own), Is.True, "this node has the port now");
     }
 
     private static RegistryEntry Entry(int port) => new($"node-{port}", new IPEndPoint(IPAddress.Loopback, port), "this machine");
