@@ -1,6 +1,7 @@
 using System.Xml;
 using System.Xml.Linq;
 using Gossip.Hosting.Storage;
+using Gossip.Joining;
 using Gossip.Transports;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,8 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
 
     /// <summary>Stands between the name of an element and a number, in a file that was written because the usual name was taken.</summary>
     private const string CopyMark = "-copy-";
+
+    public FileMover Files { get; init; } = FileMover.OfThisSystem;
 
     /// <summary>An instance that cannot store keys must not start, or a deployment would replace the working ones.</summary>
     /// <exception cref="InvalidOperationException">The folder is not writable.</exception>
@@ -95,12 +98,12 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
                 Disk.Local.Flush(file);
             }
 
-            File.Move(unfinished, PathOf($"{(isSafe ? friendlyName : Guid.NewGuid())}.xml"));
+            Files.MoveToFreeName(unfinished, PathOf($"{(isSafe ? friendlyName : Guid.NewGuid())}.xml"));
             Flush();
         }
         finally
         {
-            File.Delete(unfinished);
+            Files.Delete(unfinished);
         }
     }
 
@@ -153,7 +156,7 @@ internal class KeyFolder(DirectoryInfo directory, ILoggerFactory loggers) : File
     {
         foreach (KeyFile file in files.OrderByDescending(file => file.Xml.Name == "key"))
         {
-            File.Delete(file.Path);
+            Files.Delete(file.Path);
             Flush();
             progressed();
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Xml.Linq;
+using Gossip.Joining;
 using QuickStart;
 
 const string Example = "dotnet run --project src/QuickStart -- ../MyShop";
@@ -76,7 +77,7 @@ async Task<bool> CreateApplicationAsync()
     }
     finally
     {
-        templates.Delete(recursive: true);
+        FileMover.OfThisSystem.DeleteFolder(templates.FullName);
     }
 }
 

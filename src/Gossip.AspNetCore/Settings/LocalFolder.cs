@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Gossip.AspNetCore.Platforms;
 using Gossip.Hosting.Storage;
+using Gossip.Joining;
 using Gossip.Security;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 
@@ -19,6 +20,8 @@ internal sealed class LocalFolder(Application application, string? name = null) 
     private const int DigitsInName = 12;
 
     private readonly Lazy<(string Path, bool IsTemporary)> _folder = new(() => Choose(application, name));
+
+    public FileMover Files { get; init; } = FileMover.OfThisSystem;
 
     public string FullName => _folder.Value.Path;
 
@@ -73,12 +76,12 @@ internal sealed class LocalFolder(Application application, string? name = null) 
     {
         if (_folder is { IsValueCreated: true, Value: (string path, IsTemporary: true) } && Directory.Exists(path))
         {
-            Directory.Delete(path, recursive: true);
+            Files.DeleteFolder(path);
         }
     }
 
     /// <summary>Of instances that start together, one succeeds in renaming its folder. A renamed file could replace another.</summary>
-    private static void CreateKey(string folder)
+    private void CreateKey(string folder)
     {
         string unfinished = Create($"{folder}-{Guid.NewGuid():N}.tmp");
         Write(Path.Combine(unfinished, ".gitignore"), "*\n");
@@ -86,11 +89,11 @@ internal sealed class LocalFolder(Application application, string? name = null) 
         Disk.Local.FlushFolder(unfinished);
         try
         {
-            Directory.Move(unfinished, folder);
+            Files.MoveFolder(unfinished, folder);
         }
         catch (IOException) when (Directory.Exists(folder))
         {
-            Directory.Delete(unfinished, recursive: true);
+            Files.DeleteFolder(unfinished);
         }
 
         Disk.Local.FlushFolder(Path.GetDirectoryName(folder)!);
