@@ -11,6 +11,12 @@ internal sealed class LocalDisk : Disk
 
     public FileMover Files { get; init; } = FileMover.OfThisSystem;
 
+    /// <summary>Returns the free bytes of a folder's drive, if it has a size.</summary>
+    public Func<string, long?> MeasureDrive { get; init; } = folder =>
+        !folder.StartsWith(@"\\", StringComparison.Ordinal) && new DriveInfo(folder) is { TotalSize: > 0 } drive
+            ? drive.AvailableFreeSpace
+            : null;
+
     public override Task<T> RunAsync<T>(Func<T> work, bool isLong = false) => CallerBoundary.Default.CallAsync(async () => isLong
         ? await Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Current)
         : work());
@@ -105,10 +111,18 @@ internal sealed class LocalDisk : Disk
         }
     }
 
-    public override long? GetFreeSpace(string folder) =>
-        !folder.StartsWith(@"\\", StringComparison.Ordinal) && new DriveInfo(folder) is { TotalSize: > 0 } drive
-            ? drive.AvailableFreeSpace
-            : null;
+    /// <summary>Windows measures the drive's root, which a user that can write to the folder may have no right to list.</summary>
+    public override long? GetFreeSpace(string folder)
+    {
+        try
+        {
+            return MeasureDrive(folder);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException && Directory.Exists(folder))
+        {
+            return null;
+        }
+    }
 
     private static long? LengthOf(FileInfo file)
     {
