@@ -355,21 +355,31 @@ public sealed partial class Cluster : IAsyncDisposable
         await TryAsync("the shutdown", async () => heldUp = await _node.StopAsync(_host));
         // A leave in progress ends with the node, so that no caller waits for it forever.
         await TryAsync("the goodbye", () => _leaving.IsValueCreated ? _leaving.Value : Task.CompletedTask);
-        _node.Membership.Events.Complete(_failure);
-        _node.Messages.Inbox.Complete(_failure);
-        if (_failure is null)
+        Complete(_failure);
+
+        // Last, and for a limited time, because the logger may block.
+        await _host.FinishAsync(() => _node.TellEndAsync(heldUp), Context.Options.Limits.LeaveTimeout);
+    }
+
+    /// <summary>
+    /// Ends the streams and <see cref="Completion"/>. A failure reaches <see cref="Completion"/> first, so that a reader whose stream
+    /// throws can tell from it that the node has failed.
+    /// </summary>
+    private void Complete(Exception? failure)
+    {
+        if (failure is not null)
         {
-            _completion.Answer(true);
-        }
-        else
-        {
-            _completion.TrySetException(_failure);
+            _completion.TrySetException(failure);
             // The failure is logged, so it counts as observed if the application does not look.
             _ = _completion.Task.Exception;
         }
 
-        // Last, and for a limited time, because the logger may block.
-        await _host.FinishAsync(() => _node.TellEndAsync(heldUp), Context.Options.Limits.LeaveTimeout);
+        _node.Membership.Events.Complete(failure);
+        _node.Messages.Inbox.Complete(failure);
+        if (failure is null)
+        {
+            _completion.Answer(true);
+        }
     }
 
     /// <summary>Runs one step of the shutdown. Its failure does not keep the next step from running.</summary>
