@@ -9,6 +9,12 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
     private const string CronCure =
         "Use five fields (minute, hour, day, month, weekday) as in '30 2 * * MON-FRI', six with the second first, or a macro such as '@daily'.";
 
+    private const string UnixZoneCure = "If the name is right, install the package tzdata.";
+
+    private const string WindowsZoneCure =
+        "If the name is right, .NET lacks ICU, without which Windows knows only its own ids. Turn InvariantGlobalization and UseNls off, "
+        + "or use an id that 'tzutil /l' lists, such as 'W. Europe Standard Time'.";
+
     /// <summary>The expression and the zone, as the application wrote them, without stray spaces.</summary>
     public string Text => text;
 
@@ -25,7 +31,7 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
             CronExpression[] expressions = Array.ConvertAll(tidy.Split(';', StringSplitOptions.TrimEntries), CronDialects.Parse);
             return expressions.Any(expression => expression.GetNextOccurrence(DateTime.UnixEpoch) is null)
                 ? throw new FormatException("It is never due.")
-                : new Schedule(expressions, FindZone(job, zone), $"{tidy} ({zone})")
+                : new Schedule(expressions, FindZone(job, zone, OperatingSystem.IsWindows()), $"{tidy} ({zone})")
                 {
                     Doubt = tidy.Split(';', StringSplitOptions.TrimEntries).Select(CronDialects.FindDoubt).FirstOrDefault(doubt => doubt is not null),
                 };
@@ -52,7 +58,8 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
     /// <summary>Returns the first due time after a moment, with the offset of the zone.</summary>
     public DateTimeOffset After(DateTimeOffset moment) => expressions.Min(expression => expression.GetNextOccurrence(moment, zone)) ?? DateTimeOffset.MaxValue;
 
-    private static TimeZoneInfo FindZone(string job, string timeZone)
+    /// <exception cref="ArgumentException">This machine does not know the zone.</exception>
+    public static TimeZoneInfo FindZone(string job, string timeZone, bool isWindows)
     {
         try
         {
@@ -62,7 +69,7 @@ internal sealed class Schedule(CronExpression[] expressions, TimeZoneInfo zone, 
         {
             throw new ArgumentException(
                 $"The job '{job}' has the time zone '{timeZone}', which this machine does not know. Use a name such as 'Europe/Berlin' or 'UTC'. "
-                + "If the name is right, install the package tzdata.",
+                + (isWindows ? WindowsZoneCure : UnixZoneCure),
                 nameof(timeZone),
                 exception);
         }
