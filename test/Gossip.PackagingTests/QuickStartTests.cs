@@ -62,7 +62,8 @@ public sealed partial class QuickStartTests
     public void The_command_packs_the_template_and_exactly_what_the_shop_references()
     {
         JsonNode filter = JsonNode.Parse(Repository.Read("src/QuickStart/Packages/Shop.slnf"))!;
-        IEnumerable<string> packed = filter["solution"]!["projects"]!.AsArray().Select(path => Path.GetFileNameWithoutExtension($"{path}"));
+        IEnumerable<string> packed = filter["solution"]!["projects"]!.AsArray()
+            .Select(path => Path.GetFileNameWithoutExtension($"{path}".Replace('\\', '/')));
 
         Assert.That(packed, Is.EquivalentTo(ReferencesOf("docs/samples/Shop/Shop.csproj").Distinct().Append("Gossip.Templates")));
 
