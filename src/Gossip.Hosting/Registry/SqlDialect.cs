@@ -95,8 +95,8 @@ internal sealed record SqlDialect(string Name, string Create, string Write, stri
             "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only') AND Value <> 'OFF'",
             "Name only the primary in Server, or pass a data source that does so to UseRegistry."),
         ConnectTimeoutText = "Connect Timeout expired",
-        FailoverAdvice = "With several hosts in Server, connections go to each in turn, also to replicas. With LoadBalance=FailOver, a "
-            + "silent first host prevents a failover. Name one address that always leads to the primary.",
+        FailoverAdvice = "With several hosts in Server, connections go to each in turn, also to replicas. With LoadBalance=FailOver or "
+            + "Pooling=false, a silent first host prevents a failover. Name one address that always leads to the primary.",
     };
 
     /// <summary>Only its own instance writes a row, so no other can insert it between the two statements.</summary>
