@@ -11,6 +11,12 @@ internal abstract record AgentInstruction
 
     private static readonly char[] Blanks = [' ', '\t'];
 
+    /// <summary>Whether it uses the links with the other agents, or the values that they share.</summary>
+    public bool NeedsMessenger => this is Publish or Subscribe or SetValue or GetValue or RotateKey;
+
+    /// <summary>Whether it has a message or a value for other members.</summary>
+    public bool IsDelivery => this is Send or Broadcast or Publish or SetValue;
+
     /// <summary>Parses a line: a word and its arguments. A text argument starts after one space and is not trimmed.</summary>
     /// <param name="line">The line without its line break.</param>
     /// <returns>The instruction, or null for an empty line.</returns>

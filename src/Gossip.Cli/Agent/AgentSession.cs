@@ -24,6 +24,8 @@ internal sealed class AgentSession
     private readonly IAgentOutput _output;
     private readonly StopRequests _stop;
     private readonly TimeProvider _time;
+    private volatile bool _hasJoinFailed;
+    private volatile bool _hasSeenOther;
 
     private AgentSession(
         Cluster cluster, IReadOnlyList<string> seeds, StateFile? state, InstructionFollower instructions, IAgentOutput output, StopRequests stop, TimeProvider time)
@@ -36,6 +38,12 @@ internal sealed class AgentSession
         _stop = stop;
         _time = time;
     }
+
+    /// <summary>Whether a script has ended although nothing that it sent or set can have arrived.</summary>
+    private bool HasReachedNoMember => _hasJoinFailed && !HasMetMember && _instructions.HasEndedAfterDelivery;
+
+    // The events begin only after the join, and the list forgets members that have gone.
+    private bool HasMetMember => _hasSeenOther || _cluster.Members.Concat(_cluster.Members.Departed).Any(IsOther);
 
     /// <summary>Runs an agent until it is asked to stop, or fails.</summary>
     /// <param name="options">The options.</param>
@@ -56,7 +64,17 @@ internal sealed class AgentSession
             output.Started(cluster.LocalMember, time.GetUtcNow());
             await using var messaging = new MessagingInstructions(Messenger.Start(cluster), output, time);
             var instructions = new InstructionFollower(cluster, gossip.Keyring, output, stop, time, messaging);
-            await new AgentSession(cluster, options.SeedsTriedOnce, state, instructions, output, stop, time).RunAsync(streams.Input);
+            var session = new AgentSession(cluster, options.SeedsTriedOnce, state, instructions, output, stop, time);
+            await session.RunAsync(streams.Input);
+            if (session.HasReachedNoMember)
+            {
+                streams.Complain(
+                    CommandName,
+                    $"nothing was delivered, because --join {string.Join(',', options.Seeds)} reached no member; "
+                    + "check the address, --key and --cluster-name");
+                return ExitCode.Failure;
+            }
+
             return ExitCode.Success;
         }
         catch (GossipOptionsException e)
@@ -152,9 +170,12 @@ internal sealed class AgentSession
         await join;
         await foreach (NodeEvent nodeEvent in _cluster.WatchAsync(CancellationToken.None))
         {
+            _hasSeenOther |= nodeEvent is MemberJoined && IsOther(nodeEvent.Member);
             _output.Happened(nodeEvent);
         }
     }
+
+    private bool IsOther(Member member) => member.Name != _cluster.LocalMember.Name;
 
     private async Task WriteMessagesAsync()
     {
@@ -186,6 +207,7 @@ internal sealed class AgentSession
         }
         catch (JoinFailedException e)
         {
+            _hasJoinFailed = true;
             _output.Joined(new JoinResult(0, e.Failures));
         }
         catch (OperationCanceledException) when (_stop.Stopping.IsCancellationRequested)

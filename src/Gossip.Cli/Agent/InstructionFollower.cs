@@ -21,6 +21,7 @@ internal sealed class InstructionFollower : IAsyncDisposable
     private readonly StopRequests _stop;
     private readonly TimeProvider _time;
     private readonly TaskSet _broadcasts = new();
+    private bool _hadDelivery;
 
     /// <summary>Creates an instance.</summary>
     /// <param name="cluster">The node.</param>
@@ -40,6 +41,9 @@ internal sealed class InstructionFollower : IAsyncDisposable
         _time = time;
     }
 
+    /// <summary>Whether <c>leave</c> or <c>quit</c> has ended the agent, after an instruction to send or set something.</summary>
+    public bool HasEndedAfterDelivery { get; private set; }
+
     /// <summary>Executes every line until the input ends.</summary>
     /// <param name="input">The standard input.</param>
     /// <param name="join">Completes when the seeds that are tried once have answered or failed.</param>
@@ -55,7 +59,8 @@ internal sealed class InstructionFollower : IAsyncDisposable
                 var instruction = AgentInstruction.Parse(line);
                 if (instruction is not (null or AgentInstruction.Quit or AgentInstruction.Leave))
                 {
-                    await WaitForFirstJoinAsync(join, over);
+                    await WaitUntilReadyAsync(instruction, join, over);
+                    _hadDelivery |= instruction.IsDelivery;
                 }
 
                 await FollowAsync(instruction, over);
@@ -80,10 +85,10 @@ internal sealed class InstructionFollower : IAsyncDisposable
     public Task WritePublishedAsync() => _messaging.WriteAsync();
 
     // Piped instructions are there before any member is known.
-    private async Task WaitForFirstJoinAsync(Task join, CancellationToken over)
+    private async Task WaitUntilReadyAsync(AgentInstruction instruction, Task join, CancellationToken over)
     {
         await join.WaitAsync(over);
-        if (_cluster.JoinState == JoinState.Joining)
+        if (instruction.NeedsMessenger || _cluster.JoinState == JoinState.Joining)
         {
             await _messaging.WaitUntilReadyAsync(over);
         }
@@ -133,6 +138,7 @@ internal sealed class InstructionFollower : IAsyncDisposable
                 _keys.Change(change, key);
                 break;
             case AgentInstruction.Quit:
+                NoteEnd();
                 _stop.RequestShutdown();
                 break;
             case AgentInstruction.Help:
@@ -235,13 +241,24 @@ internal sealed class InstructionFollower : IAsyncDisposable
         }
     }
 
-    // Broadcasts given before this instruction are sent first.
+    // Broadcasts, publications and values given before this instruction are sent first.
     private async Task LeaveAsync(CancellationToken over)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(over, _stop.Stopping);
-        await Task.WhenAny(_broadcasts.WhenAllAsync(), Task.Delay(Patience, _time, limit.Token));
+        Task broadcasts = Task.WhenAny(_broadcasts.WhenAllAsync(), Task.Delay(Patience, _time, limit.Token));
+        await Task.WhenAll(broadcasts, _messaging.FinishAsync(limit.Token));
         limit.Cancel();
+        NoteEnd();
         _stop.RequestLeave();
+    }
+
+    // A signal, or an earlier instruction, may have ended the agent already.
+    private void NoteEnd()
+    {
+        if (!_stop.Stopping.IsCancellationRequested)
+        {
+            HasEndedAfterDelivery = _hadDelivery;
+        }
     }
 
     // Includes failed members: a ping can show that a member is back.

@@ -11,18 +11,23 @@ internal sealed class MessagingInstructions(Messenger messenger, IAgentOutput ou
 {
     private readonly Subscription<string> _topics = messenger.Subscribe<string>();
     private readonly ReplicatedMap<string> _values = messenger.Map<string>("agent");
+    private bool _hasWritten;
 
-    /// <summary>Waits for the start of the messenger, which includes the node's first attempt to join in the background.</summary>
+    /// <summary>
+    /// Waits for the start of the messenger, which includes the node's first attempt to join in the background. Then it waits for links
+    /// with the members that the node has found since, and for their values.
+    /// </summary>
     public Task WaitUntilReadyAsync(CancellationToken over) => messenger.WaitUntilReadyAsync(over);
 
     /// <summary>Sends a message to all agents that subscribe to a topic.</summary>
-    public Task PublishAsync(string topic, string text, CancellationToken over) => TryAsync(() => messenger.PublishAsync(topic, text, over));
+    public Task PublishAsync(string topic, string text, CancellationToken over) =>
+        TryWriteAsync(() => messenger.PublishAsync(topic, text, over));
 
     /// <summary>Shows the messages of a topic from now on.</summary>
     public Task SubscribeAsync(string topic, CancellationToken over) => TryAsync(() => _topics.AddAsync(topic, over));
 
     /// <summary>Sets a value on all agents.</summary>
-    public Task SetAsync(string key, string value, CancellationToken over) => TryAsync(() => _values.SetAsync(key, value, over));
+    public Task SetAsync(string key, string value, CancellationToken over) => TryWriteAsync(() => _values.SetAsync(key, value, over));
 
     /// <summary>Changes the key on all agents.</summary>
     public Task<KeyRotation> RotateKeyAsync(byte[] key, CancellationToken over) => messenger.RotateKeyAsync(key, over);
@@ -39,8 +44,36 @@ internal sealed class MessagingInstructions(Messenger messenger, IAgentOutput ou
         }
     }
 
+    /// <summary>
+    /// Waits until the other agents have what was published or set, if anything, and reports it if they may not. If they have, it closes
+    /// the messenger, which after the node's end could not confirm that again, and would warn of a loss.
+    /// </summary>
+    public async Task FinishAsync(CancellationToken over)
+    {
+        if (!_hasWritten)
+        {
+            return;
+        }
+
+        try
+        {
+            await messenger.FlushAsync(over);
+            await messenger.DisposeAsync();
+        }
+        catch (FlushFailedException e)
+        {
+            output.Failed(e.Message);
+        }
+    }
+
     /// <summary>Sends what was published, and closes the messenger.</summary>
     public ValueTask DisposeAsync() => messenger.DisposeAsync();
+
+    private Task TryWriteAsync(Func<ValueTask> write) => TryAsync(async () =>
+    {
+        await write();
+        _hasWritten = true;
+    });
 
     private async Task TryAsync(Func<ValueTask> follow)
     {
