@@ -17,10 +17,21 @@ internal sealed record CommandStreams(TextReader Input, TextWriter Output, TextW
     /// <returns>The streams, which stay open as long as the process runs.</returns>
     public static CommandStreams Standard()
     {
-        var input = new StreamReader(Console.OpenStandardInput(), Utf8);
+        TextReader input = OpenInput();
         return Console.IsOutputRedirected
             ? new(input, new StreamWriter(OpenOutput(), Utf8), Console.Error)
             : new(input, Console.Out, Console.Error, IsTerminal: true);
+    }
+
+    // A console of Windows delivers typed text in its own code page.
+    private static TextReader OpenInput()
+    {
+        if (Console.IsInputRedirected)
+        {
+            return new StreamReader(Console.OpenStandardInput(), Utf8);
+        }
+
+        return OperatingSystem.IsWindows() ? Console.In : new TerminalInput(Utf8);
     }
 
     // The console's own stream silently drops what is written to a closed pipe, so a pipe is opened as a file. For a file the console's
