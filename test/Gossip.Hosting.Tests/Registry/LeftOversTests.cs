@@ -6,7 +6,6 @@ using Microsoft.Extensions.Time.Testing;
 namespace Gossip.Hosting.Tests.Registry;
 
 /// <summary>The look at this machine's ports, which some systems take long to list, or list only in part.</summary>
-[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class LeftOversTests
 {
     private static readonly RegistryEntry Own = Entry(7946);
