@@ -12,9 +12,10 @@ internal static class IdleLeases
     public static Func<MapReplica, MapParts, MapConsistency> Confirm(Leases leases) =>
         (replica, parts) => new ConfirmedMap(replica, parts, leases);
 
-    public static Leases Create(TimeProvider time, bool seedsListAll = false)
+    public static Leases Create(TimeProvider time, bool seedsListAll = false, RecordedLog? log = null)
     {
         var node = new GossipOptions { TimeProvider = time, SeedsListAll = seedsListAll };
+        node.LoggerFactory = log ?? node.LoggerFactory;
         var context = new MessengerContext(node, new MessengerOptions(), HostServices.Standalone, TaskScheduler.Default, randomSeed: 1);
         var peers = new Peers(time, "");
         var mesh = new Mesh(context, peers) { ClusterEnded = () => { }, SelfLeft = () => { }, IsStarting = () => false };

@@ -1,0 +1,506 @@
+using Gossip.Messaging.Snapshots;
+using static Gossip.Messaging.Snapshots.FolderWork;
+using static Gossip.Messaging.Tests.Snapshots.PlannedInstance;
+using static Gossip.Messaging.Tests.Snapshots.ScriptedFolder;
+
+namespace Gossip.Messaging.Tests.Snapshots;
+
+/// <summary>What an instance waits for, deletes and reports before it serves.</summary>
+internal sealed class TakeoverPlanTests
+{
+    // The ids of log messages.
+    private const int MayLackWrites = 228;
+    private const int Lost = 232;
+    private const int Discarded = 239;
+    private const int MayBeOld = 240;
+
+    /// <summary>The id of a snapshot in another folder.</summary>
+    private const ulong Elsewhere = 8;
+
+    private PlannedInstance _instance = new();
+
+    private ScriptedFolder Folder => _instance.Folder;
+
+    private SnapshotState State => _instance.State;
+
+    [Test]
+    public void An_empty_folder_is_taken_over_without_a_note_or_a_warning()
+    {
+        Assert.That(SecondsUntilItServes(), Is.Zero);
+        Assert.That(Folder.Note, Is.Null);
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [Test]
+    public void A_snapshot_is_loaded_and_then_deleted_before_the_map_is_served()
+    {
+        Folder.AddSnapshot();
+        Folder.Note = SnapshotNotes.Saved;
+        Folder.Before<Clear>(() => Assert.That((_instance.Map.Count, State.IsDeleting, _instance.Serves), Is.EqualTo((1, true, false))));
+
+        _instance.Serve();
+
+        Assert.That(Folder.Snapshot, Is.Null);
+        Assert.That((Folder.Note, State.IsDeleting, State.Load.State), Is.EqualTo((SnapshotNotes.Crashed, false, LoadState.Idle)));
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [Test]
+    public void A_snapshot_that_turns_up_late_is_taken_over_too()
+    {
+        _instance.Serve();
+        Folder.AddSnapshot();
+
+        _instance.Look();
+
+        Assert.That(_instance.Map.Find("saved"), Is.Not.Null);
+        Assert.That(Folder.Snapshot, Is.Null);
+    }
+
+    [Test]
+    public void An_instance_without_a_quorum_does_not_look()
+    {
+        _instance.LoseQuorum();
+
+        _instance.Look();
+
+        Assert.That(Folder.Work, Is.Empty);
+    }
+
+    [Test]
+    public void A_look_with_a_lapse_changes_nothing()
+    {
+        Folder.Note = SnapshotNotes.Killed;
+        Folder.Before<FindSnapshot>(() => _instance.Lapse());
+
+        _instance.Look();
+
+        Assert.That((State.Custody, Folder.Note), Is.EqualTo((CustodyState.New, SnapshotNotes.Killed)));
+    }
+
+    [Test]
+    public void A_snapshot_stays_if_the_instance_lapses_or_closes_before_the_deletion([Values] bool closes)
+    {
+        Folder.AddSnapshot();
+        Folder.Before<ListFiles>(closes ? () => _instance.MoveTo(SnapshotStage.Closed) : () => _instance.Lapse());
+
+        _instance.Look();
+
+        Assert.That(Folder.Snapshot, Is.Not.Null);
+    }
+
+    [TestCase(true, SnapshotId)]
+    [TestCase(false, Elsewhere)]
+    public void Nothing_is_taken_over_while_another_instance_reads_a_snapshot(bool isHere, ulong snapshot)
+    {
+        if (isHere)
+        {
+            Folder.AddSnapshot();
+        }
+
+        _instance.HearOfLoad(LoadState.Reading, snapshot);
+
+        _instance.Look();
+
+        Assert.That(State.Custody, Is.EqualTo(CustodyState.New));
+        Assert.That(Folder.All<Clear>(), Is.Empty);
+    }
+
+    [Test]
+    public void Only_a_serving_instance_deletes_a_snapshot_whose_entries_others_lack([Values] bool serves)
+    {
+        if (serves)
+        {
+            _instance.Serve();
+        }
+
+        Folder.AddSnapshot();
+        _instance.AwaitSilentVoter();
+
+        _instance.Look();
+
+        Assert.That(_instance.Map.Find("saved"), Is.Not.Null);
+        Assert.That(Folder.Snapshot is null, Is.EqualTo(serves));
+    }
+
+    [Test]
+    public void It_serves_only_when_the_loader_of_another_folder_has_deleted_too()
+    {
+        Folder.AddSnapshot();
+        _instance.HearOfLoad(LoadState.Delivered, Elsewhere);
+        _instance.Look();
+        Assert.That(Folder.Snapshot, Is.Null);
+        Assert.That(_instance.Serves, Is.False);
+
+        Folder.Work.Clear();
+        _instance.HearOfLoad(LoadState.Idle);
+        _instance.Look();
+
+        Assert.That(_instance.Serves);
+        Assert.That(Folder.Work, Is.Empty, "its own folder is done");
+    }
+
+    [Test]
+    public void Writes_fail_until_the_snapshot_can_be_deleted()
+    {
+        Folder.AddSnapshot();
+        Folder.Refuse<Clear>();
+        _instance.Serve();
+        Assert.That(FailureOfWrite(), Does.EndWith(Fault));
+
+        Folder.Recover();
+        _instance.Look();
+        Assert.That(FailureOfWrite(), Is.Null);
+    }
+
+    [Test]
+    public void A_stop_does_not_rely_on_the_snapshot_that_the_instance_has_deleted()
+    {
+        Folder.AddSnapshot();
+        _instance.HearOfJournal(SnapshotId, group: [SnapshotId], isSaved: true, serves: false);
+        _instance.Serve();
+
+        _instance.MoveTo(SnapshotStage.Stopping);
+        _instance.Round(isEnding: true);
+
+        Assert.That((State.Phase, _instance.Writing.HasEnded), Is.EqualTo((SnapshotPhase.Journaling, false)));
+    }
+
+    [TestCase(false, SnapshotNotes.Saved, 11)]
+    [TestCase(false, SnapshotNotes.Killed, 0)]
+    [TestCase(true, SnapshotNotes.Killed, 11)]
+    [TestCase(true, SnapshotNotes.Left, 0)]
+    public void It_waits_only_for_a_snapshot_that_may_be_whole_and_logs_the_note(bool lacksJournal, string note, int seconds)
+    {
+        if (lacksJournal)
+        {
+            Folder.AddWithdrawnSnapshot();
+        }
+
+        Folder.Note = note;
+
+        Assert.That(SecondsUntilItServes(), Is.EqualTo(seconds));
+        Assert.That(_instance.Alarms, Is.EqualTo([Lost]));
+        Assert.That(_instance.Log.Lines, Has.One.Contains(note));
+    }
+
+    [Test]
+    public void An_announced_snapshot_is_not_waited_for_if_another_instance_has_looked()
+    {
+        Folder.Note = SnapshotNotes.Saved;
+        _instance.HearOf(SnapshotStage.Running);
+
+        Assert.That(SecondsUntilItServes(), Is.Zero);
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [Test]
+    public void A_serving_instance_replaces_a_note_that_announces_a_snapshot()
+    {
+        _instance.Serve();
+        _instance.Write("cart");
+        Folder.Note = SnapshotNotes.Saved;
+
+        _instance.Look();
+
+        Assert.That(Folder.Note, Is.EqualTo(SnapshotNotes.Crashed));
+    }
+
+    [Test]
+    public void A_returning_instance_does_not_wait_for_a_snapshot_that_shows([Values] bool isReadable)
+    {
+        _instance.Serve();
+        _instance.Return();
+        Folder.AddSnapshot();
+        Folder.Note = SnapshotNotes.Saved;
+        if (!isReadable)
+        {
+            Folder.Refuse<FindSnapshot>();
+        }
+
+        Assert.That(SecondsUntilItServes(), Is.Zero);
+    }
+
+    [Test]
+    public void An_instance_that_is_stopped_before_it_serves_leaves_the_snapshot()
+    {
+        Folder.AddSnapshot();
+        _instance.MoveTo(SnapshotStage.Stopping);
+
+        _instance.Look();
+
+        Assert.That(State.Custody, Is.EqualTo(CustodyState.Aside));
+        Assert.That(Folder.Snapshot, Is.Not.Null);
+    }
+
+    [TestCase(true, null, CustodyState.Sparing)]
+    [TestCase(false, SnapshotNotes.Saved, CustodyState.Sparing)]
+    [TestCase(false, null, CustodyState.Held)]
+    public void A_stopping_instance_that_returns_spares_what_others_have_saved(bool shows, string? note, CustodyState expected)
+    {
+        StopAndReturn();
+        Folder.Note = note;
+        if (shows)
+        {
+            Folder.AddSnapshot();
+        }
+
+        _instance.Look();
+
+        Assert.That(State.Custody, Is.EqualTo(expected));
+        Assert.That(Folder.Snapshot is not null, Is.EqualTo(shows));
+    }
+
+    [TestCase(false, null, false)]
+    [TestCase(false, "The folders are separate.", true)]
+    [TestCase(true, null, true)]
+    public void A_stopping_instance_that_returns_takes_writes_only_with_one_folder(bool usesEpochs, string? warning, bool refuses)
+    {
+        _instance = new PlannedInstance(usesEpochs);
+        Folder.SharingWarning = warning;
+        StopAndReturn();
+
+        _instance.Look();
+
+        Assert.That(FailureOfWrite(), refuses ? Does.EndWith("may have saved to another folder.") : Is.Null);
+    }
+
+    [Test]
+    public void A_returning_instance_serves_again_once_it_sees_that_the_snapshot_is_its_own()
+    {
+        _instance.Serve();
+        _instance.MoveTo(SnapshotStage.Stopping);
+        _instance.Save();
+        _instance.Return();
+        Folder.Refuse<ReadGroup>();
+
+        _instance.Look();
+        Assert.That(State.Custody, Is.EqualTo(CustodyState.Returning));
+
+        Folder.Recover();
+        _instance.Look();
+        Assert.That(State.Custody, Is.EqualTo(CustodyState.Held));
+        Assert.That(Folder.Snapshot, Is.Not.Null);
+    }
+
+    [Test]
+    public void The_map_is_served_when_the_registry_has_its_epoch_and_then_keeps_that()
+    {
+        _instance = new PlannedInstance(usesEpochs: true);
+        Folder.AddSnapshot(FirstEpoch);
+        _instance.ReadEpoch();
+
+        _instance.Look();
+        long epoch = State.Epochs.Own.Current;
+        Assert.That(epoch, Is.GreaterThan(FirstEpoch));
+        Assert.That(_instance.Serves, Is.False);
+        Assert.That(Folder.Snapshot, Is.Not.Null);
+
+        _instance.RecordEpoch();
+        _instance.Look();
+        Assert.That(_instance.Serves);
+
+        _instance.Look();
+        Assert.That(State.Epochs.Own.Current, Is.EqualTo(epoch));
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [Test]
+    public void If_the_registry_takes_no_epoch_it_serves_with_a_warning_until_it_does()
+    {
+        _instance = new PlannedInstance(usesEpochs: true);
+        _instance.ReadEpoch();
+
+        Assert.That(SecondsUntilItServes(), Is.EqualTo(15));
+        Assert.That(_instance.Alarms, Is.EqualTo([MayBeOld]));
+        Assert.That(State.Assumption, Is.EqualTo(TakeoverPlan.RegistryFailed));
+
+        _instance.RecordEpoch();
+        Assert.That(State.Assumption, Is.Null);
+    }
+
+    [Test]
+    public void A_return_begins_an_epoch_even_if_the_last_one_did_not_have_to_wait()
+    {
+        _instance = new PlannedInstance(usesEpochs: true);
+        _instance.Serve();
+        _instance.Return();
+        Folder.Before<FindSnapshot>(() => _instance.HearOf(SnapshotStage.Stopping)); // so it cannot have saved
+        _instance.Serve();
+        long epoch = State.Epochs.Own.Current;
+
+        _instance.Return();
+        _instance.Look();
+
+        Assert.That(State.Epochs.Own.Current, Is.GreaterThan(epoch));
+        Assert.That(_instance.Serves, Is.False);
+    }
+
+    [TestCase(false, Lost)]
+    [TestCase(true, Discarded)]
+    public void An_outdated_snapshot_is_deleted_unread_with_one_message(bool hasEntries, int message)
+    {
+        _instance = new PlannedInstance(usesEpochs: true);
+        Folder.AddSnapshot(FirstEpoch - 1);
+        Folder.Note = SnapshotNotes.Saved;
+        if (hasEntries)
+        {
+            _instance.ReceiveEntry();
+        }
+
+        _instance.Serve();
+
+        Assert.That(new object?[] { Folder.Snapshot, _instance.Map.Find("saved") }, Has.All.Null);
+        Assert.That(_instance.Alarms, Is.EqualTo([message]));
+        Assert.That(_instance.Log.Lines, Has.One.Contains("could undo their removals"));
+    }
+
+    [Test]
+    public void A_snapshot_that_is_empty_or_damaged_explains_an_empty_map([Values] bool isDamaged)
+    {
+        Folder.AddSnapshot(isEmpty: true);
+        Folder.IsDamaged = isDamaged;
+        Folder.Note = SnapshotNotes.Saved;
+
+        Assert.That(SecondsUntilItServes(), Is.Zero);
+        Assert.That(_instance.Alarms, Is.Empty, "setting a file aside has its own message");
+    }
+
+    [Test]
+    public void An_unreadable_snapshot_is_set_aside_after_a_wait_and_is_not_called_lost([Values] bool canMove)
+    {
+        Folder.AddSnapshot();
+        Folder.Note = SnapshotNotes.Saved;
+        Folder.Refuse<FindSnapshot>();
+        if (!canMove)
+        {
+            Folder.Refuse<SetAside>();
+        }
+
+        Assert.That(SecondsUntilItServes(), Is.EqualTo(15));
+        Assert.That(Folder.All<SetAside>().Select(aside => aside.Reason), Is.EqualTo([Fault]));
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [TestCase(true, null, true)]
+    [TestCase(false, null, false)]
+    [TestCase(false, SnapshotNotes.Left, true)]
+    public void A_withdrawn_snapshot_is_a_loss_but_with_another_source_only_by_its_note(bool isOnlySource, string? note, bool isLoss)
+    {
+        _instance = new PlannedInstance(affectsReadiness: isOnlySource);
+        Folder.AddWithdrawnSnapshot();
+        Folder.Note = note;
+
+        _instance.Serve();
+
+        Assert.That(_instance.Log.Lines.Count(line => line.Contains("lacks a journal")), Is.EqualTo(isLoss ? 1 : 0));
+    }
+
+    [Test]
+    public void A_loss_is_logged_once_although_the_takeover_is_repeated()
+    {
+        Folder.AddWithdrawnSnapshot();
+        Folder.Before<ListFiles>(() => _instance.Lapse());
+        _instance.Look();
+
+        _instance.Serve();
+
+        Assert.That(_instance.Alarms, Is.EqualTo([Lost]));
+    }
+
+    [Test]
+    public void No_loss_is_claimed_while_the_note_cannot_be_read()
+    {
+        Folder.AddWithdrawnSnapshot();
+        Folder.Refuse<ReadNote>();
+
+        _instance.Serve();
+
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [Test]
+    public void A_note_tells_of_no_loss_if_the_map_has_got_entries_from_others()
+    {
+        Folder.Note = SnapshotNotes.Crashed;
+        _instance.ReceiveEntry();
+
+        _instance.Serve();
+
+        Assert.That(_instance.Alarms, Is.Empty);
+    }
+
+    [TestCase(false, false, new[] { Lost })]
+    [TestCase(true, false, new[] { MayLackWrites })]
+    [TestCase(true, true, new int[0])]
+    public void A_load_that_another_has_broken_off_is_reported_unless_it_is_made_here(bool hasPart, bool hasSnapshot, int[] messages)
+    {
+        _instance.HearOfLoad(LoadState.Sending, SnapshotId);
+        _instance.HearOfLoad(LoadState.Failed);
+        if (hasPart)
+        {
+            _instance.ReceiveEntry();
+        }
+
+        if (hasSnapshot)
+        {
+            Folder.AddSnapshot();
+        }
+
+        _instance.Serve();
+
+        Assert.That(_instance.Alarms, Is.EqualTo(messages));
+    }
+
+    [Test]
+    public void Only_a_snapshot_makes_up_for_the_writes_of_an_outlived_instance([Values] bool hasSnapshot)
+    {
+        _instance.OutliveElder();
+        if (hasSnapshot)
+        {
+            Folder.AddSnapshot();
+        }
+
+        _instance.Serve();
+
+        Assert.That(_instance.Alarms, hasSnapshot ? Is.Empty : Is.EqualTo([MayLackWrites]));
+    }
+
+    [Test]
+    public void A_snapshot_that_was_found_but_cannot_be_read_makes_up_for_nothing()
+    {
+        _instance.OutliveElder();
+        Folder.AddSnapshot();
+        _instance.HearOfLoad(LoadState.Reading, SnapshotId);
+        _instance.Look();
+
+        _instance.HearOfLoad(LoadState.Failed);
+        Folder.Refuse<ReadSnapshot>();
+
+        Assert.That(SecondsUntilItServes(), Is.EqualTo(15));
+        Assert.That(_instance.Alarms, Is.EqualTo([MayLackWrites]));
+    }
+
+    private void StopAndReturn()
+    {
+        _instance.Serve();
+        _instance.Write("cart");
+        _instance.MoveTo(SnapshotStage.Stopping);
+        _instance.Return();
+    }
+
+    /// <summary>Returns why a write fails; <see langword="null"/> if it returns. It must not wait.</summary>
+    private string? FailureOfWrite()
+    {
+        Task write = _instance.Write("cart");
+        Assert.That(write.IsCompleted);
+        return write.Exception?.InnerException?.Message;
+    }
+
+    private int SecondsUntilItServes() => Enumerable.Range(0, 60).First(_ =>
+    {
+        _instance.Look();
+        _instance.Wait(milliseconds: 1000);
+        return _instance.Serves;
+    });
+}
