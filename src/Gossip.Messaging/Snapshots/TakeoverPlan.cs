@@ -28,7 +28,7 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
     /// <summary>When the look began that has done its work in the folder, and waits only for the loaders of other folders.</summary>
     private long _clearedAt = long.MinValue;
 
-    /// <summary>Why that look could not delete the snapshot.</summary>
+    /// <summary>Why the snapshot could not be deleted, while it may still be there.</summary>
     private string? _uncleared;
 
     private enum LookStep
@@ -65,7 +65,6 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
 
     private IEnumerable<FolderWork> Clear(LoadFacts before)
     {
-        _uncleared = null;
         if (!before.MustLook)
         {
             _rule.EndWaitForRegistry();
@@ -83,6 +82,7 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
             if (placed.Group.Contains(before.Journal))
             {
                 _clearedAt = before.Now; // the snapshot is its own
+                _uncleared = null;
                 yield break;
             }
         }
@@ -90,6 +90,13 @@ internal sealed class TakeoverPlan(MapReplica replica, SnapshotState state, Load
         foreach (FolderWork work in loading.Load())
         {
             yield return work;
+        }
+
+        // A stopping instance does not try again to delete the snapshot, which would still lack its writes.
+        bool mayRemain = loading.HasFoundSnapshot || loading.Failure is not null;
+        if (!mayRemain || before.HasWitness)
+        {
+            _uncleared = null;
         }
 
         NoteFindings(before.Now);

@@ -154,6 +154,51 @@ internal sealed class TakeoverPlanTests
     }
 
     [Test]
+    public void Writes_go_on_failing_during_a_stop_while_an_old_snapshot_may_be_there([Values] bool isReadable)
+    {
+        StopWithUndeletedSnapshot();
+        if (!isReadable)
+        {
+            Folder.Refuse<FindSnapshot>();
+        }
+
+        _instance.Look();
+
+        Assert.That(FailureOfWrite(), Does.EndWith(Fault));
+    }
+
+    [Test]
+    public void A_stop_takes_writes_once_the_old_snapshot_is_gone_or_another_has_taken_over([Values] bool isGone)
+    {
+        StopWithUndeletedSnapshot();
+        if (isGone)
+        {
+            Folder.Snapshot = null;
+        }
+        else
+        {
+            _instance.HearOf(SnapshotStage.Running);
+        }
+
+        _instance.Look();
+
+        Assert.That(FailureOfWrite(), Is.Null);
+    }
+
+    [Test]
+    public void A_stop_takes_writes_once_it_has_replaced_the_old_snapshot()
+    {
+        StopWithUndeletedSnapshot();
+        _instance.Save();
+        _instance.Look();
+
+        Task write = _instance.Write("cart");
+        _instance.Round();
+
+        Assert.That(write.IsCompletedSuccessfully);
+    }
+
+    [Test]
     public void A_stop_does_not_rely_on_the_snapshot_that_the_instance_has_deleted()
     {
         Folder.AddSnapshot();
@@ -479,6 +524,14 @@ internal sealed class TakeoverPlanTests
 
         Assert.That(SecondsUntilItServes(), Is.EqualTo(15));
         Assert.That(_instance.Alarms, Is.EqualTo([MayLackWrites]));
+    }
+
+    private void StopWithUndeletedSnapshot()
+    {
+        Folder.AddSnapshot();
+        Folder.Refuse<Clear>();
+        _instance.Serve();
+        _instance.MoveTo(SnapshotStage.Stopping);
     }
 
     private void StopAndReturn()
