@@ -10,9 +10,14 @@ public sealed class AgentBackgroundTests
 {
     private const string CtrlZ = "\u001a";
 
-    private readonly CommandRun _other = Start("other");
-    private readonly ChildProcess _terminal = ChildProcess.Start(
-        new ProcessStartInfo("script", ["-qec", "bash --norc --noprofile --noediting -i", "/dev/null"])
+    private CommandRun _other;
+    private ChildProcess _terminal;
+
+    [SetUp]
+    public void SetUp()
+    {
+        _other = Start("other");
+        _terminal = ChildProcess.Start(new ProcessStartInfo("script", ["-qec", "bash --norc --noprofile --noediting -i", "/dev/null"])
         {
             Environment =
             {
@@ -24,6 +29,7 @@ public sealed class AgentBackgroundTests
                 ["PROGRAM"] = Path.Combine(AppContext.BaseDirectory, "Gossip.Cli.dll"),
             },
         });
+    }
 
     [TearDown]
     public async Task TearDown()
