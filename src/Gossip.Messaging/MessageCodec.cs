@@ -7,6 +7,9 @@ namespace Gossip.Messaging;
 /// <summary>Turns messages, requests and answers into the buffers in which they wait to be sent, and back.</summary>
 internal sealed class MessageCodec(IMessageSerializer serializer)
 {
+    /// <summary>In bytes, without the header.</summary>
+    public const int LongestMessage = 20 << 20;
+
     /// <summary>The largest buffer that is kept for the next message, in bytes.</summary>
     private const int LargestOutput = 64 << 10;
 
@@ -21,7 +24,7 @@ internal sealed class MessageCodec(IMessageSerializer serializer)
     public Memory<byte> Write<T>(T message, int headerLength, int longestRented, out RentedBytes? rented)
     {
         rented = null;
-        if (typeof(T) == typeof(byte[]) && message is byte[] { Length: <= Messenger.MaximumMessageLength } plain)
+        if (typeof(T) == typeof(byte[]) && message is byte[] { Length: <= LongestMessage } plain)
         {
             Memory<byte> copy = Allocate(headerLength + plain.Length, out rented);
             plain.CopyTo(copy[headerLength..]);
@@ -33,10 +36,10 @@ internal sealed class MessageCodec(IMessageSerializer serializer)
         output.GetSpan(headerLength);
         output.Advance(headerLength);
         serializer.Serialize(output, message);
-        if (output.WrittenCount - headerLength > Messenger.MaximumMessageLength)
+        if (output.WrittenCount - headerLength > LongestMessage)
         {
             throw new ArgumentException(
-                $"The message has {output.WrittenCount - headerLength:N0} bytes; at most {Messenger.MaximumMessageLength:N0} are allowed.", nameof(message));
+                $"The message has {output.WrittenCount - headerLength:N0} bytes; at most {LongestMessage:N0} are allowed.", nameof(message));
         }
 
         if (output.Capacity > LargestOutput && output.WrittenCount >= output.Capacity / 2)

@@ -18,7 +18,7 @@ namespace Gossip.Messaging;
 public sealed partial class Messenger : IAsyncDisposable, ISupervised
 {
     /// <summary>The maximum length of a message, in bytes as it is sent.</summary>
-    public const int MaximumMessageLength = 20 << 20;
+    public const int MaximumMessageLength = MessageCodec.LongestMessage;
 
     /// <summary>The maximum length of the name of a topic, a request or a map, and of a key of a map, in bytes as UTF-8.</summary>
     public const int MaximumNameLength = TopicMessage.MaximumNameLength;

@@ -9,9 +9,7 @@ namespace Gossip.Messaging;
 /// <summary>The meter "Gossip.Messaging" of one messenger. Its instruments read numbers that are counted anyway, so they cost nothing until a tool looks.</summary>
 internal static class MessengerMetrics
 {
-    public const string MeterName = "Gossip.Messaging";
-
-    public static readonly EnumTags<MapRefusal> Refusals = new("gossip.reason");
+    public const string MeterName = Tracing.SourceName;
 
     public static GuardedMeter Create(GossipOptions node) =>
         new(new MeterOptions(MeterName) { Tags = [new("gossip.node", node.NodeName), .. node.MetricTags] });
@@ -25,13 +23,9 @@ internal static class MessengerMetrics
         meter.CreateObservableCounter("gossip.messaging.gaps", () => topics.GapCount, "{gap}", "Times that an unknown number of messages may have been lost.");
     }
 
-    /// <summary>A meter returns the same counter for each call.</summary>
-    public static GuardedCounter RefusedEntriesOf(GuardedMeter meter) =>
-        new(meter.CreateCounter<long>("gossip.map.refused", "{entry}", "Entries of replicated maps that were received and dropped."));
-
     public static void AddTo(GuardedMeter meter, MapExchange maps)
     {
-        GuardedCounter refused = RefusedEntriesOf(meter);
+        GuardedCounter refused = MapDiagnostics.RefusedEntriesOf(meter);
         meter.CreateObservableUpDownCounter("gossip.map.entries", () => Measure(map => map.Entries), "{entry}", "Entries of a replicated map.");
         meter.CreateObservableUpDownCounter("gossip.map.memory", () => Measure(map => map.Bytes), "By", "Memory that a replicated map takes.");
         meter.CreateObservableGauge("gossip.map.behind", () => Measure(map => map.IsBehind ? 1 : 0), "{map}", "1 while this copy of a map may lack confirmed writes.");
@@ -43,7 +37,7 @@ internal static class MessengerMetrics
         {
             foreach (MapRefusal reason in Enum.GetValues<MapRefusal>())
             {
-                refused.Add(0, Refusals[(int)reason]);
+                refused.Add(0, MapDiagnostics.Refusals[(int)reason]);
             }
 
             return Measure(map => map.Evicted);

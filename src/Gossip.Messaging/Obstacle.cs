@@ -17,7 +17,7 @@ internal abstract record Obstacle
     internal sealed record Rejected(JoinFailure Failure, string[] Members) : Obstacle;
 
     /// <summary>Listed addresses do not answer.</summary>
-    internal sealed record Unreached(string[] Addresses, string[] Members) : Obstacle;
+    internal sealed record Unreached(string[] Addresses, string[] Members, TimeSpan Limit) : Obstacle;
 
     /// <summary>All listed addresses answer, and none of them serves.</summary>
     internal sealed record AllNew(string[] Members) : Obstacle;

@@ -21,9 +21,9 @@ internal static class ObstacleTexts
         Obstacle.Rejected(var failure, var members) =>
             $"A listed instance is running, but joining it failed. Check that both have the same key and ClusterName. {failure}"
             + Links(members),
-        Obstacle.Unreached(var addresses, var members) =>
+        Obstacle.Unreached(var addresses, var members, var limit) =>
             $"The seeds also list {NameSome(addresses)}, which this instance does not reach. "
-            + $"It waits for {ListedInstances.Limit.TotalSeconds:0} s, or for as long as a registry lists them. "
+            + $"It waits for {limit.TotalSeconds:0} s, or for as long as a registry lists them. "
             + $"Check firewalls and network policies.{Links(members)}",
         Obstacle.AllNew(var members) => FoundNone + Links(members),
         Obstacle.SilentSeeds(var limit) => $"No seed has answered. {Until(limit)}",

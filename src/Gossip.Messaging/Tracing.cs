@@ -11,10 +11,13 @@ namespace Gossip.Messaging;
 /// </summary>
 internal static class Tracing
 {
+    /// <summary>The messenger's meter has the same name.</summary>
+    public const string SourceName = "Gossip.Messaging";
+
     /// <summary>In bytes. A longer context is not sent, and not read.</summary>
     public const int LongestContext = 1024;
 
-    private static readonly GuardedActivitySource Source = new(MessengerMetrics.MeterName);
+    private static readonly GuardedActivitySource Source = new(SourceName);
 
     public static bool IsOn => Source.HasListeners();
 

@@ -6,12 +6,14 @@ namespace Gossip.Messaging.Maps;
 /// <summary>Counts and logs what goes wrong with maps. Each cause is logged at most once in 10 seconds.</summary>
 internal sealed class MapDiagnostics(ILogger logger, GuardedMeter meter, TimeProvider timeProvider)
 {
+    public static readonly EnumTags<MapRefusal> Refusals = new("gossip.reason");
+
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>For a state that can last all day.</summary>
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
 
-    private readonly GuardedCounter _refused = MessengerMetrics.RefusedEntriesOf(meter);
+    private readonly GuardedCounter _refused = RefusedEntriesOf(meter);
     private readonly MapLog _log = new(logger);
     private readonly LineThrottle[] _refusals = [.. Enum.GetValues<MapRefusal>().Select(_ => new LineThrottle(LogInterval, timeProvider))];
     private readonly LineThrottle _unreadable = new(LogInterval, timeProvider);
@@ -26,10 +28,14 @@ internal sealed class MapDiagnostics(ILogger logger, GuardedMeter meter, TimePro
 
     public FileWatch Files { get; } = new(new MapLog(logger));
 
+    /// <summary>A meter returns the same counter for each call.</summary>
+    public static GuardedCounter RefusedEntriesOf(GuardedMeter meter) =>
+        new(meter.CreateCounter<long>("gossip.map.refused", "{entry}", "Entries of replicated maps that were received and dropped."));
+
     /// <summary>An entry from another member was dropped.</summary>
     public void EntryRefused(string map, string member, MapRefusal reason)
     {
-        _refused.Add(1, MessengerMetrics.Refusals[(int)reason]);
+        _refused.Add(1, Refusals[(int)reason]);
         if (_refusals[(int)reason].Allows(out long leftOut))
         {
             _log.EntryRefused(map, member, reason, new LeftOut(leftOut));

@@ -22,7 +22,7 @@ internal static class ServiceRule
         { Missing: [] } => new Obstacle.AllNew(facts.Unmet),
         _ when GivesUp(facts) => null,
         { Rejection: { } rejection } => new Obstacle.Rejected(rejection, facts.Unmet),
-        _ => new Obstacle.Unreached(facts.Missing, facts.Unmet),
+        _ => new Obstacle.Unreached(facts.Missing, facts.Unmet, ListedInstances.Limit),
     };
 
     /// <summary>Returns whether it starts only because the time has run out, and nothing shows that the missing instances run.</summary>
