@@ -3,8 +3,6 @@ using Gossip.Simulation.Network;
 
 namespace Gossip.Messaging.Tests;
 
-public sealed record Question(int Number);
-
 public sealed class RequestTests
 {
     [Test]
@@ -317,16 +315,5 @@ public sealed class RequestTests
         }
 
         throw new AssertionException("The request was answered.");
-    }
-}
-
-internal static class TaskExtensions
-{
-    /// <summary>Waits until the token is cancelled.</summary>
-    public static async Task ForeverAsync(CancellationToken cancellationToken)
-    {
-        var never = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using CancellationTokenRegistration registration = cancellationToken.Register(() => never.TrySetCanceled(cancellationToken));
-        await never.Task;
     }
 }

@@ -4,8 +4,6 @@ using Gossip.Simulation.Network;
 
 namespace Gossip.Messaging.Tests;
 
-public sealed record Price(string Product, decimal Amount);
-
 public sealed class TopicTests
 {
     [Test]
