@@ -6,6 +6,7 @@ using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Hosting.Storage;
 using Gossip.Messaging;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;

@@ -3,7 +3,7 @@ using Gossip.Caching.Distributed;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
-using Gossip.Messaging.Maps;
+using Gossip.Messaging.Entries;
 using Gossip.Supervision;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection.Extensions;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Gossip.Messaging.Maps;
+using Gossip.Messaging.Entries;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 

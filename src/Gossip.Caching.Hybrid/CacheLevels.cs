@@ -1,4 +1,4 @@
-using Gossip.Messaging.Maps;
+using Gossip.Messaging.Entries;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Calls;
+
 namespace Gossip.Messaging;
 
 /// <content>Requests to one member or to all.</content>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Gossip.Messaging.Calls;
 
 namespace Gossip.Messaging;
 

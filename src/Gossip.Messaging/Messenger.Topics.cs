@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Gossip.Diagnostics;
+using Gossip.Messaging.Calls;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Topics;
 

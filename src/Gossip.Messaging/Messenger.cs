@@ -1,6 +1,9 @@
 using Gossip.Messaging.Hosting;
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Ports;
+using Gossip.Messaging.Serialization;
 using Gossip.Messaging.Topics;
+using Gossip.Messaging.Wiring;
 using Gossip.Scheduling;
 using Gossip.Supervision;
 using Gossip.Wiring;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Gossip.Messaging.Ports;
+using Gossip.Messaging.Serialization;
 using Gossip.Supervision;
 
 namespace Gossip.Messaging;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 using Gossip.Security;
 

@@ -2,7 +2,9 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Gossip.Diagnostics;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Requests;
+using Gossip.Messaging.Wiring;
 
 namespace Gossip.Messaging;
 

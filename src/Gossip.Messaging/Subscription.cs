@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Gossip.Messaging.Calls;
 using Gossip.Messaging.Topics;
+using Gossip.Messaging.Wiring;
 
 namespace Gossip.Messaging;
 

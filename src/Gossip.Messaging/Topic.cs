@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Gossip.Messaging.Topics;
+using Gossip.Messaging.Wiring;
 
 namespace Gossip.Messaging;
 

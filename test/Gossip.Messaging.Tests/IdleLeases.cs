@@ -3,6 +3,7 @@ using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Starting;
 
 namespace Gossip.Messaging.Tests;
 

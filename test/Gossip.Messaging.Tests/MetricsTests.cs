@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Gossip.Messaging.Wiring;
 
 namespace Gossip.Messaging.Tests;
 

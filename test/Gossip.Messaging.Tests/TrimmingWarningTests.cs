@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gossip.Messaging.Serialization;
 
 namespace Gossip.Messaging.Tests;
 

@@ -1,6 +1,7 @@
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.ConfirmedWrites;

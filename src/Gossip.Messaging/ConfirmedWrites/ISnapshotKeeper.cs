@@ -1,5 +1,6 @@
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.ConfirmedWrites;
 

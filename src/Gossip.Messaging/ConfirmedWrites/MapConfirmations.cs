@@ -1,3 +1,5 @@
+using Gossip.Messaging.Calls;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Scheduling;

@@ -1,3 +1,7 @@
+using Gossip.Messaging.Calls;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Entries;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 

@@ -1,6 +1,6 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Quorums;
 
 namespace Gossip.Messaging.ConfirmedWrites;
 

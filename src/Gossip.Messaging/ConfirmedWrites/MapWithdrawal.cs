@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.ConfirmedWrites;

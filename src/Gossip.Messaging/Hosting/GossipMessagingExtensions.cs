@@ -1,6 +1,7 @@
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Gossip.Messaging.Calls;
 using Gossip.Messaging.Hosting;
 using Gossip.Supervision;
 using Microsoft.Extensions.DependencyInjection.Extensions;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Requests;
 using Gossip.Scheduling;
 using Gossip.Security;

@@ -94,7 +94,7 @@ internal enum Abilities : ulong
     /// <summary>Its node accepts streams beside the link.</summary>
     Streams = 16,
 
-    /// <summary>It reads <see cref="Maps.MapMessage.Saving"/>.</summary>
+    /// <summary>It reads <see cref="Entries.MapMessage.Saving"/>.</summary>
     Saving = 32,
 
     /// <summary>It reads what <c>ServiceRecord</c> writes.</summary>

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Gossip.Links;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Pings;
 using Gossip.Scheduling;
 

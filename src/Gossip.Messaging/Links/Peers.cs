@@ -1,3 +1,4 @@
+using Gossip.Messaging.Calls;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Links;

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Calls;
+using Gossip.Messaging.Entries;
 using Gossip.Scheduling;
 
 namespace Gossip.Messaging.Maps;

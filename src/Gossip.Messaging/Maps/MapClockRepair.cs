@@ -1,3 +1,5 @@
+using Gossip.Messaging.Entries;
+
 namespace Gossip.Messaging.Maps;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Links;
 using Gossip.Wire;
 

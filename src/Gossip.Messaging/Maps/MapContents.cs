@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Gossip.Messaging.Entries;
 
 namespace Gossip.Messaging.Maps;
 

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Entries;
+
 namespace Gossip.Messaging.Maps;
 
 /// <summary>Why a copy lacks a version.</summary>

@@ -1,4 +1,5 @@
 using Gossip.Diagnostics;
+using Gossip.Messaging.Entries;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Maps;

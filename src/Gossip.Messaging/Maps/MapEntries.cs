@@ -1,3 +1,4 @@
+using Gossip.Messaging.Entries;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Ports;
 using Gossip.Security;
 using Gossip.Wire;

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Ports;
 using Gossip.Security;
 

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Gossip.Messaging.Entries;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;

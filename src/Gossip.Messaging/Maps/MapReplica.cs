@@ -1,3 +1,6 @@
+using Gossip.Messaging.Calls;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Links;
 using Gossip.Wire;
 

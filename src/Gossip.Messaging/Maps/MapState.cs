@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Links;
 
 namespace Gossip.Messaging.Maps;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Gossip.Messaging.Majority;
 using Gossip.Wire;
 
 namespace Gossip.Messaging.Quorums;

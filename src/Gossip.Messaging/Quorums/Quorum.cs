@@ -1,6 +1,9 @@
 using System.IO.Hashing;
 using System.Text;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
+using Gossip.Messaging.Starting;
 
 namespace Gossip.Messaging.Quorums;
 

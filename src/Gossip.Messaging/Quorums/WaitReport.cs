@@ -1,3 +1,4 @@
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Links;
 
 namespace Gossip.Messaging.Quorums;

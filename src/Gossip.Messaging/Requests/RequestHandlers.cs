@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Text;
 using Gossip.Diagnostics;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Links;
 using Gossip.Scheduling;
 using Gossip.Wire;

@@ -1,3 +1,5 @@
+using Gossip.Messaging.Calls;
+
 namespace Gossip.Messaging.Requests;
 
 /// <summary>Counts the requests that the application is answering, so that a graceful shutdown can let them finish.</summary>

@@ -1,5 +1,6 @@
 using System.Collections;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Quorums;
 using Gossip.Scheduling;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Ports;
 

@@ -1,3 +1,4 @@
+using Gossip.Messaging.Calls;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 

@@ -200,7 +200,7 @@ internal readonly record struct OtherLoader(LoadStatus Load, bool HasLowerId, lo
 /// <summary>What a <see cref="LoadRule"/> decides by, at one moment.</summary>
 internal readonly record struct LoadFacts
 {
-    /// <summary>The <see cref="Maps.MapClock.Age"/>.</summary>
+    /// <summary>The <see cref="Entries.MapClock.Age"/>.</summary>
     public long Now { get; init; }
 
     /// <summary>Since when it has had its quorum; <see langword="null"/> if it has none.</summary>

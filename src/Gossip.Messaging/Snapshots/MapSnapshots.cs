@@ -1,4 +1,5 @@
 using Gossip.Messaging.ConfirmedWrites;
+using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Ports;
 using Gossip.Supervision;

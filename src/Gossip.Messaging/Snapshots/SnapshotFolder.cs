@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Ports;
 using Gossip.Wire;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gossip.Diagnostics;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Maps;
 using Microsoft.Extensions.Logging;
 

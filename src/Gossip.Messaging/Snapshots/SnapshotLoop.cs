@@ -1,3 +1,4 @@
+using Gossip.Messaging.Calls;
 using Gossip.Messaging.Maps;
 using Gossip.Scheduling;
 

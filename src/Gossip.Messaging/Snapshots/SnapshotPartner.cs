@@ -20,10 +20,10 @@ internal sealed class SnapshotPartner(Peer peer)
     /// <summary>Whether it has all entries, and writes wait for it.</summary>
     public bool Serves { get; set; }
 
-    /// <inheritdoc cref="Quorums.Seat.Supports"/>
+    /// <inheritdoc cref="Majority.Seat.Supports"/>
     public bool Supports { get; set; }
 
-    /// <summary>The <see cref="Maps.MapClock.Age"/> at which it last served.</summary>
+    /// <summary>The <see cref="Entries.MapClock.Age"/> at which it last served.</summary>
     public long LastServed { get; set; } = long.MinValue;
 
     /// <summary>Whether it accepts no more writes. Version 0.4 says this too.</summary>
@@ -57,7 +57,7 @@ internal sealed class SnapshotPartner(Peer peer)
     /// <summary>Whether it has completed a snapshot that is not known to be deleted.</summary>
     public bool HasSaved => Said.IsSaved && Place != JournalPlace.None;
 
-    /// <summary>The <see cref="Maps.MapClock.Age"/> at which its <see cref="SnapshotStatus.Load"/> last changed.</summary>
+    /// <summary>The <see cref="Entries.MapClock.Age"/> at which its <see cref="SnapshotStatus.Load"/> last changed.</summary>
     public long LoadAdvanced { get; set; }
 
     /// <summary>Takes in its status.</summary>

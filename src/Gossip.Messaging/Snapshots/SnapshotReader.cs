@@ -1,3 +1,4 @@
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Ports;
 using Gossip.Wire;

@@ -1,4 +1,5 @@
-using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Starting;
 
 namespace Gossip.Messaging.Snapshots;
 
@@ -151,7 +152,7 @@ internal sealed partial class SnapshotState
         }
     }
 
-    /// <summary>Returns whether this instance has been current all along since a <see cref="Maps.MapClock.Age"/>.</summary>
+    /// <summary>Returns whether this instance has been current all along since a <see cref="Entries.MapClock.Age"/>.</summary>
     public bool IsCurrentSince(long age) => age >= _behindUntil && IsCurrent;
 
     /// <summary>Returns the step that the <see cref="SnapshotRule"/> asks for.</summary>

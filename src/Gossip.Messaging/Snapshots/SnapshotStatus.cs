@@ -1,3 +1,4 @@
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Snapshots;

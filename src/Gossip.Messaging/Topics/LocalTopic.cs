@@ -1,3 +1,5 @@
+using Gossip.Messaging.Calls;
+
 namespace Gossip.Messaging.Topics;
 
 /// <summary>What this node knows of a topic: its subscribers, and the numbers of its own messages. Guarded by <see cref="TopicExchange"/>.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
+using Gossip.Messaging.Calls;
 using Gossip.Messaging.Links;
 using Gossip.Wire;
 

@@ -1,3 +1,4 @@
+using Gossip.Messaging.Calls;
 using Gossip.Messaging.Tests.Maps;
 
 namespace Gossip.Messaging.Tests.Callers;

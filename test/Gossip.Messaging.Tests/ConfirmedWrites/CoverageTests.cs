@@ -1,8 +1,9 @@
 using System.Net;
 using Gossip.Messaging.ConfirmedWrites;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Maps;
-using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 using static Gossip.Messaging.Maps.Absence;
 

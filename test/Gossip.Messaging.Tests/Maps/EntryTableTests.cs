@@ -1,5 +1,5 @@
 using System.Reflection;
-using Gossip.Messaging.Maps;
+using Gossip.Messaging.Entries;
 
 namespace Gossip.Messaging.Tests.Maps;
 

@@ -1,4 +1,5 @@
 using Gossip.Messaging.ConfirmedWrites;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Tests.Maps;

@@ -1,4 +1,4 @@
-using Gossip.Messaging.Maps;
+using Gossip.Messaging.Entries;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Messaging.Tests.Maps;

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Maps;

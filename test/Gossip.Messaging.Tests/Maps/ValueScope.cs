@@ -1,4 +1,4 @@
-using Gossip.Messaging.Maps;
+using Gossip.Messaging.Entries;
 
 namespace Gossip.Messaging.Tests.Maps;
 

@@ -1,4 +1,5 @@
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Quorums;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;

@@ -1,5 +1,5 @@
 using Gossip.Messaging.Links;
-using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Majority;
 
 namespace Gossip.Messaging.Tests.Quorums;
 

@@ -9,7 +9,7 @@ namespace Gossip.Messaging.Tests.Quorums;
 [RequiresPeer("gcc")]
 public sealed partial class ModelTests
 {
-    private const string Folder = "src/Gossip.Messaging/Quorums";
+    private const string Folder = "src/Gossip.Messaging/Majority";
     private const string Defaults = "N=3 NEWCOMERS=0 KINDS=63 REGISTRY=0 PROMPT=0 WITHOUT=0";
 
     /// <summary>The checks may run with the lowest priority on a busy machine.</summary>

@@ -1,10 +1,13 @@
 using System.Net;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Gossip.Messaging.Diagnostics;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Starting;
 using Microsoft.Extensions.Time.Testing;
-using static Gossip.Messaging.Quorums.ServiceRule;
+using static Gossip.Messaging.Starting.ServiceRule;
 
 namespace Gossip.Messaging.Tests.Quorums;
 

@@ -1,4 +1,4 @@
-using Gossip.Messaging.Quorums;
+using Gossip.Messaging.Majority;
 
 namespace Gossip.Messaging.Tests.Quorums;
 

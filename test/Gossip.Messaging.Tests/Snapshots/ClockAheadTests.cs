@@ -1,3 +1,4 @@
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Maps;
 

@@ -1,4 +1,5 @@
 using Gossip.Hosting.Storage;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Snapshots;

@@ -1,7 +1,10 @@
 using System.Diagnostics.Metrics;
 using Gossip.Messaging.ConfirmedWrites;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Entries;
 using Gossip.Messaging.Hosting;
 using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
 using Gossip.Messaging.Maps;
 using Gossip.Messaging.Quorums;
 using Gossip.Messaging.Snapshots;

@@ -12,6 +12,7 @@ using System.Security.Claims;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Gossip.Messaging.Serialization;
 using MessagePack;
 using MessagePack.Resolvers;
 using Microsoft.Extensions.Primitives;

@@ -1,0 +1,75 @@
+using System.Buffers;
+using System.Diagnostics;
+using Gossip.Diagnostics;
+using MessagePack;
+
+namespace Gossip.Messaging.Diagnostics;
+
+/// <summary>
+/// The activities of messages and requests, and the W3C trace context that connects them across members. Without a listener, nothing is created
+/// and nothing is sent.
+/// </summary>
+internal static class Tracing
+{
+    /// <summary>The messenger's meter has the same name.</summary>
+    public const string SourceName = "Gossip.Messaging";
+
+    /// <summary>In bytes. A longer context is not sent, and not read.</summary>
+    public const int LongestContext = 1024;
+
+    private static readonly GuardedActivitySource Source = new(SourceName);
+
+    public static bool IsOn => Source.HasListeners();
+
+    /// <summary>Starts an activity. The name of the topic or request is a tag, because applications may have thousands.</summary>
+    /// <param name="operation">The name of the activity.</param>
+    /// <param name="kind">Its kind.</param>
+    /// <param name="destination">The name of the topic or of the request.</param>
+    /// <param name="node">The name of this node.</param>
+    /// <param name="parent">The context that came with the message.</param>
+    public static GuardedActivity Start(string operation, ActivityKind kind, string destination, string node, byte[]? parent = null) =>
+        !IsOn ? default : Source.Start(
+            operation,
+            kind,
+            Read(parent),
+            [
+                new("messaging.system", "gossip"),
+                new("messaging.operation.name", operation),
+                new("messaging.destination.name", destination),
+                new("gossip.node", node),
+            ]);
+
+    /// <summary>Returns the context that travels with a message: a MessagePack array of traceparent and tracestate.</summary>
+    public static byte[]? ContextOf(Activity? activity)
+    {
+        if (activity is not { IdFormat: ActivityIdFormat.W3C })
+        {
+            return null;
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new MessagePackWriter(output);
+        writer.WriteArrayHeader(2);
+        writer.Write(activity.Id);
+        writer.Write(activity.TraceStateString is { Length: <= LongestContext / 2 } state ? state : null);
+        writer.Flush();
+        return output.WrittenCount <= LongestContext ? output.WrittenSpan.ToArray() : null;
+    }
+
+    private static ActivityContext Read(byte[]? bytes)
+    {
+        try
+        {
+            var reader = new MessagePackReader(bytes);
+            return bytes is not null && reader.ReadArrayHeader() >= 2
+                && ActivityContext.TryParse(reader.ReadString(), reader.ReadString(), isRemote: true, out ActivityContext context)
+                ? context
+                : default;
+        }
+        catch (Exception)
+        {
+            // The message is still good. It begins a trace of its own.
+            return default;
+        }
+    }
+}

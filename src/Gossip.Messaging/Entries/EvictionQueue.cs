@@ -1,0 +1,65 @@
+namespace Gossip.Messaging.Entries;
+
+/// <summary>
+/// Finds the least recently used entries of one kind. A large map is sampled, so the order costs no memory for each entry.
+/// </summary>
+internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, EntryKind kind)
+{
+    /// <summary>The oldest eighth of at least this many entries goes.</summary>
+    private const int SampleLength = 4096;
+
+    private readonly Queue<(string Key, long Rank)> _chosen = new();
+    private int _nextBucket;
+
+    /// <summary>Returns the entry that goes next.</summary>
+    /// <returns><see langword="null"/> if the kind has no entry.</returns>
+    public MapEntry? Peek()
+    {
+        while (kinds[kind] > 0)
+        {
+            if (!_chosen.TryPeek(out (string Key, long Rank) next))
+            {
+                Choose();
+            }
+            else if (entries.Find(next.Key, MapEntry.HashKey(next.Key)) is { } entry && Includes(entry) && RankOf(entry) == next.Rank)
+            {
+                return entry;
+            }
+            else
+            {
+                _chosen.Dequeue();
+            }
+        }
+
+        return null;
+    }
+
+    private static long RankOf(MapEntry entry) => entry.WasRead ? entry.LastUse : entry.Stamp.Time;
+
+    private bool Includes(MapEntry entry) => !entry.IsRemoval && kinds.Of(entry) == kind;
+
+    private void Choose()
+    {
+        List<MapEntry> sample = Sample();
+        int count = (sample.Count + 7) / 8;
+        foreach (MapEntry entry in sample.OrderBy(entry => (RankOf(entry), entry.Change)).Take(count))
+        {
+            _chosen.Enqueue((entry.Key, RankOf(entry)));
+        }
+    }
+
+    private List<MapEntry> Sample()
+    {
+        List<MapEntry> sample = [];
+        for (int buckets = 0; buckets < SharedEntries.BucketCount && sample.Count < SampleLength; buckets++)
+        {
+            _nextBucket = (_nextBucket + 1) % SharedEntries.BucketCount;
+            if (kinds.IsInBucket(kind, _nextBucket))
+            {
+                sample.AddRange(entries.Bucket(_nextBucket).Where(Includes));
+            }
+        }
+
+        return sample;
+    }
+}

@@ -1,0 +1,62 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using Gossip.Messaging.Links;
+
+namespace Gossip.Messaging.Serialization;
+
+/// <summary>Turns messages, requests and answers into the buffers in which they wait to be sent, and back.</summary>
+internal sealed class MessageCodec(IMessageSerializer serializer)
+{
+    /// <summary>In bytes, without the header.</summary>
+    public const int LongestMessage = 20 << 20;
+
+    /// <summary>The largest buffer that is kept for the next message, in bytes.</summary>
+    private const int LargestOutput = 64 << 10;
+
+    /// <summary>Used again for the next message, unless it is in use.</summary>
+    private ArrayBufferWriter<byte>? _output;
+
+    public T Read<T>(ReadOnlyMemory<byte> bytes) => serializer.Deserialize<T>(bytes);
+
+    /// <summary>Serialises a message after room for a header.</summary>
+    public Memory<byte> Write<T>(T message, int headerLength) => Write(message, headerLength, longestRented: 0, out _);
+
+    public Memory<byte> Write<T>(T message, int headerLength, int longestRented, out RentedBytes? rented)
+    {
+        rented = null;
+        if (typeof(T) == typeof(byte[]) && message is byte[] { Length: <= LongestMessage } plain)
+        {
+            Memory<byte> copy = Allocate(headerLength + plain.Length, out rented);
+            plain.CopyTo(copy[headerLength..]);
+            return copy;
+        }
+
+        ArrayBufferWriter<byte> output = Interlocked.Exchange(ref _output, null) ?? new ArrayBufferWriter<byte>();
+        output.ResetWrittenCount();
+        output.GetSpan(headerLength);
+        output.Advance(headerLength);
+        serializer.Serialize(output, message);
+        if (output.WrittenCount - headerLength > LongestMessage)
+        {
+            throw new ArgumentException(
+                $"The message has {output.WrittenCount - headerLength:N0} bytes; at most {LongestMessage:N0} are allowed.", nameof(message));
+        }
+
+        if (output.Capacity > LargestOutput && output.WrittenCount >= output.Capacity / 2)
+        {
+            // Messages wait in queues that count their bytes, so the buffer goes with one only if most of it is in use.
+            return MemoryMarshal.AsMemory(output.WrittenMemory);
+        }
+
+        Memory<byte> bytes = Allocate(output.WrittenCount, out rented);
+        output.WrittenMemory.CopyTo(bytes);
+        _output = output.Capacity <= LargestOutput ? output : null;
+        return bytes;
+
+        Memory<byte> Allocate(int length, out RentedBytes? buffer)
+        {
+            buffer = length >= RentedBytes.Shortest && length <= longestRented ? new RentedBytes(length) : null;
+            return buffer?.Memory ?? GC.AllocateUninitializedArray<byte>(length);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+using System.Net;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Links;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Messaging.Starting;
+
+/// <summary>
+/// Holds back the start of an instance with <see cref="GossipOptions.SeedsListAll"/>, whatever it shares. It tries all
+/// <see cref="ListedInstances"/> until the <see cref="ServiceRule"/> lets it pass, and tells its peers of that with an empty message.
+/// </summary>
+internal sealed partial class SeedCheck(MessengerContext context, Peers peers, Mesh mesh) : IExchange
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer than DNS caches in Kubernetes keep an answer.</summary>
+    private static readonly TimeSpan BetweenWarnings = TimeSpan.FromSeconds(45);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Only for the messenger's own loops and errands.</summary>
+    private readonly ListedInstances _listed = new();
+    private volatile Obstacle? _obstacle = context.NodeOptions.SeedsListAll ? new Obstacle.NotLookedUp() : null;
+    private volatile bool _hasMetServing;
+    private volatile bool _hasGuessed;
+    private bool _isLookingUp;
+    private bool _hasLogged;
+    private TimeSpan _warned;
+
+    /// <summary>Why this instance has not passed; <see langword="null"/> if it has. Can be read from any thread.</summary>
+    public Obstacle? Obstacle => _obstacle;
+
+    /// <summary>Whether it has passed only because the time ran out.</summary>
+    public bool HasGuessed => _hasGuessed;
+
+    /// <summary>Returns when this instance has passed, or is no longer starting.</summary>
+    public async Task RunAsync(Func<bool> isStarting, CancellationToken cancellationToken)
+    {
+        if (_obstacle is null)
+        {
+            return;
+        }
+
+        context.Node.LookForSeeds();
+        while (isStarting() && !TryPass())
+        {
+            Ask();
+            await peers.Changes.UntilAsync(() => _hasMetServing || !isStarting(), Interval, context.Time, cancellationToken);
+        }
+    }
+
+    public void Linked(Connection connection)
+    {
+        lock (_gate)
+        {
+            if (context.NodeOptions.SeedsListAll && _obstacle is null)
+            {
+                TellPassed(connection);
+            }
+        }
+    }
+
+    /// <summary>A peer without the setting tells nothing. It serves unless its status says that it is new.</summary>
+    public void Settled(Connection connection)
+    {
+        if (!connection.Abilities.HasFlag(Abilities.SeedCheck) && !connection.Peer.Contact.IsNew)
+        {
+            MeetServing(connection.Peer);
+        }
+    }
+
+    public void Receive(Connection connection, ReadOnlySpan<byte> message) => MeetServing(connection.Peer);
+
+    public void Lost(Connection connection)
+    {
+    }
+
+    private static void TellPassed(Connection connection)
+    {
+        if (connection.Abilities.HasFlag(Abilities.SeedCheck))
+        {
+            connection.Send(ExchangeKind.SeedCheck, default);
+        }
+    }
+
+    private void MeetServing(Peer peer)
+    {
+        if (peer.IsOfApplication && _obstacle is not null)
+        {
+            _hasMetServing = true;
+            peers.Changes.Announce();
+        }
+    }
+
+    private bool TryPass()
+    {
+        foreach (Connection connection in peers.Connections.Where(connection => connection.IsSettled))
+        {
+            Settled(connection); // it may have begun to serve since
+        }
+
+        SeedFacts facts = _listed.Observe(context.Cluster.LocalMember.EndPoint, peers.Age) with
+        {
+            HasMetServing = _hasMetServing,
+            IsUnregistered = context.Options.Registry?.NotReadyReason is not null,
+            Unmet = mesh.FindUnmet(),
+        };
+        if (ServiceRule.Decide(facts) is { } obstacle)
+        {
+            _obstacle = obstacle;
+            Report(obstacle.Describe());
+            return false;
+        }
+
+        if (ServiceRule.GivesUp(facts))
+        {
+            _hasGuessed = true;
+            string advice = ObstacleTexts.AdviseOnRegistry(context.Options.Registry is not null);
+            StartsWithout(context.Logger, ObstacleTexts.NameSome(facts.Missing), ListedInstances.Limit.TotalSeconds, advice);
+        }
+
+        Pass();
+        return true;
+    }
+
+    private void Pass()
+    {
+        lock (_gate)
+        {
+            _obstacle = null;
+            foreach (Connection connection in peers.Connections)
+            {
+                TellPassed(connection);
+            }
+        }
+    }
+
+    private void Report(string reason)
+    {
+        if (peers.Age - _warned >= BetweenWarnings)
+        {
+            _warned = peers.Age;
+            StillWaits(context.Logger, Math.Round(_warned.TotalSeconds), reason);
+        }
+        else if (!_hasLogged && peers.Age >= ServiceRule.TimeToBeFound)
+        {
+            _hasLogged = true;
+            context.QuorumLog.WaitsToBeFound(reason);
+        }
+    }
+
+    /// <summary>A silent name server or address must not delay the others.</summary>
+    private void Ask()
+    {
+        if (!_isLookingUp)
+        {
+            _isLookingUp = true;
+            Start("looking up the seeds", LookUpAsync);
+        }
+
+        TryListed();
+    }
+
+    private void TryListed()
+    {
+        HashSet<IPEndPoint> linked = [.. peers.Connections.Select(connection => connection.Member.EndPoint)];
+        foreach (ListedInstances.Listed other in _listed.BeginAttempts(linked))
+        {
+            Start("trying a listed address", async stopping =>
+                other.EndAttempt(await context.Node.TryJoinAsync(other.Address, stopping), peers.Age));
+        }
+    }
+
+    private async Task LookUpAsync(CancellationToken stopping)
+    {
+        try
+        {
+            _listed.Hear(await context.Node.LookUpSeedsAsync(stopping), peers.Age);
+            if (_obstacle is not null)
+            {
+                TryListed();
+            }
+        }
+        finally
+        {
+            _isLookingUp = false;
+        }
+    }
+
+    private void Start(string errand, Func<CancellationToken, Task> run) => context.Errands.Start(errand, async stopping =>
+    {
+        try
+        {
+            await run(stopping);
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the cluster has ended
+        }
+    });
+
+    [LoggerMessage(255, LogLevel.Warning, "After {Seconds} s, this instance still cannot tell whether it is the first. {Reason}")]
+    private static partial void StillWaits(ILogger logger, double seconds, string reason);
+
+    [LoggerMessage(
+        256,
+        LogLevel.Error,
+        "Starting without {Addresses}, which the seeds list, after {Seconds} s without an answer. If they are running, this instance "
+        + "lacks their sessions and logins. In that case, check the network and the key. {Advice}")]
+    private static partial void StartsWithout(ILogger logger, string addresses, double seconds, string advice);
+}

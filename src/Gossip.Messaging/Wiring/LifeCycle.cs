@@ -1,0 +1,239 @@
+using Gossip.Messaging.Calls;
+using Gossip.Messaging.Diagnostics;
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Starting;
+using Gossip.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.Messaging.Wiring;
+
+/// <summary>
+/// Takes a messenger from <see cref="MessengerState.Starting"/> to <see cref="MessengerState.Ready"/>, in two steps: it links with the members that
+/// the node finds, and then loads what they share. Each step takes at most <see cref="MessengerOptions.StartTimeout"/>, except for
+/// what is required. The <see cref="SeedCheck"/> comes before both.
+/// </summary>
+internal sealed class LifeCycle(MessengerContext context, Mesh mesh, SeedCheck seeds)
+{
+    private readonly Lock _gate = new();
+    private readonly Changes _changes = new();
+    private volatile MessengerState _state;
+    private volatile bool _isLinked;
+    private long _started;
+
+    /// <summary>The loads that have not ended, also those of maps that were opened after the start.</summary>
+    private readonly List<Loading> _loading = [];
+
+    public MessengerState State => _state;
+
+    /// <summary>Whether the first step is over.</summary>
+    public bool IsLinked => _isLinked;
+
+    /// <summary>What the start waits for.</summary>
+    public string Missing => seeds.Obstacle is { } obstacle ? $"its seeds. {obstacle.Describe().TrimEnd('.')}"
+        : _isLinked && Loads is [_, ..] loads ? string.Join("; ", loads.Select(Describe)) : MissingLinks;
+
+    private string MissingLinks => context.HasNode && mesh.FindUnmet() is [_, ..] names ? $"a link with {string.Join(", ", names)}" : "its seeds";
+
+    private Loading[] Loads
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _loading];
+            }
+        }
+    }
+
+    private TimeSpan Timeout => context.Options.StartTimeout;
+
+    /// <summary>Moves on to a later state. An earlier one is ignored.</summary>
+    public void MoveTo(MessengerState state)
+    {
+        lock (_gate)
+        {
+            _state = state > _state ? state : _state;
+            _isLinked |= state == MessengerState.Stopped;
+        }
+
+        _changes.Announce();
+    }
+
+    /// <summary>Runs a load after the first step. The messenger is not ready before it has ended.</summary>
+    /// <param name="what">What is loaded, for the log.</param>
+    /// <param name="load">Loads it, until the token is cancelled.</param>
+    /// <param name="isRequired">Whether it begins only when all known members are linked, and has no time limit.</param>
+    /// <param name="findDoubt">Says what it waits for, as a sentence.</param>
+    public void Load(string what, Func<CancellationToken, Task> load, bool isRequired = false, Func<string?>? findDoubt = null)
+    {
+        var loading = new Loading(what, isRequired, findDoubt) { Since = context.HasNode ? context.Time.GetTimestamp() : null };
+        lock (_gate)
+        {
+            _loading.Add(loading);
+        }
+
+        context.Errands.Start("loading what members share", async stopping =>
+        {
+            try
+            {
+                await _changes.UntilAsync(() => _isLinked, stopping);
+                await (isRequired ? RequireAsync(loading, load, stopping) : StepAsync(load, () => what, stopping));
+            }
+            catch (ObjectDisposedException) when (isRequired)
+            {
+                return; // the messenger or its node has stopped
+            }
+            finally
+            {
+                lock (_gate)
+                {
+                    _loading.Remove(loading);
+                }
+
+                _changes.Announce();
+            }
+        });
+    }
+
+    /// <summary>Takes the two steps.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await seeds.RunAsync(() => _state == MessengerState.Starting, cancellationToken);
+        _started = context.Time.GetTimestamp();
+        try
+        {
+            await StepAsync(LinkAsync, () => Loads.Any(load => load.IsRequired) ? null : MissingLinks, cancellationToken);
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the node has shut down, which stops the messenger
+        }
+
+        _isLinked = true;
+        _changes.Announce();
+        await _changes.UntilAsync(IsLoaded, cancellationToken);
+        MoveTo(MessengerState.Ready);
+    }
+
+    /// <summary>Waits for the first step. Every call that needs other members begins with this.</summary>
+    /// <exception cref="InvalidOperationException">The node has not started in time. The caller may be what holds up the host.</exception>
+    public async ValueTask WaitUntilLinkedAsync(CancellationToken cancellationToken)
+    {
+        if (!_isLinked && !await _changes.UntilAsync(() => _isLinked, Timeout, context.Time, cancellationToken))
+        {
+            _ = context.Node;
+            await _changes.UntilAsync(() => _isLinked, cancellationToken);
+        }
+    }
+
+    /// <summary>Waits for both steps, and then for members and loads that have come since.</summary>
+    public async Task WaitUntilReadyAsync(CancellationToken cancellationToken)
+    {
+        await WaitUntilLinkedAsync(cancellationToken);
+        await _changes.UntilAsync(() => _state > MessengerState.Starting, cancellationToken);
+        if (_state != MessengerState.Stopped)
+        {
+            await mesh.WaitForMembersAsync(cancellationToken);
+        }
+
+        await WaitUntilLoadedAsync(cancellationToken);
+    }
+
+    /// <summary>Waits until no load is left.</summary>
+    public async Task WaitUntilLoadedAsync(CancellationToken cancellationToken)
+    {
+        await _changes.UntilAsync(IsLoaded, cancellationToken);
+        ObjectDisposedException.ThrowIf(_state == MessengerState.Stopped, typeof(Messenger));
+    }
+
+    private async Task LinkAsync(CancellationToken cancellationToken)
+    {
+        await mesh.WaitForFirstSearchAsync(cancellationToken);
+        await mesh.WaitForAllMembersAsync(cancellationToken);
+    }
+
+    private async Task StepAsync(Func<CancellationToken, Task> step, Func<string?> missing, CancellationToken stopping)
+    {
+        using var deadline = new Deadline(Timeout, context.Time, stopping);
+        try
+        {
+            await step(deadline.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            stopping.ThrowIfCancellationRequested();
+            if (missing() is { } what)
+            {
+                context.Log.StartedWithout(Timeout.TotalSeconds, what);
+            }
+        }
+    }
+
+    /// <summary>A time-out is no proof that the others have nothing. They may stop as soon as this instance is ready.</summary>
+    private async Task RequireAsync(Loading loading, Func<CancellationToken, Task> load, CancellationToken stopping)
+    {
+        long since = loading.Since ?? _started;
+        TimeSpan first = Timeout - context.Time.GetElapsedTime(since);
+        TimeSpan due = first > TimeSpan.Zero ? first : TimeSpan.Zero;
+        using ITimer reminder = context.Time.CreateGuardedTimer(
+            _ => Remind(loading, since), null, due, 6 * Timeout, context.Supervisor.TimerFailed);
+        await SearchAsync(stopping);
+        loading.HasSearched = true;
+        await mesh.WaitUntilMetAsync(stopping);
+        await load(stopping);
+    }
+
+    /// <summary>A healthy start on a slow machine can take several timeouts, so the first reminder is no warning.</summary>
+    private void Remind(Loading loading, long since)
+    {
+        LogLevel level = loading.WasReminded ? LogLevel.Warning : LogLevel.Information;
+        loading.WasReminded = true;
+        double seconds = Math.Round(context.Time.GetElapsedTime(since).TotalSeconds);
+        string missing = Describe(loading);
+        context.Log.StillWaits(level, seconds, missing);
+    }
+
+    /// <summary>Many silent seeds can make the first attempt take minutes. The wait for them ends with the patience.</summary>
+    private async Task SearchAsync(CancellationToken stopping)
+    {
+        TimeSpan left = TimeSpan.FromTicks(Math.Max(Contact.Beat, Contact.Patience - Contact.Lease - context.Time.GetElapsedTime(_started).Ticks));
+        using var deadline = new Deadline(left, context.Time, stopping);
+        try
+        {
+            await mesh.WaitForFirstSearchAsync(context.Options.Registry is null ? deadline.Token : stopping);
+        }
+        catch (OperationCanceledException)
+        {
+            stopping.ThrowIfCancellationRequested();
+            context.Log.StartedWithout(Math.Round(context.Time.GetElapsedTime(_started).TotalSeconds), "its seeds");
+        }
+    }
+
+    private string Describe(Loading loading) => !loading.IsRequired ? loading.What
+        : !loading.HasSearched || mesh.FindUnmet().Length > 0 ? $"{loading.What}. Before it can load that, it waits for {MissingLinks}"
+        : $"{loading.What}. {loading.FindDoubt?.Invoke()}".TrimEnd(' ', '.');
+
+    private bool IsLoaded()
+    {
+        lock (_gate)
+        {
+            return _loading.Count == 0 || _state == MessengerState.Stopped;
+        }
+    }
+
+    private sealed class Loading(string what, bool isRequired, Func<string?>? findDoubt)
+    {
+        public string What => what;
+
+        public bool IsRequired => isRequired;
+
+        public Func<string?>? FindDoubt => findDoubt;
+
+        /// <summary>When it was added; <see langword="null"/> if that was before the start.</summary>
+        public long? Since { get; init; }
+
+        public bool HasSearched { get; set; }
+
+        public bool WasReminded { get; set; }
+    }
+}

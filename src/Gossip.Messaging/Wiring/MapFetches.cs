@@ -1,0 +1,75 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Maps;
+using Gossip.Messaging.Requests;
+
+namespace Gossip.Messaging.Wiring;
+
+/// <summary>
+/// Waits for the entries that a new copy of a map gets from the linked members. If its node joins them only later, that first load has
+/// found nothing. A map without confirmed writes is then loaded once more.
+/// </summary>
+internal sealed class MapFetches(Peers peers, RequestExchange requests, LifeCycle life)
+{
+    private readonly Lock _gate = new();
+
+    /// <summary>The maps that can still get their second load, each with the instances that its first one has asked.</summary>
+    private readonly Dictionary<MapReplica, ulong[]> _asked = [];
+
+    /// <summary>Describes the load of a map, for the log.</summary>
+    public static string Describe(MapReplica map) => $"the entries of the map '{map.Name}'";
+
+    /// <summary>Makes the first load. One that has used up its time gets no second.</summary>
+    public async Task FetchAsync(MapReplica map, CancellationToken timeout)
+    {
+        Connection[] members = [.. peers.Connections];
+        await FetchAsync(map, members, timeout);
+        if (!map.Options.ConfirmWrites)
+        {
+            lock (_gate)
+            {
+                _asked[map] = Array.ConvertAll(members, member => member.Instance);
+            }
+        }
+    }
+
+    /// <summary>Begins the second load of a map, unless it has had that, or the first one has asked all that are linked now.</summary>
+    public void FetchFromNewMembers(MapReplica map)
+    {
+        Connection[] linked = [.. peers.Connections.Where(connection => connection.Peer.IsIn(map.Scope))];
+
+        // A concurrent caller that finds the map gone must also find its load.
+        lock (_gate)
+        {
+            if (!_asked.TryGetValue(map, out ulong[]? asked))
+            {
+                return;
+            }
+
+            Connection[] members = Array.FindAll(linked, member => !asked.Contains(member.Instance));
+            if (members.Length > 0)
+            {
+                _asked.Remove(map);
+                life.Load(Describe(map), timeout => FetchAgainAsync(map, members, timeout));
+            }
+        }
+    }
+
+    private async Task FetchAgainAsync(MapReplica map, Connection[] members, CancellationToken timeout)
+    {
+        try
+        {
+            await FetchAsync(map, members, timeout);
+        }
+        catch (ObjectDisposedException)
+        {
+            return; // the messenger has stopped
+        }
+    }
+
+    /// <summary>A peer without the map does not answer. After a round trip, all that have it have answered.</summary>
+    private async Task FetchAsync(MapReplica map, Connection[] members, CancellationToken timeout)
+    {
+        await Task.WhenAll(members.Select(member => requests.RoundTripAsync(member, timeout)));
+        await peers.Changes.UntilAsync(() => !map.IsFetching, timeout);
+    }
+}
