@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Gossip.Messaging.Tests.Lines;
+using Gossip.Messaging.Tests.Links.Lines;
 
 namespace Gossip.SimulationBench;
 

@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Gossip.Messaging.Tests.Diagnostics;
+
+/// <summary>A listener hears the whole process, and changes what all messengers send.</summary>
+[NonParallelizable]
+public sealed class TracingTests
+{
+    [Test]
+    public void The_loop_of_a_subscriber_runs_in_the_trace_of_the_publisher([Values] bool isSentAgain)
+    {
+        using var messengers = new MessengerFixture(2);
+        using ActivityListener listener = Listen(out ConcurrentQueue<Activity> ended);
+        List<Activity?> inLoop = [];
+        _ = messengers.Cluster.Simulator.Start(async () =>
+        {
+            await foreach (Received<int> received in messengers[1].Topic<int>("numbers").SubscribeAsync())
+            {
+                inLoop.Add(Activity.Current);
+            }
+        });
+        messengers.Advance(1);
+        if (isSentAgain)
+        {
+            messengers.LinkBetween(0, 1)!.Abort();
+        }
+
+        messengers.Publish(0, "numbers", 1, 2);
+        messengers.Advance(5);
+
+        Assert.That(
+            inLoop.Select(activity => (activity?.TraceId, activity?.ParentSpanId)),
+            Is.EqualTo(ended.Where(activity => activity.Kind == ActivityKind.Producer).Select(activity => (activity.TraceId, activity.SpanId))));
+        Assert.That(inLoop.Select(activity => (activity!.IsStopped, activity.GetTagItem("gossip.node"))), Is.EqualTo([(true, "node-1"), (true, "node-1")]));
+    }
+
+    [Test]
+    public void A_handler_runs_in_the_trace_of_the_request_and_marks_its_failure()
+    {
+        using var messengers = new MessengerFixture(2);
+        using ActivityListener listener = Listen(out ConcurrentQueue<Activity> ended);
+        Activity? inHandler = null;
+        messengers[1].Request<int, int>("double").Answer((_, _, _) =>
+        {
+            inHandler = Activity.Current;
+            throw new InvalidOperationException();
+        });
+
+        Assert.Throws<RequestFailedException>(() => messengers.Cluster.Run(async () =>
+        {
+            using Activity page = new Activity("page") { TraceStateString = "vendor=1" }.Start();
+            await messengers[0].Request<int, int>("double").AskAsync(messengers[1].Cluster.LocalMember, 1);
+        }));
+
+        Activity asked = ended.Single(activity => activity.Kind == ActivityKind.Client);
+        Assert.That((inHandler?.TraceId, inHandler?.ParentSpanId, inHandler?.TraceStateString), Is.EqualTo((asked.TraceId, asked.SpanId, "vendor=1")));
+        Assert.That(ended.Select(activity => (activity.Status, activity.GetTagItem("messaging.destination.name"))), Has.All.EqualTo((ActivityStatusCode.Error, "double")));
+    }
+
+    [Test]
+    public void Without_a_listener_a_message_carries_no_context()
+    {
+        using var messengers = new MessengerFixture(2);
+        messengers.Collect<int>(1, "numbers");
+        long before = messengers.Cluster.Network.Statistics.StreamBytesSent;
+
+        messengers.Cluster.Run(async () =>
+        {
+            using Activity page = new Activity("page").Start();
+            await messengers[0].PublishAsync("numbers", 1);
+        });
+        messengers.Advance(0.01);
+
+        Assert.That(messengers.Cluster.Network.Statistics.StreamBytesSent - before, Is.InRange(1, 30), "a traceparent alone has 55 bytes");
+    }
+
+    private static ActivityListener Listen(out ConcurrentQueue<Activity> ended)
+    {
+        ended = new ConcurrentQueue<Activity>();
+        var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "Gossip.Messaging",
+            Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStopped = ended.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        return listener;
+    }
+}

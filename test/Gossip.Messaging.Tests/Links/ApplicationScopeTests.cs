@@ -1,0 +1,106 @@
+using System.Net;
+using Gossip.Messaging.Links;
+using Gossip.Simulation.Network;
+
+namespace Gossip.Messaging.Tests.Links;
+
+/// <summary>Nodes 1 and 2 belong to the application "shop", node 3 to "blog", and node 0 names none.</summary>
+public sealed class ApplicationScopeTests
+{
+    [Test]
+    public void A_subscription_gets_the_messages_of_its_scope([Values] MessageScope scope)
+    {
+        using MessengerFixture messengers = Start();
+        List<Received<int>> received = messengers.Collect<int>(1, scope, "numbers");
+
+        for (int node = 0; node < 4; node++)
+        {
+            messengers.Publish(node, "numbers", node);
+        }
+
+        messengers.Advance(1);
+        Assert.That(received.Select(message => message.Message).Order(), Is.EqualTo(scope == MessageScope.Cluster ? [0, 1, 2, 3] : new[] { 1, 2 }));
+    }
+
+    [Test]
+    public void Only_a_crash_within_the_application_causes_a_notice([Values(2, 3)] int crashed)
+    {
+        using MessengerFixture messengers = Start();
+        List<Received<int>> received = messengers.Collect<int>(1, MessageScope.Application, "numbers");
+
+        messengers.Cluster.Nodes[crashed].Crash(CrashKind.ProcessLost);
+        messengers.Advance(60);
+
+        Assert.That(received, Has.Count.EqualTo(crashed == 2 ? 1 : 0));
+    }
+
+    [Test]
+    public void Each_application_has_its_own_map_of_one_name()
+    {
+        using MessengerFixture messengers = Start();
+        ReplicatedMap<int>[] maps = [.. messengers.Messengers.Select(messenger => messenger.Map<int>("map", new() { Scope = MessageScope.Application }))];
+
+        messengers.Cluster.Run(() => Task.WhenAll(maps.Select(async (map, node) => await map.SetAsync($"{node}", 0))));
+        messengers.Advance(10);
+
+        Assert.That(maps.Select(map => string.Concat(map.Keys.Order())), Is.EqualTo(["0", "12", "12", "3"]));
+    }
+
+    [Test]
+    [Category("Medium")]
+    public void A_request_stays_in_the_application_if_either_side_says_so([Values] bool askerSaysSo)
+    {
+        using MessengerFixture messengers = Start();
+        messengers.Messengers.ForEach(messenger => messenger.Request<int, int>("count", askerSaysSo ? MessageScope.Cluster : MessageScope.Application)
+            .Answer((_, _, _) => ValueTask.FromResult(1)));
+        List<string> answered = [];
+
+        messengers.Cluster.Run(async () =>
+        {
+            await foreach (Answer<int> answer in messengers[1].Request<int, int>("count", askerSaysSo ? MessageScope.Application : MessageScope.Cluster).AskAllAsync(0))
+            {
+                answered.Add(answer.Member.Name);
+            }
+        });
+
+        Assert.That(answered, Is.EquivalentTo(["node-1", "node-2"]));
+    }
+
+    [Test]
+    public void A_peer_of_a_version_that_names_nothing_belongs_to_every_application()
+    {
+        var connection = new Silent();
+
+        new Peers(TimeProvider.System, "shop").Linked(connection, new Member("old", new IPEndPoint(IPAddress.Loopback, 1)), Greeting.Read([3, 7, 0, 0, 0, 0, 0, 0, 0]));
+
+        Assert.That(connection.Peer.IsIn(MessageScope.Application));
+    }
+
+    [Test]
+    public void One_topic_cannot_be_followed_with_two_scopes()
+    {
+        using var messengers = new MessengerFixture(1);
+        messengers.Collect<int>(0, "numbers");
+
+        Assert.That(() => messengers.Collect<int>(0, MessageScope.Application, "numbers"), Throws.InvalidOperationException.With.Message.Contains("'numbers'"));
+    }
+
+    private static MessengerFixture Start()
+    {
+        var messengers = new MessengerFixture(1);
+        foreach (string application in new[] { "shop", "shop", "blog" })
+        {
+            messengers.Start(messengers.Cluster.Nodes[0], new MessengerOptions { Application = application });
+        }
+
+        messengers.Link();
+        return messengers;
+    }
+
+    private sealed class Silent : Connection
+    {
+        public override void Send(ExchangeKind kind, ReadOnlyMemory<byte> message)
+        {
+        }
+    }
+}

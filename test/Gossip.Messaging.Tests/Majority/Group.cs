@@ -1,0 +1,144 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
+
+namespace Gossip.Messaging.Tests.Majority;
+
+/// <summary>
+/// A <see cref="MajorityRule"/> at instance 5, and what it hears and sees of the others. A lower number is an older instance. At first, all
+/// others serve, and back each other and this one.
+/// </summary>
+internal sealed class Group
+{
+    public const ulong Self = 5;
+    public const OwnState Serving = OwnState.Started | OwnState.Voting | OwnState.Serving;
+
+    public static readonly Observation InTouch = new(long.MaxValue, long.MaxValue);
+
+    /// <summary>Begins with this instance serving too.</summary>
+    public Group(params ulong[] others)
+        : this(goesOnAlone: false, others) => Pass(0);
+
+    private Group(bool goesOnAlone, ulong[] others)
+    {
+        Rule = new MajorityRule(goesOnAlone) { Self = new(new Birth((long)Self), Self) };
+        foreach (ulong other in others)
+        {
+            Meet(other, Serving);
+            Seen[other] = InTouch;
+            foreach (ulong named in others.Append(Self).Except([other]))
+            {
+                Name(other, named, Regard.Counted | Regard.Reached | Regard.Backed);
+            }
+        }
+    }
+
+    public MajorityRule Rule { get; }
+
+    public Dictionary<ulong, Observation> Seen { get; } = [];
+
+    public long Now { get; private set; } = TimeSpan.TicksPerDay;
+
+    public bool IsListed { get; set; } = true;
+
+    public bool MayServe { get; set; } = true;
+
+    public bool Serves => Rule.Service == ServiceState.Serving;
+
+    public Voter this[ulong instance] => Rule.Find(instance)!;
+
+    /// <summary>Begins before the first decision, so this instance has no vote.</summary>
+    public static Group OfNewcomer(params ulong[] others) => new(goesOnAlone: false, others);
+
+    /// <inheritdoc cref="OfNewcomer(ulong[])"/>
+    public static Group OfNewcomer(bool goesOnAlone, params ulong[] others) => new(goesOnAlone, others);
+
+    /// <summary>Begins with this instance serving too.</summary>
+    public static Group Of(bool goesOnAlone, params ulong[] others)
+    {
+        var group = new Group(goesOnAlone, others);
+        group.Pass(0);
+        return group;
+    }
+
+    /// <summary>Adds an instance that names no other, and is not in touch.</summary>
+    public void Meet(ulong other, OwnState state)
+    {
+        Rule.Add(new Voter(other, Self, new Status(state, new Birth((long)other), Capacity: 0, []), sharesData: true));
+        Seen[other] = default;
+    }
+
+    /// <summary>An instance says this of itself.</summary>
+    public void Say(ulong other, OwnState state) => this[other].Hear(this[other].Said with { State = state });
+
+    /// <summary>A witness says this of an instance. With <see cref="Regard.None"/>, it no longer names it.</summary>
+    public void Name(ulong witness, ulong instance, Regard regard)
+    {
+        Status said = this[witness].Said;
+        var others = new Dictionary<ulong, (Birth, Regard)>(said.Others) { [instance] = (new Birth((long)instance), regard) };
+        if (regard == Regard.None)
+        {
+            others.Remove(instance);
+        }
+
+        this[witness].Hear(said with { Others = others });
+    }
+
+    public void Cut(params ulong[] others)
+    {
+        Array.ForEach(others, other => Seen[other] = new Observation(Now, Now));
+        Pass(Contact.Beat);
+    }
+
+    public void Heal(params ulong[] others)
+    {
+        Array.ForEach(others, other => Seen[other] = InTouch);
+        Pass(0);
+    }
+
+    public void Stop(ulong other, Presence presence)
+    {
+        Seen[other] = Seen[other] with { Presence = presence, StoppedAt = Now };
+        Pass(0);
+    }
+
+    public void GiveUp(ulong other)
+    {
+        Seen[other] = new Observation(Now, Now, Silence: Contact.Patience, IsGivenUp: true);
+        Pass(0);
+    }
+
+    /// <summary>Lets time pass without a decision.</summary>
+    public void Skip(long ticks) => Now += ticks;
+
+    /// <summary>Lets more than a lease pass, with a decision at each beat.</summary>
+    public void OutlastLease()
+    {
+        for (long passed = 0; passed <= Contact.Lease; passed += Contact.Beat)
+        {
+            Pass(Contact.Beat);
+        }
+    }
+
+    /// <summary>Lets time pass, and all comparisons end.</summary>
+    public void Pass(long ticks)
+    {
+        Skip(ticks);
+        for (int round = 0; round < 2; round++)
+        {
+            Compare();
+            Decide();
+        }
+    }
+
+    public void Compare()
+    {
+        Rule.Voters.ForEach(voter => voter.CatchUp(voter.Term));
+        Rule.Voters.ForEach(voter => voter.Offer());
+    }
+
+    public void Decide()
+    {
+        Rule.Voters.ForEach(voter => voter.Observe(Seen[voter.Instance], Now, takesPart: true));
+        Rule.Decide(Now, Now + Contact.Lease, IsListed, MayServe);
+    }
+}

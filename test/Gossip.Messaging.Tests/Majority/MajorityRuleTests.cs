@@ -1,0 +1,208 @@
+using Gossip.Messaging.Links;
+using Gossip.Messaging.Majority;
+
+namespace Gossip.Messaging.Tests.Majority;
+
+/// <summary>The rule alone, without a cluster. It runs at instance 5, and a lower number is an older instance.</summary>
+public sealed class MajorityRuleTests
+{
+    [TestCase("1 2", "1", true)]
+    [TestCase("6 7", "6 7", false)]
+    [TestCase("6", "6", true)]
+    [TestCase("1", "1", false)]
+    [TestCase("1 2 3", "2 3", true)]
+    [TestCase("1 2 3", "1 3", false)]
+    public void A_majority_is_more_than_half_or_half_with_the_oldest(string others, string cutOff, bool serves)
+    {
+        var group = new Group([.. others.Split(' ').Select(ulong.Parse)]);
+        group.Cut([.. cutOff.Split(' ').Select(ulong.Parse)]);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(serves ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void After_a_wait_it_compares_before_it_serves()
+    {
+        var group = new Group(1);
+        group.Cut(1);
+        group.Seen[1] = Group.InTouch;
+        group.Decide();
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.CatchingUp));
+
+        group.Pass(0);
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Serving));
+    }
+
+    [Test]
+    public void A_paused_instance_is_excused_only_if_it_was_a_supporter([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group.Stop(1, Presence.Paused);
+
+        Assert.That((group[1].State, group.Rule.Service), Is.EqualTo(wasCutOff ? (VoterState.Counted, ServiceState.Waiting) : (VoterState.Excused, ServiceState.Serving)));
+    }
+
+    [Test]
+    public void An_ended_instance_is_dismissed_when_its_leases_have_ended()
+    {
+        var group = new Group(1);
+        group.Stop(1, Presence.EndedInSight);
+        Assert.That(group[1].State, Is.EqualTo(VoterState.Excused));
+
+        group.Pass(Contact.Lease + 1);
+        Assert.That(group[1].State, Is.EqualTo(VoterState.Dismissed));
+    }
+
+    [Test]
+    public void The_last_one_serves_only_if_the_other_ended_in_sight([Values] bool isInSight)
+    {
+        var group = new Group(1);
+        group.Cut(1);
+        group.Stop(1, isInSight ? Presence.EndedInSight : Presence.Ended);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(isInSight ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void After_a_pause_it_has_no_vote_until_all_support_it_again()
+    {
+        var group = new Group(1, 2);
+        group.Rule.Resume(group.Now - Contact.Lease, group.Now);
+        group.Cut(2);
+        Assert.That((group.Rule.Vote, group.Rule.Service), Is.EqualTo((VoteState.Suspended, ServiceState.Serving)));
+
+        group.Seen[2] = Group.InTouch;
+        group.Pass(0);
+        Assert.That(group.Rule.Vote, Is.EqualTo(VoteState.Voting));
+    }
+
+    [Test]
+    public void One_whose_leases_are_late_stays_backed_and_awaited_while_it_responds([Values] bool isResponsive)
+    {
+        var group = new Group(1, 6);
+        group.Seen[6] = new Observation(group.Now, group.Now) { IsResponsive = isResponsive };
+        group.Pass(Contact.Beat);
+
+        Assert.That(group[6].IsBacked, Is.EqualTo(isResponsive));
+        Assert.That(group[6].IsAwaited(group.Now), Is.EqualTo(isResponsive));
+        Assert.That(group[6].Supports(group.Now), Is.False);
+    }
+
+    [Test]
+    public void A_stranger_is_passed_on_only_if_its_witness_has_ended([Values] bool hasEnded)
+    {
+        var group = new Group(6);
+        var others = new Dictionary<ulong, (Birth, Regard)>(group[6].Said.Others) { [1] = (new Birth(1), Regard.Counted) };
+        group[6].Hear(group[6].Said with { Others = others });
+        group.Cut(6);
+        group.Stop(6, hasEnded ? Presence.EndedInSight : Presence.MayBeRunning);
+
+        Assert.That(group.Rule.InheritedStrangers.Any(stranger => stranger.Key == 1), Is.EqualTo(hasEnded));
+    }
+
+    [Test]
+    public void A_stranger_still_counts_when_its_witness_is_cut_off([Values] bool isExcusedThere)
+    {
+        var group = new Group(6);
+        group[6].Hear(group[6].Said with { Others = new Dictionary<ulong, (Birth, Regard)>(group[6].Said.Others) { [7] = (new Birth(7), isExcusedThere ? Regard.Excused : Regard.Counted) } });
+        group.Cut(6);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Waiting));
+    }
+
+    [Test]
+    public void An_older_one_that_drains_yields_the_tie_only_as_a_supporter([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group[1].Hear(group[1].Said with { Birth = new Birth(1).WithDrain() });
+        group.Pass(0);
+        group.Cut(1);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(wasCutOff ? ServiceState.Waiting : ServiceState.Serving));
+    }
+
+    [Test]
+    public void One_that_drains_keeps_the_tie_if_the_other_cannot_have_heard_of_that([Values] bool wasCutOff)
+    {
+        var group = new Group(6);
+        group.Cut(wasCutOff ? [6] : []);
+        group.Rule.Self = group.Rule.Self.WithDrain();
+        group.Pass(0);
+        group.Cut(6);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(wasCutOff ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void One_that_drains_loses_the_tie_if_a_paused_instance_knows_of_that([Values] bool hasEnded)
+    {
+        var group = new Group(6, 7);
+        group.Cut(6);
+        group.Rule.Self = group.Rule.Self.WithDrain();
+        group.Pass(0);
+        group.Stop(7, hasEnded ? Presence.EndedInSight : Presence.Paused);
+
+        Assert.That(group.Rule.Service, Is.EqualTo(hasEnded ? ServiceState.Serving : ServiceState.Waiting));
+    }
+
+    [Test]
+    public void A_forgotten_instance_is_no_stranger_if_it_has_ended_in_sight([Values] bool wasInSight)
+    {
+        var group = new Group(1, 2);
+        Status namesBoth = group[2].Said;
+        group.Stop(1, wasInSight ? Presence.EndedInSight : Presence.Ended);
+        group.Pass(2 * Contact.Lease);
+        group[2].Hear(namesBoth with { Others = namesBoth.Others.Where(other => other.Key != 1).ToDictionary() });
+        Assert.That(group.Rule.TryForget(group[1]));
+
+        group[2].Hear(namesBoth);
+        group.Pass(0);
+
+        Assert.That(group.Rule.IsStranger(1), Is.EqualTo(!wasInSight));
+    }
+
+    [Test]
+    public void The_last_one_reports_an_instance_that_may_have_served_without_it([Values] bool wasCutOff)
+    {
+        var group = new Group(1);
+        group.Cut(wasCutOff ? [1] : []);
+        group.Stop(1, Presence.EndedInSight);
+
+        Assert.That((group.Rule.Service, group.Rule.Outlived.Count), Is.EqualTo((ServiceState.Serving, wasCutOff ? 1 : 0)));
+    }
+
+    [Test]
+    public void Without_its_entry_it_stops_before_an_excused_one_can_take_over()
+    {
+        var group = new Group(6) { IsListed = false };
+        group.Stop(6, Presence.Paused);
+        Assert.That(group.Rule.Service, Is.EqualTo(ServiceState.Serving));
+
+        group.Seen[6] = group.Seen[6] with { Silence = Contact.Overdue + 1 };
+        group.Pass(0);
+        Assert.That((group.Rule.Vote, group.Rule.Service), Is.EqualTo((VoteState.Suspended, ServiceState.Waiting)));
+    }
+
+    [Test]
+    public void It_serves_once_it_has_given_up_the_missing_ones()
+    {
+        var group = new Group(1);
+        group.Cut(1);
+        group.Seen[1] = group.Seen[1] with { IsGivenUp = true };
+        group.Pass(0);
+
+        Assert.That((group[1].State, group.Rule.Service), Is.EqualTo((VoterState.GivenUp, ServiceState.Serving)));
+    }
+
+    [Test]
+    public void A_new_instance_waits_for_another_new_one_that_it_has_met()
+    {
+        var rule = new MajorityRule(goesOnAlone: false) { Self = new(new Birth(5), 5) };
+        rule.Add(new Voter(6, 5, new Status(OwnState.None, new Birth(6), 0, new Dictionary<ulong, (Birth, Regard)>()), sharesData: true));
+        rule.Decide(TimeSpan.TicksPerDay, TimeSpan.TicksPerDay + Contact.Beat, isListed: true, mayServe: true);
+
+        Assert.That(rule.Service, Is.EqualTo(ServiceState.Waiting));
+    }
+}

@@ -1,0 +1,71 @@
+using System.Buffers;
+using System.Text.Json.Serialization;
+
+namespace Gossip.Messaging.Tests.Serialization;
+
+[JsonSerializable(typeof(Price))]
+internal sealed partial class Prices : JsonSerializerContext;
+
+public sealed record Folder(List<Folder> Children);
+
+public sealed class SerializerTests
+{
+    [Test]
+    public void Messages_can_be_JSON_with_generated_code()
+    {
+        using var messengers = new MessengerFixture(2, messengers: new MessengerOptions { Serializer = new JsonMessageSerializer(Prices.Default) });
+        List<Received<Price>> received = messengers.Collect<Price>(1, "prices");
+
+        messengers.Publish(0, "prices", new Price("abc", 12.50m));
+        messengers.Advance(1);
+
+        Assert.That(received.Select(message => message.Message), Is.EqualTo(new[] { new Price("abc", 12.50m) }));
+    }
+
+    [Test]
+    public void A_type_that_was_not_generated_is_named() => Assert.That(
+        () => new JsonMessageSerializer(Prices.Default).Serialize(new ArrayBufferWriter<byte>(), new Question(1)),
+        Throws.ArgumentException.With.Message.Contains("[JsonSerializable(typeof(Question))]"));
+
+    [Test]
+    public void A_null_text_or_byte_array_is_refused()
+    {
+        using var messengers = new MessengerFixture(1);
+        Assert.That(() => messengers.Publish<string>(0, "texts", [null!]), Throws.ArgumentNullException);
+        Assert.That(() => messengers.Publish<byte[]>(0, "bytes", [null!]), Throws.ArgumentNullException);
+    }
+
+    [Test]
+    public void Sets_and_dictionaries_can_have_keys_of_any_type()
+    {
+        using var messengers = new MessengerFixture(1);
+        List<Received<Dictionary<DateOnly, HashSet<Price>>>> received = messengers.Collect<Dictionary<DateOnly, HashSet<Price>>>(0, "prices");
+        Dictionary<DateOnly, HashSet<Price>> prices = new() { [new DateOnly(2026, 1, 1)] = [new Price("abc", 1)] };
+
+        messengers.Publish(0, "prices", prices);
+        messengers.Advance(1);
+
+        Assert.That(received.Single().Message, Is.EqualTo(prices));
+    }
+
+    [Test]
+    public void A_message_that_refers_to_itself_is_refused()
+    {
+        using var messengers = new MessengerFixture(1);
+        var folder = new Folder([]);
+        folder.Children.Add(folder);
+
+        Assert.That(() => messengers.Publish(0, "folders", folder), Throws.ArgumentException.With.Message.Contains("refers to itself"));
+    }
+
+    [Test]
+    public void An_answer_of_another_type_fails_the_request()
+    {
+        using var messengers = new MessengerFixture(1);
+        messengers[0].Answer<int, int>((_, _, _) => ValueTask.FromResult(1));
+
+        Assert.That(
+            () => messengers.Cluster.Run(() => messengers[0].AskAsync<int, Price>(messengers[0].Cluster.LocalMember, 1)),
+            Throws.TypeOf<RequestFailedException>().With.Message.Contains("cannot be read as"));
+    }
+}
