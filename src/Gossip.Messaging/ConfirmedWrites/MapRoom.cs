@@ -11,7 +11,7 @@ namespace Gossip.Messaging.ConfirmedWrites;
 internal sealed class MapRoom(MapState map, MapPartners partners, MapLifetimes lifetimes, MapWithdrawal withdrawal)
 {
     /// <summary>In bytes. Several links can bring entries before the lapses that make room for them.</summary>
-    private const long LeastSlack = 4 * MapLink.Window;
+    private const long LeastSlack = 4 * SendWindow.Size;
 
     /// <summary>In bytes for each beat. Evicting half of a map in one step would hold up the leases, which share its thread.</summary>
     private const long ShrinkStep = 1 << 20;

@@ -9,6 +9,9 @@ namespace Gossip.Messaging.Maps;
 /// </summary>
 internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
 {
+    /// <summary>The bytes of a stamp in <see cref="MapBatch.Stamps"/>.</summary>
+    public const int StampLength = 20;
+
     /// <summary>About this many entries are looked at for one batch, which keeps the lock for a few milliseconds.</summary>
     private const int MostEntries = 32_000;
 
@@ -76,7 +79,7 @@ internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
         for (int seen = 0; seen < MostEntries && queue.TryPeek(out (int Bucket, uint Slices) next); seen += entries.CountIn(next.Bucket))
         {
             List<MapEntry> described = [.. BucketSlices.Select(entries.Bucket(next.Bucket), next.Slices).Where(link.Understands)];
-            if (batch.Length > 1 && batch.Length + (described.Count * MapLink.StampLength) > MapLink.PieceLength)
+            if (batch.Length > 1 && batch.Length + (described.Count * StampLength) > SendWindow.PieceLength)
             {
                 return;
             }

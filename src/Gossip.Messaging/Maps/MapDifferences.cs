@@ -72,7 +72,7 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
         {
             int bucket = reader.ReadBucket();
             uint slices = areOfSlices ? (uint)reader.ReadInt32() : BucketSlices.All;
-            int count = reader.ReadCount(MapLink.StampLength);
+            int count = reader.ReadCount(BucketDescriptions.StampLength);
             if (count == 0 && link.Told == 0 && !areOfSlices)
             {
                 DiscardEnded(link, [.. entries.Bucket(bucket)]);

@@ -392,7 +392,7 @@ internal sealed partial class MapReplica
 
     private void ReceivePiece(MapLink link, ref MapReader piece)
     {
-        var batch = new MapReader(link.Assemble(ref piece, out int length));
+        var batch = new MapReader(link.Receiver.Assemble(ref piece, out int length));
         bool hasAccepted = true;
         switch (batch.IsAtEnd ? (MapBatch?)null : (MapBatch)batch.ReadByte())
         {
@@ -412,7 +412,7 @@ internal sealed partial class MapReplica
                 throw new WireException("A batch of a map has an unknown type.");
         }
 
-        link.Confirm(length, hasAccepted);
+        link.Receiver.Confirm(length, hasAccepted);
         _loading.Heard(link);
         if (!hasAccepted)
         {
