@@ -11,18 +11,26 @@ public sealed class LayeringTests
     /// <summary>From the ground up. A folder uses only those in earlier rows.</summary>
     private static readonly string[][] Floors =
     [
-        ["Ports"],
+        ["Diagnostics", "Ports", "Calls"],
         ["Links"],
-        ["Quorums", "Topics", "Requests", "Maps", "Streams"],
-        ["Sharding", "ConfirmedWrites", "Keys"],
+        ["Serialization", "Majority"],
+        ["Starting", "Entries"],
+        ["Quorums", "Maps", "Topics", "Requests", "Streams"],
+        ["ConfirmedWrites", "Sharding", "Keys"],
         ["Snapshots"],
+        ["Wiring"],
         ["Hosting"],
     ];
 
-    /// <summary>The types that stand on all folders. Of the folders, only Hosting knows them.</summary>
-    private static readonly string[] Face = ["Messenger", "MessengerParts", "LifeCycle", "Confirmations", "Publications", "MapFetches"];
-
     private static readonly Type[] Types = typeof(Messenger).Assembly.GetTypes();
+
+    /// <summary>The public types that stand on all folders. Of the folders, only Wiring and Hosting know them.</summary>
+    private static readonly HashSet<Type> Face =
+    [
+        .. from type in Types
+           where type.Namespace == Root && UsedTypes.Of(type).Any(used => FolderOf(used) == "Wiring")
+           select UsedTypes.Outermost(type),
+    ];
 
     [Test]
     public void A_folder_uses_only_those_below_it()
@@ -31,13 +39,37 @@ public sealed class LayeringTests
         [
             .. from type in Types
                let folder = FolderOf(type)
-               where folder is not (null or "Hosting")
+               where folder is not null
                from used in UsedTypes.Of(type).Where(Types.Contains)
-               where IsFace(used) || IsNotBelow(FolderOf(used), folder)
+               where (IsFace(used) && FloorOf(folder) < FloorOf("Wiring")) || IsNotBelow(FolderOf(used), folder)
+               select $"{type.FullName} uses {used.FullName}",
+        ];
+
+        Assert.That(Face, Does.Contain(typeof(Messenger)));
+        Assert.That(wrong, Is.Empty);
+    }
+
+    [Test]
+    public void The_eventual_map_and_the_other_exchanges_know_no_quorum()
+    {
+        string[] wrong =
+        [
+            .. from type in Types
+               where FolderOf(type) is "Entries" or "Maps" or "Topics" or "Requests" or "Streams"
+               from used in UsedTypes.Of(type).Where(Types.Contains)
+               where FolderOf(used) is "Majority" or "Starting" or "Quorums"
                select $"{type.FullName} uses {used.FullName}",
         ];
 
         Assert.That(wrong, Is.Empty);
+    }
+
+    [Test]
+    public void The_root_has_only_files_of_public_types()
+    {
+        string[] files = Directory.GetFiles(Path.Combine(Repository.Root, "src", Root), "*.cs");
+
+        Assert.That(files.Where(file => !File.ReadLines(file).Any(line => line.StartsWith("public ", StringComparison.Ordinal))), Is.Empty);
     }
 
     [Test]
@@ -79,7 +111,7 @@ public sealed class LayeringTests
         _ => false,
     };
 
-    private static bool IsFace(Type type) => type.Namespace == Root && Face.Contains(UsedTypes.Outermost(type).Name);
+    private static bool IsFace(Type type) => Face.Contains(UsedTypes.Outermost(type));
 
     private static bool IsNotBelow(string? used, string user) => used is not null && used != user && FloorOf(used) >= FloorOf(user);
 

@@ -10,7 +10,8 @@ public sealed class MessengerInternalsTests
     private const string Messaging = "Gossip.Messaging";
 
     /// <summary>Only the messenger decides who may serve, and what is saved.</summary>
-    private static readonly string[] Closed = [$"{Messaging}.Quorums", $"{Messaging}.Snapshots"];
+    private static readonly string[] Closed =
+        [$"{Messaging}.Majority", $"{Messaging}.Starting", $"{Messaging}.Quorums", $"{Messaging}.Snapshots"];
 
     private static IEnumerable<string> Friends =>
         from item in XDocument.Parse(Repository.Read($"src/{Messaging}/{Messaging}.csproj")).Descendants("InternalsVisibleTo")
