@@ -1,4 +1,5 @@
 using Gossip.AspNetCore;
+using Gossip.AspNetCore.Wiring;
 using Gossip.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 

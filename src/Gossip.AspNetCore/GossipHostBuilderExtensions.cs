@@ -1,4 +1,5 @@
 using Gossip.AspNetCore;
+using Gossip.AspNetCore.Wiring;
 
 namespace Microsoft.Extensions.Hosting;
 

@@ -1,4 +1,4 @@
-using Gossip.AspNetCore.Sharing;
+using Gossip.AspNetCore.EarlyCaching;
 using Gossip.AspNetCore.Tests.CachedValues;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Caching.Distributed;

@@ -1,4 +1,5 @@
-using Gossip.AspNetCore.Sharing;
+using Gossip.AspNetCore.EarlyCaching;
+using Gossip.AspNetCore.Services;
 using Gossip.AspNetCore.Tests.Samples;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Builder;

@@ -1,3 +1,4 @@
+using Gossip.AspNetCore.Services;
 using Gossip.Caching.Distributed;
 using Gossip.Caching.Hybrid;
 using Gossip.Hosting.Order;

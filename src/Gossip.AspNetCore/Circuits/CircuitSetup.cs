@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Gossip.AspNetCore.Services;
 using Gossip.Hosting.Order;
 using Gossip.Transports;
 using Microsoft.AspNetCore.Components.Server;

@@ -1,4 +1,5 @@
 using Gossip.AspNetCore.Circuits;
+using Gossip.AspNetCore.Services;
 using Gossip.Hosting;
 using Gossip.Hosting.Order;
 using Microsoft.AspNetCore.Hosting;

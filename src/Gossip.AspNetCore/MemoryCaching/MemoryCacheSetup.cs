@@ -1,4 +1,4 @@
-using Gossip.AspNetCore.Sharing;
+using Gossip.AspNetCore.Services;
 using Gossip.Caching.Hybrid;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;

@@ -1,4 +1,5 @@
 using Gossip.AspNetCore.Platforms;
+using Gossip.AspNetCore.Services;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.CommandLine;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Gossip.AspNetCore.CachedValues;
-using Gossip.AspNetCore.Sharing;
+using Gossip.AspNetCore.EarlyCaching;
 using Gossip.Caching.Distributed;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Caching.Distributed;

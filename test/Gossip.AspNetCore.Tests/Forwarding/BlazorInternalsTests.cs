@@ -1,4 +1,5 @@
 using Gossip.AspNetCore.Circuits;
+using Gossip.AspNetCore.Services;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Memory;

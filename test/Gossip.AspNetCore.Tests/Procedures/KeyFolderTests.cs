@@ -1,4 +1,4 @@
-using Gossip.AspNetCore.Sharing;
+using Gossip.AspNetCore.Keys;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Hosting;

@@ -1,0 +1,135 @@
+using System.Xml;
+using System.Xml.Linq;
+using Gossip.AspNetCore.Settings;
+using Gossip.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.Logging;
+
+namespace Gossip.AspNetCore.Keys;
+
+/// <summary>
+/// Says what to do about keys on this machine that are not shared. Those in the framework's default folder may be another application's,
+/// so they cause a warning only when one has opened data of this application.
+/// </summary>
+/// <param name="application">The application.</param>
+/// <param name="shared">The folder of the shared keys.</param>
+/// <param name="logger">The log.</param>
+internal sealed partial class FormerKeyCheck(Application application, LocalFolder shared, ILogger logger)
+{
+    private const string Steps = "(see \"Data Protection keys\", section \"If Gossip already runs\", in the manual)";
+
+    private bool _hasWarned;
+
+    private string? Folder => LocalFolder.FrameworkFolderOf(application);
+
+    /// <summary>Compares the folder with the shared keys, once those of the other instances have arrived.</summary>
+    public void Run(KeyRepository repository, IKeyManager manager)
+    {
+        KeyElement[] former = ReadFolder(Folder);
+        if (former is [])
+        {
+            return;
+        }
+
+        IReadOnlyList<KeyElement> missing = new KeySet(former, []).Except(repository.Read()).Elements;
+        if (missing.Any(element => !element.IsKey))
+        {
+            RevokeCopies(former, manager);
+        }
+
+        int count = missing.Count(element => element.IsKey);
+        if (count > 0 && application is { Place: Place.Production, Options.Checked: false })
+        {
+            string cure = CureFor(former);
+            FormerKeysFound(count, cure);
+        }
+    }
+
+    /// <summary>Warns of keys that have stayed in Gossip's default folder when the application chose another.</summary>
+    public void ReportLeftBehind(KeyRepository repository)
+    {
+        foreach (string folder in shared.FindReplaced())
+        {
+            int count = new KeySet(ReadFolder(folder), []).Except(repository.Read()).Elements.Count(element => element.IsKey);
+            if (count > 0)
+            {
+                KeysLeftBehind(shared.FullName, folder, count);
+            }
+        }
+    }
+
+    public void ReportUse(Guid key)
+    {
+        if (application.Place == Place.Production && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            FormerKeyUsed(key, CureFor(ReadFolder(Folder)));
+        }
+    }
+
+    /// <summary>A key that was copied without its revocation must not become valid again.</summary>
+    private static void RevokeCopies(KeyElement[] former, IKeyManager manager)
+    {
+        HashSet<string> names = [.. former.Select(element => element.Name)];
+        DateTimeOffset? allBefore = former.Max(element => element.RevokesAllBefore);
+        foreach (IKey copy in manager.GetAllKeys().Where(key => !key.IsRevoked && names.Contains($"key-{key.KeyId}")))
+        {
+            if (names.Contains($"revocation-{copy.KeyId}") || copy.CreationDate < allBefore)
+            {
+                manager.RevokeKey(copy.KeyId, "It is revoked in the folder from which it was copied.");
+            }
+        }
+    }
+
+    private static bool IsBoundToMachine(KeyElement key) =>
+        key.Xml.Descendants().Attributes("decryptorType").Any(type => type.Value.Contains(".DpapiXmlDecryptor", StringComparison.Ordinal));
+
+    /// <summary>Without files, the keys are in the registry of Windows.</summary>
+    private string CureFor(KeyElement[] former)
+    {
+        if (former is [] || former.Any(IsBoundToMachine))
+        {
+            return "Such keys cannot be copied to another machine, so unprotect the stored data on this one, and protect it again";
+        }
+
+        string target = shared.IsTemporary
+            ? $"and '{shared.FullName}' to a folder that you set as Gossip:KeyFolder"
+            : $"to '{shared.FullName}'";
+        return $"Copy all .xml files from '{Folder}' {target}, and restart this instance";
+    }
+
+    private KeyElement[] ReadFolder(string? folder)
+    {
+        try
+        {
+            string[] files = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.xml") : [];
+            return [.. files.Select(file => KeyElement.From(XElement.Parse(File.ReadAllText(file)))).OfType<KeyElement>()];
+        }
+        catch (Exception exception) when (exception is XmlException or IOException or UnauthorizedAccessException)
+        {
+            FormerKeysNotRead(folder, exception.Message);
+            return [];
+        }
+    }
+
+    [LoggerMessage(
+        168, LogLevel.Warning,
+        "Data from before Gossip was added needs the Data Protection key {Key}, which is not shared. Instances on other machines cannot "
+        + "read that data. {Cure} " + Steps)]
+    private partial void FormerKeyUsed(Guid key, string cure);
+
+    [LoggerMessage(
+        169, LogLevel.Information,
+        "This machine has Data Protection keys that are not shared: {Count}. If this application used them before Gossip was added, "
+        + "instances on other machines cannot read that data. {Cure} " + Steps + ". Otherwise set Gossip:Checked to true")]
+    private partial void FormerKeysFound(int count, string cure);
+
+    [LoggerMessage(178, LogLevel.Information, "Gossip cannot look for former Data Protection keys in {Folder}: {Reason}")]
+    private partial void FormerKeysNotRead(string? folder, string reason);
+
+    [LoggerMessage(
+        180, LogLevel.Warning,
+        "Gossip:KeyFolder is '{Folder}', but the default folder '{DefaultFolder}' has Data Protection keys that this instance lacks: "
+        + "{Count}. It cannot read the logins and data that they protect. Copy all .xml files from the default folder to Gossip:KeyFolder, "
+        + "and restart this instance. If no data needs those keys, move them elsewhere")]
+    private partial void KeysLeftBehind(string folder, string defaultFolder, int count);
+}
