@@ -72,7 +72,7 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
     /// <param name="together">The number of arrivals in the state that has brought it.</param>
     public void NoteReturn(int together)
     {
-        if (together > JoinStormRule.Burst && !_rule.IsFetchingBatch)
+        if (together > ClusterScale.ArrivalBurst && !_rule.IsFetchingBatch)
         {
             Collect(joinDuration: TimeSpan.Zero);
         }

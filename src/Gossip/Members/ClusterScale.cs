@@ -3,6 +3,9 @@ namespace Gossip.Members;
 /// <summary>Calculates how timeouts and limits grow with the number of members n (SWIM §4.1, Lifeguard §IV, protocol section 6).</summary>
 internal static class ClusterScale
 {
+    /// <summary>This many arrivals are announced however fast they come. Their messages fill about one packet.</summary>
+    public const int ArrivalBurst = 32;
+
     /// <summary>Up to this many members, push/pull keeps its base interval.</summary>
     private const int PushPullScaleThreshold = 32;
 

@@ -11,9 +11,6 @@ namespace Gossip.Members;
 /// </summary>
 internal sealed class JoinStormRule(GossipOptions options)
 {
-    /// <summary>This many arrivals are announced however fast they come. Their messages fill about one packet.</summary>
-    public const int Burst = 32;
-
     /// <summary>In steps: how long a storm outlasts its last arrival at most, at a node that collects no batch.</summary>
     private const int StepsRemembered = 3;
 
@@ -58,7 +55,7 @@ internal sealed class JoinStormRule(GossipOptions options)
     /// <summary>Only for calculating with timestamps.</summary>
     private TimeProvider Time => options.TimeProvider;
 
-    private TimeSpan BurstTime => Burst * options.GossipInterval;
+    private TimeSpan BurstTime => ClusterScale.ArrivalBurst * options.GossipInterval;
 
     public StormState StateAt(long now, TimeSpan step)
     {
@@ -120,7 +117,7 @@ internal sealed class JoinStormRule(GossipOptions options)
         int stepsRemembered = _role == Role.Receiver ? StepsRemembered : StepsOfBatch;
         long whenFull = Time.After(now, BurstTime + (stepsRemembered * Lengthen(step)));
         long withThis = Time.After(Math.Max(_bucketEmpty, now), weight * options.GossipInterval);
-        _bucketEmpty = together * weight > Burst ? whenFull : Math.Min(withThis, whenFull);
+        _bucketEmpty = together * weight > ClusterScale.ArrivalBurst ? whenFull : Math.Min(withThis, whenFull);
         if (!StateAt(now, step).WithholdsArrivals())
         {
             return false;

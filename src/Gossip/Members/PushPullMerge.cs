@@ -65,7 +65,7 @@ internal sealed class PushPullMerge(RuleContext node, AliveRule alive, SuspectRu
                 break;
             case MemberState.Alive when IsNewer(news):
                 // When hundreds of members move, every node would ask every former address. The partner has accepted the move already.
-                bool isStorm = origin.Together > JoinStormRule.Burst || node.Effects.IsInJoinStorm;
+                bool isStorm = origin.Together > ClusterScale.ArrivalBurst || node.Effects.IsInJoinStorm;
                 alive.Apply(news, origin with { HasVerifiedMoves = isStorm });
                 break;
             case MemberState.Failed when news.Name != partner:

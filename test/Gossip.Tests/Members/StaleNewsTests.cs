@@ -27,7 +27,7 @@ public sealed class StaleNewsTests
     [TestCase(MemberState.Alive, 2u, false)]
     public void Only_new_arrivals_make_a_join_storm_in_which_moves_go_unchecked(MemberState known, uint incarnation, bool isStorm)
     {
-        string[] names = [.. Enumerable.Range(1, JoinStormRule.Burst).Select(length => new string('c', length))];
+        string[] names = [.. Enumerable.Range(1, ClusterScale.ArrivalBurst).Select(length => new string('c', length))];
         Array.ForEach(names, name => _a.With(name, known));
         _a.With("b", "d");
         var moved = new RemoteMember(Alive("b", incarnation: 2, at: "10.1.0.2:7946"), MemberState.Alive);
