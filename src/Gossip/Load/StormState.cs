@@ -1,4 +1,4 @@
-namespace Gossip.Members;
+namespace Gossip.Load;
 
 /// <summary>Where a node stands in a join storm (protocol section 10). If several states apply, the first one counts.</summary>
 internal enum StormState

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Gossip.Load;
+using Gossip.Members;
 using Gossip.Scheduling;
 
-namespace Gossip.Members;
+namespace Gossip.Load;
 
 /// <summary>
 /// Decides whether members arrive too fast to be announced one by one, and when they are offered as a batch instead (protocol section
