@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.Addresses;
+using Gossip.Broadcasting;
 using Gossip.Crashes;
 using Gossip.Detection;
 using Gossip.Diagnostics;
@@ -77,10 +78,10 @@ internal sealed class RestingNode : IAsyncDisposable
             Watches = new MemberWatches(node, links, pinger.Streams, crashes, work, errands) { Load = load, Storm = storm },
         };
         var relays = new IndirectPinger(node, pinger, NewSender(), roundTrips, errands);
-        var outbox = new Broadcasting.Outbox(options, queues.Messages);
+        var outbox = new Outbox(options, queues.Messages);
         var messages = new MessageReceiver(
             new MessageInbox(options),
-            new BroadcastQueue(node, outbox, new Broadcasting.OfferSupport(node, outbox.Gate), options.Limits.PacketBufferSize, () => 1),
+            new BroadcastQueue(node, outbox, new OfferSupport(node, outbox.Gate), options.Limits.PacketBufferSize, () => 1),
             options,
             _diagnostics);
         _receiver = new PacketReceiver(

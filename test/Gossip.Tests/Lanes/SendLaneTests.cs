@@ -1,7 +1,7 @@
 using Gossip.Lanes;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Messaging;
+namespace Gossip.Tests.Lanes;
 
 /// <summary>What a lane admits, when calls always wait and the receiver accepts each message equally quickly.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]

@@ -3,7 +3,7 @@ using System.Net;
 using Gossip.Synchronization;
 using Gossip.Wire;
 
-namespace Gossip.Tests.Joining;
+namespace Gossip.Tests.Synchronization;
 
 public sealed class FirstStateRuleTests
 {

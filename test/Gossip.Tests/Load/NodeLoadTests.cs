@@ -3,7 +3,7 @@ using Gossip.Load;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Members;
+namespace Gossip.Tests.Load;
 
 public sealed class NodeLoadTests
 {

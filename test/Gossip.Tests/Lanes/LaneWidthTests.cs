@@ -1,6 +1,6 @@
 using Gossip.Lanes;
 
-namespace Gossip.Tests.Messaging;
+namespace Gossip.Tests.Lanes;
 
 internal sealed class LaneWidthTests
 {

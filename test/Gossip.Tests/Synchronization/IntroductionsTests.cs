@@ -1,9 +1,10 @@
 using Gossip.Members;
 using Gossip.Synchronization;
+using Gossip.Tests.Members;
 using Microsoft.Extensions.Time.Testing;
 using static Gossip.Tests.Members.RuleFixture;
 
-namespace Gossip.Tests.Members;
+namespace Gossip.Tests.Synchronization;
 
 /// <summary>Nodes that must hear of a leave although they are not members here.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]

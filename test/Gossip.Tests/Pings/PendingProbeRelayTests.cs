@@ -2,7 +2,7 @@ using System.Net;
 using Gossip.Pings;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Pings;
 
 /// <summary>A ping through relays: which member answered, and when no answer can come any more.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]

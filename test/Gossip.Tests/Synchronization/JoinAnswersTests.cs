@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using Gossip.Synchronization;
 using Gossip.Wire;
 
-namespace Gossip.Tests.Joining;
+namespace Gossip.Tests.Synchronization;
 
 public sealed class JoinAnswersTests
 {

@@ -2,7 +2,7 @@ using Gossip.Pings;
 using Gossip.Tests.Diagnostics;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Pings;
 
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class PendingProbesTests : IDisposable

@@ -4,7 +4,7 @@ using Gossip.Load;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Members;
+namespace Gossip.Tests.Load;
 
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class WorkBudgetTests

@@ -3,7 +3,7 @@ using Gossip.Pings;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Messaging;
+namespace Gossip.Tests.Pings;
 
 /// <summary>A message for one node is accepted once, by the very instance that it is for.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]

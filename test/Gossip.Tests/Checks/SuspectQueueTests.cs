@@ -2,7 +2,7 @@ using Gossip.Checks;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Checks;
 
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class SuspectQueueTests

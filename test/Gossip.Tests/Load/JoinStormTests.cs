@@ -4,7 +4,7 @@ using Gossip.Load;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Members;
+namespace Gossip.Tests.Load;
 
 /// <summary>
 /// Each row has the facts that a node reports, and what follows from them. Times are in milliseconds. With 100 members a step is 100 ms,

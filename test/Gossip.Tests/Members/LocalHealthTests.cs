@@ -1,6 +1,6 @@
 using Gossip.Members;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Members;
 
 public sealed class LocalHealthTests
 {

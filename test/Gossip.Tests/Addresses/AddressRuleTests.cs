@@ -2,7 +2,7 @@ using System.Net;
 using Gossip.Addresses;
 using Gossip.Transports;
 
-namespace Gossip.Tests.Members;
+namespace Gossip.Tests.Addresses;
 
 /// <summary>The endpoint that a node advertises, for each kind of machine.</summary>
 public sealed class AddressRuleTests

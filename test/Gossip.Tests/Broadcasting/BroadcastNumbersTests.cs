@@ -1,7 +1,7 @@
 using Gossip.Broadcasting;
 using Gossip.Pings;
 
-namespace Gossip.Tests.Messaging;
+namespace Gossip.Tests.Broadcasting;
 
 public sealed class BroadcastNumbersTests
 {

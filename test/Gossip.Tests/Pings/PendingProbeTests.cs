@@ -1,8 +1,9 @@
 using Gossip.Pings;
+using Gossip.Tests.Detection;
 using Gossip.Tests.Diagnostics;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Pings;
 
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class PendingProbeTests : IDisposable

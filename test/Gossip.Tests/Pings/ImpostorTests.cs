@@ -1,7 +1,7 @@
 using System.Net;
 using Gossip.Pings;
 
-namespace Gossip.Tests.Detection;
+namespace Gossip.Tests.Pings;
 
 /// <summary>Only the member that is pinged, and those that were asked to help, answer for it (SWIM §3.1).</summary>
 public sealed class ImpostorTests

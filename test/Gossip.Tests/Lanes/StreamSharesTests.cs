@@ -2,7 +2,7 @@ using Gossip.Lanes;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Gossip.Tests.Messaging;
+namespace Gossip.Tests.Lanes;
 
 internal sealed class StreamSharesTests
 {
