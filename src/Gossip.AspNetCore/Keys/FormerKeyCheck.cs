@@ -1,8 +1,6 @@
-using System.Xml;
 using System.Xml.Linq;
 using Gossip.AspNetCore.Settings;
 using Gossip.DataProtection;
-using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Logging;
 
 namespace Gossip.AspNetCore.Keys;
@@ -13,34 +11,21 @@ namespace Gossip.AspNetCore.Keys;
 /// </summary>
 /// <param name="application">The application.</param>
 /// <param name="shared">The folder of the shared keys.</param>
+/// <param name="files">Reads the keys that are not shared.</param>
 /// <param name="logger">The log.</param>
-internal sealed partial class FormerKeyCheck(Application application, LocalFolder shared, ILogger logger)
+internal sealed partial class FormerKeyCheck(Application application, LocalFolder shared, FormerKeyFiles files, ILogger logger)
 {
     private const string Steps = "(see \"Data Protection keys\", section \"If Gossip already runs\", in the manual)";
 
     private bool _hasWarned;
 
-    private string? Folder => LocalFolder.FrameworkFolderOf(application);
-
-    /// <summary>Compares the folder with the shared keys, once those of the other instances have arrived.</summary>
-    public void Run(KeyRepository repository, IKeyManager manager)
+    /// <summary>Tells of the keys in the framework's default folder that are not shared.</summary>
+    public void ReportUnshared(KeyComparison keys)
     {
-        KeyElement[] former = ReadFolder(Folder);
-        if (former is [])
-        {
-            return;
-        }
-
-        IReadOnlyList<KeyElement> missing = new KeySet(former, []).Except(repository.Read()).Elements;
-        if (missing.Any(element => !element.IsKey))
-        {
-            RevokeCopies(former, manager);
-        }
-
-        int count = missing.Count(element => element.IsKey);
+        int count = keys.Unshared.Count(element => element.IsKey);
         if (count > 0 && application is { Place: Place.Production, Options.Checked: false })
         {
-            string cure = CureFor(former);
+            string cure = CureFor(keys.Former);
             FormerKeysFound(count, cure);
         }
     }
@@ -50,7 +35,7 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
     {
         foreach (string folder in shared.FindReplaced())
         {
-            int count = new KeySet(ReadFolder(folder), []).Except(repository.Read()).Elements.Count(element => element.IsKey);
+            int count = new KeySet(files.Read(folder), []).Except(repository.Read()).Elements.Count(element => element.IsKey);
             if (count > 0)
             {
                 KeysLeftBehind(shared.FullName, folder, count);
@@ -62,21 +47,7 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
     {
         if (application.Place == Place.Production && !Interlocked.Exchange(ref _hasWarned, true))
         {
-            FormerKeyUsed(key, CureFor(ReadFolder(Folder)));
-        }
-    }
-
-    /// <summary>A key that was copied without its revocation must not become valid again.</summary>
-    private static void RevokeCopies(KeyElement[] former, IKeyManager manager)
-    {
-        HashSet<string> names = [.. former.Select(element => element.Name)];
-        DateTimeOffset? allBefore = former.Max(element => element.RevokesAllBefore);
-        foreach (IKey copy in manager.GetAllKeys().Where(key => !key.IsRevoked && names.Contains($"key-{key.KeyId}")))
-        {
-            if (names.Contains($"revocation-{copy.KeyId}") || copy.CreationDate < allBefore)
-            {
-                manager.RevokeKey(copy.KeyId, "It is revoked in the folder from which it was copied.");
-            }
+            FormerKeyUsed(key, CureFor(files.Read(files.FrameworkFolder)));
         }
     }
 
@@ -94,21 +65,7 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
         string target = shared.IsTemporary
             ? $"and '{shared.FullName}' to a folder that you set as Gossip:KeyFolder"
             : $"to '{shared.FullName}'";
-        return $"Copy all .xml files from '{Folder}' {target}, and restart this instance";
-    }
-
-    private KeyElement[] ReadFolder(string? folder)
-    {
-        try
-        {
-            string[] files = Directory.Exists(folder) ? Directory.GetFiles(folder, "*.xml") : [];
-            return [.. files.Select(file => KeyElement.From(XElement.Parse(File.ReadAllText(file)))).OfType<KeyElement>()];
-        }
-        catch (Exception exception) when (exception is XmlException or IOException or UnauthorizedAccessException)
-        {
-            FormerKeysNotRead(folder, exception.Message);
-            return [];
-        }
+        return $"Copy all .xml files from '{files.FrameworkFolder}' {target}, and restart this instance";
     }
 
     [LoggerMessage(
@@ -122,9 +79,6 @@ internal sealed partial class FormerKeyCheck(Application application, LocalFolde
         "This machine has Data Protection keys that are not shared: {Count}. If this application used them before Gossip was added, "
         + "instances on other machines cannot read that data. {Cure} " + Steps + ". Otherwise set Gossip:Checked to true")]
     private partial void FormerKeysFound(int count, string cure);
-
-    [LoggerMessage(178, LogLevel.Information, "Gossip cannot look for former Data Protection keys in {Folder}: {Reason}")]
-    private partial void FormerKeysNotRead(string? folder, string reason);
 
     [LoggerMessage(
         180, LogLevel.Warning,

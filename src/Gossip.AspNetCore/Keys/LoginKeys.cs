@@ -108,9 +108,12 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
         services[services.IndexOf(protection)] = ServiceDescriptor.Singleton(
             provider => provider.GetRequiredService<LoginKeys>().KeepFormerData(protection.ImplementationFactory!));
         services.AddSingleton(provider => new FormerData(provider, application, provider.GetRequiredService<FormerKeyCheck>()));
+        services.AddSingleton(provider => new FormerKeyFiles(
+            application, provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore")));
         services.AddSingleton(provider => new FormerKeyCheck(
             application,
             provider.GetRequiredService<LoginKeys>().Folder,
+            provider.GetRequiredService<FormerKeyFiles>(),
             provider.GetRequiredService<ILoggerFactory>().CreateGuardedLogger("Gossip.AspNetCore")));
         HostedPart.Add(services, Options.DefaultName, (provider, part) =>
             part.On(HostStep.OpenParts, provider.GetRequiredService<LoginKeys>().CheckFormerKeys));
@@ -178,9 +181,16 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
 
         FormerKeyCheck check = services.GetRequiredService<FormerKeyCheck>();
         check.ReportLeftBehind(keys);
-        if (_copied is null)
+        if (_copied is not null)
         {
-            check.Run(keys, services.GetRequiredService<IKeyManager>());
+            return;
+        }
+
+        IKeyManager manager = services.GetRequiredService<IKeyManager>();
+        if (services.GetRequiredService<FormerKeyFiles>().CompareWith(keys) is { } comparison)
+        {
+            FormerRevocations.Apply(comparison, manager);
+            check.ReportUnshared(comparison);
         }
     }
 
