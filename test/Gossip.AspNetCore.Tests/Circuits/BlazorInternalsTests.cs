@@ -1,5 +1,4 @@
 using Gossip.AspNetCore.Circuits;
-using Gossip.AspNetCore.Services;
 using Gossip.AspNetCore.Tests.Forwarding;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.SignalR;

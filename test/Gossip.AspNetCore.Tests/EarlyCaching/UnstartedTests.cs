@@ -1,5 +1,4 @@
 using Gossip.AspNetCore.EarlyCaching;
-using Gossip.AspNetCore.Services;
 using Gossip.AspNetCore.Tests.Samples;
 using Gossip.Messaging;
 using Microsoft.AspNetCore.Builder;
