@@ -33,9 +33,8 @@ internal sealed class Allowance(long total)
     {
         Share share = wanted with { Amount = Math.Min(wanted.Amount, wanted.IsMember ? total : _totalOfStrangers) };
         LinkedListNode<Request> place;
-        if (_waiting.Count == 0 && HasRoomFor(share))
+        if (TryTake(share))
         {
-            Add(share, 1);
             return share;
         }
 
@@ -52,6 +51,18 @@ internal sealed class Allowance(long total)
             GiveUp(place);
             throw;
         }
+    }
+
+    /// <summary>Takes a whole share if it is left and nobody waits.</summary>
+    public bool TryTake(in Share share)
+    {
+        if (_waiting.Count > 0 || !HasRoomFor(share))
+        {
+            return false;
+        }
+
+        Add(share, 1);
+        return true;
     }
 
     /// <summary>Gives a share back. It goes to the callers that have waited longest.</summary>

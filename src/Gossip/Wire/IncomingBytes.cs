@@ -88,6 +88,25 @@ internal sealed class IncomingBytes(
     public async ValueTask ReserveInflatedAsync(int length, CancellationToken cancellationToken) =>
         _inflated = await TakeAsync(budget?.Inflated, length, cancellationToken);
 
+    /// <summary>Takes the memory for an inflated message only if it is free now.</summary>
+    public bool TryReserveInflated(int length)
+    {
+        bool isTaken = budget?.Inflated.TryTake(Share(length)) ?? true;
+        _inflated = Share(isTaken && budget is not null ? length : 0);
+        return isTaken;
+    }
+
+    /// <summary>Releases the memory that an inflated message of this length does not need.</summary>
+    public void ReduceInflated(int length)
+    {
+        long rest = length <= StreamMemoryBudget.Free ? 0 : length;
+        if (rest < _inflated.Amount)
+        {
+            budget?.Inflated.Return(_inflated with { Amount = _inflated.Amount - rest });
+            _inflated = _inflated with { Amount = rest };
+        }
+    }
+
     /// <summary>Waits for the memory needed to answer the message. <see cref="Dispose"/> releases it.</summary>
     /// <exception cref="WireException">The streams of this node did not release enough memory in time.</exception>
     public async ValueTask ReserveAnswerAsync(long length, CancellationToken cancellationToken) =>

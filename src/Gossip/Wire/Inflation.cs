@@ -3,19 +3,29 @@ using Gossip.Scheduling;
 namespace Gossip.Wire;
 
 /// <summary>
-/// Inflates the compressed message of a stream. It is measured first, so that its memory is reserved once, and only for bytes that exist.
+/// Inflates the compressed message of a stream. It is measured first, so that its memory is allocated once, and only for bytes that exist.
 /// Both steps run beside the strand if the message or its result is long: a few bytes can inflate to megabytes.
 /// </summary>
 internal static class Inflation
 {
     private const int LongInput = Aside.LongMessage / 8;
 
-    /// <returns>The length of the result.</returns>
-    /// <exception cref="WireException">The message is malformed, or inflates to too much.</exception>
-    public static ValueTask<int> MeasureAsync(ReadOnlyMemory<byte> body) =>
-        body.Length <= LongInput && Read(body).TryMeasure(Aside.LongMessage, out int length)
-            ? ValueTask.FromResult(length)
-            : Aside.CallAsync(() => Measure(body));
+    /// <summary>JSON shrinks to about a quarter.</summary>
+    private const int UsualGrowth = 8;
+
+    /// <summary>Inflates a message, and lets the stream continue with the result.</summary>
+    /// <exception cref="WireException">The message is malformed, or inflates to too much, or there is no memory for it in time.</exception>
+    public static async ValueTask ContinueAsync(IncomingBytes incoming, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    {
+        (int length, byte[]? inflated) = await MeasureAsync(incoming, body);
+        if (inflated is null)
+        {
+            await incoming.ReserveInflatedAsync(length, cancellationToken);
+            inflated = await InflateAsync(body, length);
+        }
+
+        incoming.ContinueWith(inflated, length);
+    }
 
     /// <summary>Inflates a message whose result was measured.</summary>
     public static ValueTask<byte[]> InflateAsync(ReadOnlyMemory<byte> body, int length) =>
@@ -23,15 +33,47 @@ internal static class Inflation
             ? ValueTask.FromResult(Inflate(body, length))
             : Aside.CallAsync(() => Inflate(body, length));
 
-    private static int Measure(ReadOnlyMemory<byte> body)
+    /// <summary>Measuring Brotli costs as much as inflating it. So a result of a usual length is kept, if memory for it is free.</summary>
+    private static async ValueTask<Measurement> MeasureAsync(IncomingBytes incoming, ReadOnlyMemory<byte> body)
+    {
+        int usual = Math.Min(UsualGrowth * body.Length, WireLimits.MaximumInflatedStream);
+        bool mayKeep = Read(body).Compression == Compression.Brotli && incoming.TryReserveInflated(2 * usual);
+        int longestKept = mayKeep ? usual : 0;
+        Measurement result = default;
+        try
+        {
+            if (body.Length > LongInput || !TryMeasure(body, Aside.LongMessage, longestKept, out result))
+            {
+                result = await Aside.CallAsync(() => Measure(body, longestKept));
+            }
+
+            return result;
+        }
+        finally
+        {
+            incoming.ReduceInflated(result.Kept?.Length ?? 0);
+        }
+    }
+
+    private static bool TryMeasure(ReadOnlyMemory<byte> body, int maximumLength, int longestKept, out Measurement result)
     {
         CompressedMessage message = Read(body);
-        if (message.TryMeasure(WireLimits.MaximumInflatedStream, out int length))
+        byte[]? kept = null;
+        bool isValid = longestKept > 0
+            ? Brotli.TryMeasure(message.Buffer, maximumLength, longestKept, out int length, out kept)
+            : message.TryMeasure(maximumLength, out length);
+        result = new Measurement(length, kept);
+        return isValid;
+    }
+
+    private static Measurement Measure(ReadOnlyMemory<byte> body, int longestKept)
+    {
+        if (TryMeasure(body, WireLimits.MaximumInflatedStream, longestKept, out Measurement result))
         {
-            return length;
+            return result;
         }
 
-        string form = message.Compression == Compression.Brotli ? "Brotli with a window of up to 18 bits" : "LZW";
+        string form = Read(body).Compression == Compression.Brotli ? "Brotli with a window of up to 18 bits" : "LZW";
         throw new WireException(
             $"The compressed message is not {form}, or inflates to more than {WireLimits.MaximumInflatedStream:N0} bytes.");
     }
@@ -46,4 +88,6 @@ internal static class Inflation
         CompressedMessage.TryRead(body, out CompressedMessage message) ? message : throw Malformed();
 
     private static WireException Malformed() => new("The compressed message is malformed.");
+
+    private readonly record struct Measurement(int Length, byte[]? Kept);
 }

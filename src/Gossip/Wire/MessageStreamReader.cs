@@ -297,10 +297,7 @@ internal sealed class MessageStreamReader(IncomingBytes incoming, StreamRole rol
 
         const string What = "the compressed message";
         int length = await incoming.WaitForValueAsync(0, WireLimits.MaximumCompressedStream, What, cancellationToken);
-        ReadOnlyMemory<byte> body = incoming.Take(length);
-        int inflatedLength = await Inflation.MeasureAsync(body);
-        await incoming.ReserveInflatedAsync(inflatedLength, cancellationToken);
-        incoming.ContinueWith(await Inflation.InflateAsync(body, inflatedLength), inflatedLength);
+        await Inflation.ContinueAsync(incoming, incoming.Take(length), cancellationToken);
         return await ReadTypeByteAsync(cancellationToken);
     }
 }

@@ -59,6 +59,8 @@ internal static class BrotliTargets
 
         byte[] output = new byte[length];
         Promise.Holds(Brotli.TryDecode(data, output, out int written) && written == length, "It is as long as was measured");
+        Promise.Holds(Brotli.TryMeasure(data, Room, length, out _, out byte[]? kept), "It is also accepted if it is kept");
+        Promise.SameBytes(output, kept!, "What is kept is what it decodes to");
         Promise.Holds(length == 0 || !Brotli.TryMeasure(data, length - 1, out _), "A lower limit refuses it");
         Promise.Holds(!Brotli.TryMeasure(data.AsSpan(..^1), Room, out _), "Without its last byte it is refused");
         Promise.Holds(!Brotli.TryMeasure([.. data, 0], Room, out _), "With a further byte it is refused");

@@ -24,6 +24,31 @@ public sealed class BrotliStreamTests
     }
 
     [Test]
+    public async Task A_message_of_usual_growth_arrives_with_any_budget([Values(20_000, 1 << 20)] int length, [Values(4, 64)] int megabytes)
+    {
+        var budget = new StreamMemoryBudget(megabytes << 20);
+        byte[] message = Digits(length);
+        using MessageStreamReader reader = Reader(Wrap(Encode(message)), budget);
+
+        Assert.That(await reader.ReadTypeAsync(CancellationToken.None), Is.EqualTo(MessageType.User));
+        ReadOnlyMemory<byte> payload = await reader.ReadUserMessageAsync(CancellationToken.None);
+
+        Assert.That(payload.Span.SequenceEqual(message.AsSpan(^length..)));
+        Assert.That(budget.Reserved, Is.EqualTo(length > StreamMemoryBudget.Free ? message.Length : 0));
+    }
+
+    [Test]
+    public void Measuring_keeps_a_result_up_to_its_limit([Values(1, 32 << 10, 64 << 10, 100_000)] int length, [Values(-1, 0, 1)] int spare)
+    {
+        byte[] bytes = Digits(length)[^length..];
+
+        Assert.That(Brotli.TryMeasure(Encode(bytes), int.MaxValue / 2, length + spare, out int measured, out byte[]? kept));
+
+        Assert.That(measured, Is.EqualTo(length));
+        Assert.That(kept, spare < 0 ? Is.Null : Is.EqualTo(bytes));
+    }
+
+    [Test]
     public void The_format_is_algorithm_100_with_a_window_of_18_bits()
     {
         var compressed = new ArrayBufferWriter<byte>();
@@ -114,9 +139,17 @@ public sealed class BrotliStreamTests
         return message.WrittenSpan.ToArray();
     }
 
+    /// <summary>A message that shrinks to about half.</summary>
+    private static byte[] Digits(int length)
+    {
+        byte[] message = UserMessage(length);
+        new Random(1).GetItems("0123456789"u8, message.AsSpan(^length..));
+        return message;
+    }
+
     private static byte[] Encode(byte[] bytes, int quality = 1, int window = 18)
     {
-        byte[] room = new byte[100_000];
+        byte[] room = new byte[1 << 20];
         Assert.That(BrotliEncoder.TryCompress(bytes, room, out int length, quality, window));
         return room[..length];
     }
