@@ -33,9 +33,7 @@ public static class GossipJobsExtensions
         var options = new JobOptions { Name = typeof(TService).Name };
         configure?.Invoke(options);
         options.Validate();
-
-        // A container does not validate a factory. The application may register the service itself, with arguments that are no services.
-        services.TryAddKeyedScoped(ServiceWork.Key, (provider, _) => ActivatorUtilities.CreateInstance<TService>(provider));
+        ServiceFallback.Add<TService>(services);
         return Add(services, new JobDefinition(typeof(TService), options, Schedule: null));
     }
 

@@ -34,6 +34,20 @@ public sealed class JobFactoryTests : IAsyncDisposable
     }
 
     [Test]
+    [Category("Medium")]
+    public async Task A_service_is_constructed_as_the_container_does_it([Values] bool asksForKey)
+    {
+        using IHost host = Build(services => _ = asksForKey
+            ? services.AddSingleton(_hasRun).AddHostedServiceOnOneInstance<KeyedWork>()
+            : services.AddSingleton(_hasRun).AddHostedServiceOnOneInstance<MarkedWork>());
+
+        await host.StartAsync().WaitAsync(HostFixture.Enough);
+
+        await Eventually.Async(() => _hasRun.Task.IsCompleted);
+        await host.StopAsync().WaitAsync(HostFixture.Enough);
+    }
+
+    [Test]
     public void A_scheduled_job_passes_the_validation_after_its_factory() => Assert.That(
         () => Build(services => services.AddSingleton(_ => new Work(_hasRun)).AddScheduledJob<Work>("@daily")).Dispose(), Throws.Nothing);
 
@@ -48,6 +62,23 @@ public sealed class JobFactoryTests : IAsyncDisposable
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateOnBuild = true, ValidateScopes = true }));
         configure(builder.Services.AddGossip(_hosts.Quick("a")).Services);
         return builder.Build();
+    }
+
+    private sealed class KeyedWork([ServiceKey] string key, TaskCompletionSource hasRun) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromResult(key.Length > 0 && hasRun.TrySetResult());
+    }
+
+    /// <summary>A container takes the longest constructor, whatever the attribute says.</summary>
+    private sealed class MarkedWork(TaskCompletionSource hasRun) : BackgroundService
+    {
+        [ActivatorUtilitiesConstructor]
+        public MarkedWork()
+            : this(new TaskCompletionSource())
+        {
+        }
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromResult(hasRun.TrySetResult());
     }
 
     private sealed class Work(TaskCompletionSource hasRun) : BackgroundService, IScheduledJob
