@@ -31,7 +31,8 @@ internal sealed class RequestHandlers(MessengerContext context)
     private readonly RequestBudget _unsentAnswers = new();
 
     /// <summary>The requests that a graceful shutdown waits for.</summary>
-    public RunningHandlers Running { get; } = new(context.Time);
+    /// <remarks>Outside a simulation they get real time, because a stop must also end while a test's clock stands still.</remarks>
+    public RunningHandlers Running { get; } = new(context.IsSimulated ? context.Time : TimeProvider.System);
 
     /// <summary>Answers requests of a type from now on.</summary>
     /// <returns>Whether nothing answered them before.</returns>
