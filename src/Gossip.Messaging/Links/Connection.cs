@@ -23,6 +23,9 @@ internal abstract class Connection
     /// <summary>Whether everything has arrived that the peer sent when the connection began.</summary>
     public bool IsSettled { get; set; }
 
+    /// <summary>The timestamp at which it has settled.</summary>
+    public long SettledAt { get; set; }
+
     /// <summary>Whether the peer has sent or reported all that it published before this connection.</summary>
     public bool HasCaughtUp { get; set; }
 

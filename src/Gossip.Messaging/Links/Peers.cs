@@ -100,6 +100,7 @@ internal sealed class Peers(TimeProvider time, string application)
     public void Settled(Connection connection)
     {
         Tell(exchange => exchange.Settled(connection));
+        connection.SettledAt = time.GetTimestamp();
         connection.IsSettled = true;
         Changes.Announce();
     }

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Wiring;
 /// Waits for the entries that a new copy of a map gets from the linked members. If its node joins them only later, that first load has
 /// found nothing. A map without confirmed writes is then loaded once more.
 /// </summary>
-internal sealed class MapFetches(Peers peers, RequestExchange requests, LifeCycle life)
+internal sealed class MapFetches(MessengerContext context, Peers peers, RequestExchange requests, LifeCycle life)
 {
     private readonly Lock _gate = new();
 
@@ -58,13 +58,17 @@ internal sealed class MapFetches(Peers peers, RequestExchange requests, LifeCycl
     {
         try
         {
-            await FetchAsync(map, members, timeout);
+            await FetchAsync(map, Array.FindAll(members, MayStillAnswer), timeout);
         }
         catch (ObjectDisposedException)
         {
             return; // the messenger has stopped
         }
     }
+
+    /// <summary>Each new link asks for the map. After the time of a start, an answer has arrived or is overdue.</summary>
+    private bool MayStillAnswer(Connection member) =>
+        !member.IsSettled || context.Time.GetElapsedTime(member.SettledAt) < context.Options.StartTimeout;
 
     /// <summary>A peer without the map does not answer. After a round trip, all that have it have answered.</summary>
     private async Task FetchAsync(MapReplica map, Connection[] members, CancellationToken timeout)

@@ -56,7 +56,7 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Publications = new Publications(context, Life, Topics);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);
-        _fetches = new MapFetches(Peers, Requests, Life);
+        _fetches = new MapFetches(context, Peers, Requests, Life);
         var diagnostics = new MapDiagnostics(context.Logger, _metrics, context.Time);
         Peers.Exchanges[ExchangeKind.Maps] = Maps = new MapExchange(
             context.Instance, context.Time, context.Services, serializer, diagnostics)

@@ -76,6 +76,21 @@ public sealed class LateJoinTests
         Assert.That(TimeToBeReady(maps, maps.Messengers[0]), Is.EqualTo(TimeSpan.Zero));
     }
 
+    [Test]
+    public void A_silent_member_that_was_linked_long_ago_holds_up_no_wait()
+    {
+        using MapCluster maps = CreateFilled();
+        (VirtualNode node, Messenger messenger, _) = StartAlone(maps);
+        messenger.Map<string>("only here");
+        maps.Advance(1);
+        maps.Cluster.Run(() => node.JoinAsync(maps.Cluster.Nodes[0]));
+        maps.Advance(60);
+
+        maps.Cluster.Nodes[0].Pause();
+
+        Assert.That(TimeToBeReady(maps, messenger), Is.EqualTo(TimeSpan.Zero));
+    }
+
     private static MapCluster CreateFilled()
     {
         var maps = new MapCluster(1, new ReplicatedMapOptions());
