@@ -32,8 +32,8 @@ public static class GossipServiceDiscoveryExtensions
     /// <remarks>
     /// <para>
     /// Add a client's handler for retries before its <c>AddServiceDiscovery()</c>, or each retry goes to the same instance. Without a
-    /// messenger, the host does not wait for the join. A call right after the start then needs retries, or
-    /// <see cref="Cluster.WaitForJoinAsync"/>.
+    /// messenger, the host does not wait for the join. A call right after the start then needs retries, even after
+    /// <see cref="Cluster.WaitForJoinAsync"/>: the endpoints are known a moment later.
     /// </para>
     /// <para>
     /// For an address with several schemes, such as <c>https+http://orders</c>, <see cref="ServiceDiscoveryOptions.AllowedSchemes"/>

@@ -54,7 +54,8 @@ internal sealed partial class HostingLog(ILogger logger)
 
     [LoggerMessage(
         116, LogLevel.Warning,
-        "{Setting} has no effect, because it is read only from the section 'Gossip', for the whole host. Move it to Gossip:{Name}")]
+        "{Setting} has no effect, because it is read only from the section 'Gossip', for the whole host. Move it to Gossip:{Name}, "
+        + "unless your code binds it")]
     public partial void SettingIsIgnored(string setting, string name);
 
     [LoggerMessage(

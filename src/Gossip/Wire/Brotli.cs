@@ -6,7 +6,7 @@ namespace Gossip.Wire;
 /// <summary>Brotli (RFC 7932) with a small window, so that a decoder needs little memory whatever its input says.</summary>
 internal static class Brotli
 {
-    /// <summary>Several times as fast as <see cref="Lzw"/>, and its results are rarely longer.</summary>
+    /// <summary>Several times as fast as <see cref="Lzw"/>. Most text gets shorter, and data with few distinct values longer.</summary>
     private const int Quality = 1;
 
     /// <summary>256 KiB. The encoder uses no smaller window at this quality.</summary>
