@@ -54,8 +54,8 @@ internal sealed partial class HostingLog(ILogger logger)
 
     [LoggerMessage(
         116, LogLevel.Warning,
-        "{Setting} has no effect, because it is read only from the section 'Gossip', for the whole host. Move it to Gossip:{Name}, "
-        + "unless your code binds it")]
+        "{Setting} has no effect, because it is read only from the section 'Gossip', for the whole host. "
+        + "Unless your code binds it, move it to Gossip:{Name}")]
     public partial void SettingIsIgnored(string setting, string name);
 
     [LoggerMessage(
