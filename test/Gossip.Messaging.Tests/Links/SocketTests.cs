@@ -60,6 +60,7 @@ public sealed class SocketTests
         await subscription.AddAsync("numbers", limit.Token);
 
         await sender.WaitUntilReadyAsync(limit.Token);
+        var linkedAgain = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task publishing = PublishAsync();
         long expected = 1;
         long missed = 0;
@@ -74,6 +75,11 @@ public sealed class SocketTests
             {
                 Assert.That(received.Message, Is.EqualTo(expected));
                 expected++;
+            }
+
+            if (expected > Count / 2)
+            {
+                linkedAgain.TrySetResult();
             }
 
             if (expected > Count)
@@ -93,6 +99,12 @@ public sealed class SocketTests
                 if (number == Count / 2)
                 {
                     transport.Break();
+                }
+
+                // Otherwise a quick publisher can end before the link is back.
+                if (number == Count / 10 * 6)
+                {
+                    await linkedAgain.Task.WaitAsync(limit.Token);
                 }
 
                 await sender.PublishAsync("numbers", number, limit.Token);
