@@ -65,6 +65,7 @@ internal static class ValueTable
         Of(new WithJsonAttributes(2, "a")),
         Of<object>(7, "number"), Of<object>("a", "text"), Of<object>(JsonElement.Parse(Json), "JsonElement", Text),
         Of(new Claim("role", "clerk"), show: Text), Of(new InvalidOperationException("a"), show: exception => exception.Message),
+        .. HasMessagePack3 ? SinceMessagePack3 : [],
     ];
 
     /// <summary>The values that the sender refuses.</summary>
@@ -72,7 +73,7 @@ internal static class ValueTable
     [
         Of(new Hidden(1)), Of<Payment>(new Cash(1)), Of<IHasCents>(new Voucher(1)), Of(new WithUnmatchedParameter(1)),
         Of(IPAddress.Loopback), Of(new IPEndPoint(IPAddress.Loopback, 1)), Of(CultureInfo.InvariantCulture), Of(TimeZoneInfo.Utc),
-        Of(Int128.MinValue), Of(UInt128.MaxValue), Of(new StringValues(["a", "b"])), Of(Stock.ToFrozenDictionary()),
+        Of(new StringValues(["a", "b"])), .. HasMessagePack3 ? [] : SinceMessagePack3,
         Of(JsonValue.Create(double.NaN), "NaN"), Of<object>(JsonValue.Create(double.NaN), "NaN"),
         Of<JsonNode>(new JsonObject { ["a"] = double.NaN }, "NaN"), Of(DisposedDocument(), "disposed"),
     ];
@@ -95,6 +96,11 @@ internal static class ValueTable
         (Of(ElementOfDisposedDocument(), "disposed", element => element.Equals(default(JsonElement))), "disposed `JsonDocument`"),
         (Of(new JsonObject { ["a"] = double.NaN }, "NaN", node => node.Count), "JSON that cannot be written"),
     ];
+
+    /// <summary>An application can choose that version, and the check of a release runs these tests with it.</summary>
+    private static bool HasMessagePack3 => typeof(MessagePack.MessagePackSerializer).Assembly.GetName().Version!.Major >= 3;
+
+    private static Row[] SinceMessagePack3 => [Of(Int128.MinValue), Of(UInt128.MaxValue), Of(Stock.ToFrozenDictionary())];
 
     private static Dictionary<string, int> Stock => new() { ["tea"] = 3 };
 
