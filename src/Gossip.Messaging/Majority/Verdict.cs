@@ -3,7 +3,9 @@ using Gossip.Messaging.Links;
 
 namespace Gossip.Messaging.Majority;
 
-/// <summary>What a <see cref="Quorums.Quorum"/> has found at one moment. Immutable. Times are ticks of a <see cref="RunningClock"/>.</summary>
+/// <summary>
+/// What a <see cref="Quorums.Quorum"/> has found at one moment. Immutable. Times are ticks of a <see cref="RunningClock"/>.
+/// </summary>
 internal sealed record Verdict
 {
     /// <summary>Until then, this instance has every confirmed write, and may serve.</summary>

@@ -39,7 +39,8 @@ internal sealed class MessageCodec(IMessageSerializer serializer)
         if (output.WrittenCount - headerLength > LongestMessage)
         {
             throw new ArgumentException(
-                $"The message has {output.WrittenCount - headerLength:N0} bytes; at most {LongestMessage:N0} are allowed.", nameof(message));
+                $"The message has {output.WrittenCount - headerLength:N0} bytes; at most {LongestMessage:N0} are allowed.",
+                nameof(message));
         }
 
         if (output.Capacity > LargestOutput && output.WrittenCount >= output.Capacity / 2)

@@ -207,7 +207,8 @@ internal sealed class PushPullExchange(
         }
         else
         {
-            await SendStateAsync(StreamRole.Listener, own, writer => writer.SendAsync(connection.Stream, node.Compression, cancellationToken));
+            await SendStateAsync(
+                StreamRole.Listener, own, writer => writer.SendAsync(connection.Stream, node.Compression, cancellationToken));
         }
 
         members.ThrowIfRefused(fault);
