@@ -53,7 +53,7 @@ internal sealed class Allowance(long total)
         }
     }
 
-    /// <summary>Takes a whole share if it is left and nobody waits.</summary>
+    /// <summary>Takes the whole share if enough is available and no caller is waiting.</summary>
     public bool TryTake(in Share share)
     {
         if (_waiting.Count > 0 || !HasRoomFor(share))

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Messaging.Tests.Requests;
 
-/// <summary>An application's own tests often have a clock that nobody advances.</summary>
+/// <summary>An application's own tests often use a fake clock that is never advanced.</summary>
 [Category("Medium")]
 public sealed class StopOnFakeClockTests
 {
