@@ -52,6 +52,9 @@ internal static class History
     /// <summary>Version 0.15, which compresses long reliable messages with Brotli.</summary>
     public const string FifteenthRelease = "7fac5fc9c3929041d544b34e833e849f8b48daa8";
 
+    /// <summary>Version 0.16, which keeps 8 MiB of broadcasts for a member that is behind.</summary>
+    public const string SixteenthRelease = "4a7a6df1c6ea119e30adf26a04ebe88dcd8bec43";
+
     /// <summary>The manual's table of versions, to which .ci/tag adds each release. The oldest is first.</summary>
     public static IEnumerable<(Version Version, string Commit)> Releases =>
         from row in Regex.Matches(Repository.Read("docs/operations/upgrading.md"), @"(?m)^\| ([\d.]+) \| ([0-9a-f]{7,}) \|")

@@ -24,6 +24,7 @@ internal sealed class ShippedApiTests
             History.FirstRelease, History.SecondRelease, History.ThirdRelease, History.FourthRelease, History.FifthRelease,
             History.SixthRelease, History.SeventhRelease, History.EighthRelease, History.NinthRelease, History.TenthRelease,
             History.EleventhRelease, History.TwelfthRelease, History.ThirteenthRelease, History.FourteenthRelease, History.FifteenthRelease,
+            History.SixteenthRelease,
         ];
 
         Assert.That(Releases.Select(commit => commit[..7]), Is.SupersetOf(known.Select(commit => commit[..7])));
