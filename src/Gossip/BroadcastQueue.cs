@@ -64,6 +64,9 @@ public sealed class BroadcastQueue
     /// <summary>The maximum length of a broadcast with its number and key. A key that does not fit is not sent.</summary>
     internal int PacketCapacity { get; init; }
 
+    /// <summary>What is queued, and what is kept for repair.</summary>
+    internal Outbox Outbox => _outbox;
+
     /// <summary>Queues a message.</summary>
     /// <param name="message">1 to <see cref="MaximumMessageLength"/> bytes; copied.</param>
     /// <param name="key">
@@ -283,6 +286,7 @@ public enum BroadcastOutcome
     /// <summary>
     /// Its receivers have confirmed it, apart from any that stayed silent for <see cref="GossipOptions.ProbeTimeout"/>; those get it by
     /// repair. If members need gossip, it was also gossiped <see cref="GossipOptions.RetransmitMultiplier"/> × ⌈log10(n + 1)⌉ times.
+    /// While a member is catching up on more than 24 MiB of earlier broadcasts, this outcome waits for that member.
     /// </summary>
     Sent,
 

@@ -9,6 +9,9 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// <summary>The memory for broadcasts whose push has ended, in bytes. The depth of the queue limits the others.</summary>
     public const int MostBytes = 8 << 20;
 
+    /// <summary>The same while a member lacks the oldest one. Its repair begins slowly, and new broadcasts go on meanwhile.</summary>
+    public const int MostLackedBytes = 32 << 20;
+
     /// <summary>The number of broadcasts whose ids outlast their bytes, so that a member that is behind can count its losses.</summary>
     private const int MostGone = 16_384;
 
@@ -17,6 +20,7 @@ internal sealed class BroadcastHistory(TimeSpan retention)
 
     private KeptBroadcast?[] _ring = [];
     private long _bytes;
+    private long _nextOffset;
 
     /// <summary>The broadcasts before this position have lost their bytes.</summary>
     private long _released;
@@ -32,6 +36,12 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// <summary>The first position that a member is still working on. From there on, only memory limits what is kept.</summary>
     public long Needed { get; set; } = long.MaxValue;
 
+    /// <summary>The first position that a member has not confirmed, whether that member answers or not.</summary>
+    public long Lacked { get; set; } = long.MaxValue;
+
+    /// <summary>The memory that is taken beyond <see cref="MostBytes"/>, because a member is behind.</summary>
+    public long ExtraBytes => Math.Max(0, _bytes - MostBytes);
+
     /// <summary>No gossip before this position waits to be ended.</summary>
     public long GossipStart { get; set; }
 
@@ -42,6 +52,8 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     public LinkedList<KeptBroadcast> Pushing { get; } = [];
 
     public bool IsEmpty => Start == End && LastRemoved is null;
+
+    private int MemoryLimit => _released < Lacked ? MostBytes : MostLackedBytes;
 
     public KeptBroadcast this[long position]
     {
@@ -66,8 +78,17 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         }
 
         broadcast.Position = End++;
+        broadcast.Offset = _nextOffset;
+        _nextOffset += broadcast.Size;
         broadcast.Pushing = Pushing.AddLast(broadcast);
         _ring[broadcast.Position % _ring.Length] = broadcast;
+    }
+
+    /// <summary>Returns the offset of the first broadcast from a position on that is still kept.</summary>
+    public long OffsetFrom(long position)
+    {
+        long kept = Math.Max(position, _released);
+        return kept < End ? this[kept].Offset : _nextOffset;
     }
 
     /// <summary>From now on, keeps a broadcast only for repair.</summary>
@@ -97,9 +118,10 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// <summary>Removes the broadcasts that are beyond the limits of time and memory.</summary>
     /// <param name="now">The time.</param>
     /// <param name="release">Called before each is removed. Must end its push.</param>
-    public void Trim(TimeSpan now, Action<KeptBroadcast> release)
+    /// <param name="queuedBytes">The size of the broadcasts whose push has ended, but which the depth of the queue still limits.</param>
+    public void Trim(TimeSpan now, Action<KeptBroadcast> release, long queuedBytes = 0)
     {
-        while (_released < End && (_bytes > MostBytes || IsOverdue(this[_released], now)))
+        while (_released < End && (_bytes - queuedBytes > MemoryLimit || IsOverdue(this[_released], now)))
         {
             KeptBroadcast oldest = this[_released++];
             release(oldest);

@@ -14,6 +14,10 @@ internal sealed class BroadcastPusher(
     private const int TimeoutsOfBacklog = 10;
 
     private readonly List<(Member Receiver, List<byte[]> Messages)> _outgoing = [];
+
+    /// <summary>Callers wait in turn for the backlog of a member and for its confirmations, so the gaps can be seconds long.</summary>
+    private readonly WaitingSpell _backpressureSpell = new(TimeoutsOfBacklog * node.Options.ProbeTimeout);
+
     private List<byte[]> _messages = [];
     private (TimeSpan Began, long OwnEnd, TaskCompletionSource Done)? _flush;
 
@@ -164,6 +168,7 @@ internal sealed class BroadcastPusher(
             }
 
             Plan(feeds.Own, outbox.Own, now, ref due);
+            due = TimeSpan.FromTicks(Math.Min(due.Ticks, outbox.Backpressure.MoveWindow(feeds.Own, now).Ticks));
             Plan(feeds.Relayed, outbox.Relayed, now, ref due);
             if (keeps)
             {
@@ -185,6 +190,7 @@ internal sealed class BroadcastPusher(
         long confirmed = history.End;
         long offered = receivers.Count == 0 ? history.End : 0;
         history.Needed = long.MaxValue;
+        history.Lacked = long.MaxValue;
         foreach (Feed feed in receivers)
         {
             Send(feed, feed.Member, now, ref due);
@@ -194,6 +200,7 @@ internal sealed class BroadcastPusher(
             }
 
             history.Needed = Math.Min(history.Needed, feed.FindNeeded(now) ?? long.MaxValue);
+            history.Lacked = Math.Min(history.Lacked, feed.Complete);
             offered = Math.Max(offered, feed.Next);
             if (feed.IsStalled(now))
             {
@@ -246,6 +253,12 @@ internal sealed class BroadcastPusher(
     {
         node.Diagnostics.Broadcasts.Dropped(outbox.TakeDropped());
         ReportUnconfirmed(hasShutDown: false);
+        if (outbox.Backpressure.AwaitedMember is { } behind)
+        {
+            TimeSpan now = outbox.Now;
+            _backpressureSpell.Add(now, now);
+            node.Diagnostics.Broadcasts.WaitForCatchUp(behind, _backpressureSpell.Duration);
+        }
 
         // Gossip takes some rounds, and without it some probes, even if nothing else waits.
         GossipOptions options = node.Options;

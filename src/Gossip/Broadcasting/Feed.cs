@@ -36,6 +36,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     private readonly SendWindow _window = new(settings.ProbeTimeout);
     private TimeSpan? _lastAnswer;
     private TimeSpan? _lastBusy;
+    private TimeSpan? _lastProgress;
     private TimeSpan? _joined;
     private long _end = long.MaxValue;
 
@@ -84,6 +85,17 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
     /// <summary>Whether the member has owed a confirmation for so long that callers no longer wait for it. Repair goes on.</summary>
     public bool IsStalled(TimeSpan now) => _batches.Count > 0 && now - ProgressOf(_batches[0]) > _window.Patience;
 
+    /// <summary>
+    /// Returns until when the member counts as catching up: it has lately taken broadcasts, and further ones wait for their turn. It can
+    /// be stalled all the same, by one late batch. A member that lacks only what is too long for its path is not catching up.
+    /// </summary>
+    public TimeSpan FindEndOfCatchingUp()
+    {
+        TimeSpan own = Next < End && _lastProgress is { } progress ? progress + _window.Patience : TimeSpan.MinValue;
+        TimeSpan backlog = Backlog?.FindEndOfCatchingUp() ?? TimeSpan.MinValue;
+        return own > backlog ? own : backlog;
+    }
+
     /// <summary>Returns the first position that the member is still working on, if it has answered and there is one.</summary>
     public long? FindNeeded(TimeSpan now)
     {
@@ -113,6 +125,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         {
             Backlog ??= new Feed(Member, history, settings, repairsEarlier) { Next = Confirmed, _joined = _joined };
             Backlog._end = awaited;
+            Backlog._lastProgress = _lastProgress;
             _batches.Clear();
             SilentSince = null;
             Next = awaited;
@@ -213,12 +226,14 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         if (lacking == 0)
         {
             _batches.Remove(batch);
+            _lastProgress = now;
         }
         else if (BitOperations.PopCount(lacking) < batch.FewestLacking)
         {
             batch.FewestLacking = BitOperations.PopCount(lacking);
             batch.Progressed = now;
             batch.Due = now;
+            _lastProgress = now;
         }
 
         batch.Wanted = lacking;

@@ -36,6 +36,9 @@ internal sealed class KeptBroadcast(byte[] message, ulong number)
     /// <summary>Its place in the <see cref="BroadcastHistory"/>.</summary>
     public long Position { get; set; }
 
+    /// <summary>The size of all earlier broadcasts of that history, in bytes.</summary>
+    public long Offset { get; set; }
+
     /// <summary>Whether it was replaced or pruned, so that no member misses it.</summary>
     public bool IsWithdrawn { get; set; }
 

@@ -43,10 +43,12 @@ internal sealed class Outbox
 
     public ReplacementLog Replacements { get; } = new();
 
+    public BroadcastBackpressure Backpressure { get; } = new();
+
     /// <summary>The time since the start of the node, in which all parts of this folder count.</summary>
     public TimeSpan Now => _options.TimeProvider.GetElapsedTime(_started);
 
-    public int Count => _queued.Count;
+    public int Count => _queued.Count + Backpressure.Count;
 
     public KeptBroadcast? Oldest => _queued.First?.Value;
 
@@ -106,6 +108,7 @@ internal sealed class Outbox
     /// <returns>How many of them were this node's own.</returns>
     public int Prune(int maximum)
     {
+        Backpressure.LimitTo(maximum - _queued.Count);
         int own = 0;
         while (Count > maximum)
         {
@@ -133,10 +136,13 @@ internal sealed class Outbox
             }
         }
 
+        // Callers that do not await their calls cannot be slowed, so a waiting one gives up its place before anything is dropped.
+        Backpressure.LimitTo(depth - Own.Pushing.Count);
+
         TimeSpan now = Now;
-        Own.Trim(now, _release);
+        Own.Trim(now, _release, queuedBytes: Backpressure.Bytes);
         Relayed.Trim(now, _release);
-        Replacements.Trim(Math.Min(FirstReplacerOf(Own), FirstReplacerOf(Relayed)));
+        Replacements.Trim(Math.Min(FirstReplacerOf(Own), FirstReplacerOf(Relayed)), Own.ExtraBytes + Relayed.ExtraBytes);
     }
 
     /// <summary>Gives up the broadcasts of a history that no member confirms.</summary>
@@ -248,8 +254,12 @@ internal sealed class Outbox
         {
             _queued.Remove(place);
             broadcast.Queued = null;
-            broadcast.Ended?.Answer(broadcast.Outcome);
+        }
+
+        if (broadcast is { Queued: null, Ended: { } caller })
+        {
             broadcast.Ended = null;
+            Backpressure.Answer(caller, broadcast);
         }
 
         if (broadcast is { Queued: null, Message: null, Series: { } series } && _bySeries.GetValueOrDefault(series) == broadcast)

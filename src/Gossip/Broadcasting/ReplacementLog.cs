@@ -80,9 +80,11 @@ internal sealed class ReplacementLog
     }
 
     /// <summary>Forgets the replacers before an index, and those beyond the limit of memory.</summary>
-    public void Trim(long needed)
+    /// <param name="needed">The index.</param>
+    /// <param name="extraBytes">What the histories keep for members that are behind. Its repair needs the replacers too.</param>
+    public void Trim(long needed, long extraBytes)
     {
-        while (Start < End && (Start < needed || _bytes > MostBytes))
+        while (Start < End && (Start < needed || _bytes > MostBytes + extraBytes))
         {
             _replacers.Remove(Start++, out Replacer? oldest);
             _bytes -= KeptBroadcast.SizeOf(oldest!.Message);

@@ -1,6 +1,6 @@
 namespace Gossip.Broadcasting;
 
-/// <summary>Measures for how long a full inbox has been keeping senders waiting. Has no I/O or clock.</summary>
+/// <summary>Measures for how long a member has been keeping senders waiting. Has no I/O or clock.</summary>
 /// <param name="longestGap">Waits that are at most this far apart are one spell.</param>
 internal sealed class WaitingSpell(TimeSpan longestGap)
 {

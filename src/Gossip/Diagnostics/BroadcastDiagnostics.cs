@@ -90,6 +90,15 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
         }
     }
 
+    /// <summary>Reports for how long this node's broadcasts have been waiting for a member that is far behind.</summary>
+    public void WaitForCatchUp(Member member, TimeSpan duration)
+    {
+        if (duration >= s_longWait && throttle.Allows(LogCause.MemberIsCatchingUp, out LeftOut leftOut))
+        {
+            MemberIsCatchingUp(member.Name, duration, leftOut);
+        }
+    }
+
     /// <summary>Reports that senders have waited for the inbox of this node.</summary>
     /// <param name="added">The time since the last report.</param>
     /// <param name="duration">For how long they have been waiting.</param>
@@ -152,6 +161,10 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     [LoggerMessage(66, LogLevel.Warning, "The member at {Address} has not confirmed broadcasts that this node can no longer repair. "
         + "With RelayOnce, other members would repair them{LeftOut}")]
     private partial void BroadcastsUnconfirmed(IPEndPoint address, LeftOut leftOut);
+
+    [LoggerMessage(67, LogLevel.Warning, "Member {Member} has been slowing this node's broadcasts for {Wait}, because it is far behind "
+        + "and would otherwise miss some. Check its network for lost packets, or send less{LeftOut}")]
+    private partial void MemberIsCatchingUp(string member, RoundedTime wait, LeftOut leftOut);
 
     [LoggerMessage(98, LogLevel.Warning, "Dropped {Count} broadcasts, because GossipInterval and ProbeInterval are zero, and no packet "
         + "has had room for them for {Wait}. Set GossipInterval above zero{LeftOut}")]

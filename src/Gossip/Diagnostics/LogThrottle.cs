@@ -169,6 +169,7 @@ internal enum LogCause
     BroadcastsDropped,
     BroadcastsMissed,
     BroadcastsUnconfirmed,
+    MemberIsCatchingUp,
     BroadcastsStranded,
     TooLongToRelay,
     SlowedByMember,
@@ -212,7 +213,7 @@ internal sealed record LogKind(LogCause Cause, string Name, LogLevel Level, Repe
         LogCause.SlowedByMember or LogCause.ReaderSlowsSenders => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.ReaderIsBehind or LogCause.SlowedByReceiver => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.BroadcastBacklog or LogCause.StateNearsLimit => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
-        LogCause.SendBacklog => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
+        LogCause.SendBacklog or LogCause.MemberIsCatchingUp => [new(cause, $"{cause}", LogLevel.Warning, Repetition.Uncounted)],
         LogCause.PolicyFailed or LogCause.PartFailed => [new(cause, $"{cause}", LogLevel.Error)],
         _ => [new(cause, $"{cause}", LogLevel.Warning)],
     };

@@ -35,6 +35,14 @@ public sealed class ExplorerTests
             Enumerable.Range(1, seeds),
             new() { FewestNodes = 44, MostNodes = 56, Seconds = 120, MostFaults = 3, LoadShare = 0, CommonPauseShare = 1 });
 
+    /// <summary>Only one ordinary seed in 26 has that much traffic.</summary>
+    [TestCase(6, Category = "Medium")]
+    [TestCase(150, Category = "Exhaustive")]
+    public void Members_that_fall_behind_heavy_traffic_break_nothing(int seeds) =>
+        Explore(
+            Enumerable.Range(1, seeds),
+            new() { MostNodes = HeavyTrafficCheck.MostNodes, Seconds = 10, MostFaults = 2, HeavyTrafficShare = 1 });
+
     /// <summary>GOSSIP_EXPLORE_SEEDS=first..last says which; the first 3,000 without it.</summary>
     [Test]
     [Category("Exhaustive")]
@@ -87,7 +95,7 @@ public sealed class ExplorerTests
 
     private static ExplorationSettings SettingsOfTheEnvironment() => Environment.GetEnvironmentVariable("GOSSIP_EXPLORE_REJOIN") == "no"
         ? new ExplorationSettings { Rejoin = false, LongestPartition = 2.5, LongestStall = 2.5 }
-        : new ExplorationSettings { LongestLife = 10_000, CommonPauseShare = 0.25 };
+        : new ExplorationSettings { LongestLife = 10_000, CommonPauseShare = 0.25, HeavyTrafficShare = 0.125 };
 
     private static void WriteSummary(IReadOnlyList<ExplorationOutcome> outcomes, TimeSpan took)
     {

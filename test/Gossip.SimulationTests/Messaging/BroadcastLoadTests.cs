@@ -86,7 +86,7 @@ public sealed class BroadcastLoadTests
     }
 
     [TestCase(40, 30, 0)]
-    [TestCase(2, 9000, BroadcastHistory.MostBytes / 1000, Category = "Medium")]
+    [TestCase(2, 36_000, BroadcastHistory.MostLackedBytes / 1000, Category = "Medium")]
     public void A_member_fetches_the_state_if_what_it_lacks_is_no_longer_kept(int seconds, int count, int mostKept)
     {
         var state = new CountedState();
@@ -96,8 +96,12 @@ public sealed class BroadcastLoadTests
 
         using (audience.Cluster.Network.Divide([audience.Last.Transport]))
         {
-            audience.SendBurst(count, length: 1000);
-            audience.Cluster.Advance(seconds.Seconds());
+            // Each burst fits into the queue.
+            for (int sent = 0; sent < count; sent += 9000)
+            {
+                audience.SendBurst(Math.Min(9000, count), length: 1000);
+                audience.Cluster.Advance(seconds.Seconds());
+            }
         }
 
         audience.Cluster.Advance(3.Seconds());

@@ -178,7 +178,7 @@ public sealed class SlowReaderTests
     [Category("Medium")]
     public void A_reader_behind_a_relay_counts_exactly_what_it_misses()
     {
-        const int Count = 8000;
+        const int Count = 28_000;
         using var metrics = MetricRecorder.OfNode("far");
         using var audience = new Audience(2, relays: true, configure: options =>
             options with { Limits = new() { BroadcastQueueDepth = 1000 } });
@@ -191,7 +191,7 @@ public sealed class SlowReaderTests
             audience.Cluster.Advance(TimeSpan.FromSeconds(0.7));
         }
 
-        audience.Cluster.Advance(90.Seconds());
+        audience.Cluster.Advance(300.Seconds());
         Assert.That(metrics["gossip.broadcasts.missed"], Is.Positive.And.EqualTo(Count - audience.NumbersAt(far).Length));
         Assert.That(audience.Log.Lines, Has.Some.Contains("has missed broadcasts"));
     }
@@ -205,7 +205,7 @@ public sealed class SlowReaderTests
 
         // Broadcasts that are never sent push the first one out of the sender's history, and not out of the relay's.
         audience.Cluster.Run(() => audience.SendAsync());
-        for (int i = 0; i < BroadcastHistory.MostBytes / 1000; i++)
+        for (int i = 0; i < BroadcastHistory.MostLackedBytes / 1000; i++)
         {
             _ = audience.Sender.Cluster.Broadcasts.Enqueue(new byte[1000], key: "filler");
         }

@@ -56,6 +56,9 @@ internal sealed record ExplorationPlan
     /// <summary>Whether a <see cref="RestartCheck"/> ends the run.</summary>
     public bool Restarts { get; init; }
 
+    /// <summary>Whether a <see cref="HeavyTrafficCheck"/> follows the faults.</summary>
+    public bool HeavyTraffic { get; init; }
+
     /// <summary>The faults, in any order.</summary>
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
@@ -112,7 +115,7 @@ internal sealed record ExplorationPlan
         $"""
         seed {Seed}, nodes {Nodes}, starters {Starters}, seconds {Seconds}, local-preset {LocalPreset}, compression {Compression}
         stream-pings {StreamPings}, mixed-protocols {MixedProtocols}, reclaim {Reclaim}, packet-size {PacketSize}, queue-depth {QueueDepth}
-        rejoin {Rejoin}, key {Key}, restarts {Restarts}, {Load}
+        rejoin {Rejoin}, key {Key}, restarts {Restarts}, heavy-traffic {HeavyTraffic}, {Load}
         {string.Join('\n', Faults)}
         """);
 
@@ -143,6 +146,7 @@ internal sealed record ExplorationPlan
         "queue-depth" => this with { QueueDepth = Integer(value) },
         "key" => this with { Key = bool.Parse(value) },
         "restarts" => this with { Restarts = bool.Parse(value) },
+        "heavy-traffic" => this with { HeavyTraffic = bool.Parse(value) },
         "rejoin" => this with { Rejoin = bool.Parse(value) },
         _ => this with { Load = Load.With(name, value) ?? throw new FormatException($"'{name}' is not a setting of a plan.") },
     };

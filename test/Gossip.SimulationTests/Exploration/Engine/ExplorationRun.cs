@@ -67,6 +67,7 @@ internal sealed class ExplorationRun : IDisposable
             InjectFaults();
             stopped = _cluster.Elapsed;
             Converge();
+            CheckHeavyTraffic();
             CheckLoad();
             CheckRestarts();
             ShutDown();
@@ -104,6 +105,14 @@ internal sealed class ExplorationRun : IDisposable
 
         AdvanceTo(_plan.Seconds);
         _load?.End();
+    }
+
+    private void CheckHeavyTraffic()
+    {
+        if (_plan.HeavyTraffic && _monitor.Breach is null && _injector.Running.Count() > 1)
+        {
+            new HeavyTrafficCheck(_cluster, _injector, _monitor).Check();
+        }
     }
 
     private void CheckLoad()

@@ -24,6 +24,9 @@ internal sealed record ExplorationSettings
     /// <summary>The share of the plans that also pause several nodes, while others end and are forgotten; from 0 to 1.</summary>
     public double CommonPauseShare { get; init; }
 
+    /// <summary>The share of the plans of small clusters that have a <see cref="HeavyTrafficCheck"/>, from 0 to 1.</summary>
+    public double HeavyTrafficShare { get; init; }
+
     /// <summary>The maximum number of faults.</summary>
     public int MostFaults { get; init; } = 40;
 

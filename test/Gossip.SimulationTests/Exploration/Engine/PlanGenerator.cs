@@ -36,6 +36,7 @@ internal static class PlanGenerator
             Load = random.NextDouble() < settings.LoadShare ? PlannedLoad.Draw(random) : PlannedLoad.None,
             Restarts = true,
             Key = random.Next(4) == 0,
+            HeavyTraffic = random.NextDouble() < settings.HeavyTrafficShare && nodes <= HeavyTrafficCheck.MostNodes,
         };
     }
 

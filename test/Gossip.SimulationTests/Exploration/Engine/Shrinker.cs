@@ -16,6 +16,11 @@ internal sealed class Shrinker(Func<ExplorationPlan, ExplorationOutcome> execute
     {
         ExplorationOutcome best = StopAtTheBreach(failing);
         best = Better(best, best.Plan with { Restarts = false }) ?? best;
+        if (best.Plan.HeavyTraffic)
+        {
+            best = Better(best, best.Plan with { HeavyTraffic = false }) ?? best;
+        }
+
         best = LeaveOutLoad(best);
         int size;
         do
