@@ -79,7 +79,7 @@ public sealed class MemberBehindTests : IDisposable
         _cluster.Advance(TimeSpan.FromSeconds(0.05));
 
         Last.Pause();
-        _cluster.Advance(1.Seconds());
+        _cluster.Advance(TimeSpan.FromSeconds(0.9));
         Last.Resume();
         _cluster.Advance(TimeSpan.FromSeconds(0.2));
 
