@@ -2,12 +2,18 @@ using Gossip.TransportConformance.Checks;
 
 namespace Gossip.TransportConformance;
 
-/// <summary>Provides checks for everything that a cluster expects from an <see cref="Transports.ITransport"/>.</summary>
+/// <summary>Provides checks for what a cluster expects from an <see cref="Transports.ITransport"/>.</summary>
 /// <example>
 /// In NUnit:
 /// <code language="csharp">
 /// [TestCaseSource(typeof(TransportChecks), nameof(TransportChecks.All))]
-/// public async Task My_transport_keeps_the_contract(TransportCheck check) => await check.RunAsync(new MyTransportFactory());
+/// public async Task My_transport_keeps_the_contract(TransportCheck check)
+/// {
+///     if (await check.RunAsync(new MyTransportFactory()) == CheckOutcome.NotApplicable)
+///     {
+///         Assert.Ignore("The check does not apply to this factory.");
+///     }
+/// }
 /// </code>
 /// </example>
 public static class TransportChecks

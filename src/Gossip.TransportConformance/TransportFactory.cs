@@ -40,7 +40,8 @@ public abstract class TransportFactory
 
     /// <summary>
     /// An address that neither accepts nor refuses connections, such as a host behind a firewall. The default is
-    /// <see langword="null"/>: the checks that need such an address do not apply.
+    /// <see langword="null"/>: the checks that need such an address do not apply, so nothing about lost machines is checked.
+    /// The checks send connection attempts and a few hundred packets to it.
     /// </summary>
     public virtual NodeAddress? SilentAddress => null;
 

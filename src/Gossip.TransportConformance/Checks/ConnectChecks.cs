@@ -23,6 +23,7 @@ internal static class ConnectChecks
         new("A connection arrives at every local endpoint with the address it came from", ArrivesAsync),
         new("Connecting to an unused address throws a transport exception that names it", UnusedAddressAsync),
         new("Connecting to an address at which nothing listens reports a refused connection", RefusedAsync),
+        new("No other failure to connect reports a refused connection", NotRefusedAsync),
         new("Connecting with a cancelled token throws", CancelledAsync),
         new("Cancelling a connection attempt ends it with a stream or a cancellation", CancelledMeanwhileAsync),
         new("Cancelling ends an unanswered connection attempt", CancelledSilenceAsync),
@@ -61,7 +62,21 @@ internal static class ConnectChecks
         run.Expect(
             refusal.IsConnectionRefused,
             "IsConnectionRefused to be set, or an inner SocketException with ConnectionRefused",
-            $"\"{refusal.Message}\" had neither");
+            $"\"{refusal.Message}\" had neither. If your transport cannot know that the other machine itself has refused, as behind a "
+            + "proxy, leave the property false and skip this check");
+    }
+
+    private static async Task NotRefusedAsync(CheckRun run)
+    {
+        const string Expected = "IsConnectionRefused to be false, because the other machine has not refused";
+        Peer alice = await run.StartAsync(), bob = await run.StartAsync();
+
+        // No other failure can be caused on every transport.
+        await alice.DisposeAsync();
+        TransportException failure = await run.ThrowsAsync<TransportException>(
+            "ConnectAsync after disposal", async token => run.Own(await alice.Transport.ConnectAsync(bob.Address, token)));
+
+        run.Expect(!failure.IsConnectionRefused, Expected, $"it was true for \"{failure.Message}\"");
     }
 
     private static async Task<(TransportException Refusal, NodeAddress Unused)> ConnectToUnusedAsync(CheckRun run)
@@ -109,20 +124,18 @@ internal static class ConnectChecks
 
     private static async Task<CheckOutcome> CancelledSilenceAsync(CheckRun run)
     {
-        if (run.Factory.SilentAddress is not { } silent)
+        Peer alice = await run.StartAsync();
+        using var cancellation = new CancellationTokenSource();
+        if (await SilentAttempt.TryBeginAsync(run, alice, cancellation.Token) is not { } attempt)
         {
             return CheckOutcome.NotApplicable;
         }
 
-        Peer alice = await run.StartAsync();
-        using var cancellation = new CancellationTokenSource();
-        Task<OperationCanceledException> attempt = run.ThrowsAsync<OperationCanceledException>(
-            "ConnectAsync cancelled while there is no answer",
-            async _ => run.Own(await alice.Transport.ConnectAsync(silent, cancellation.Token)));
-
-        await cancellation.CancelAsync();
-
-        await attempt;
+        await run.ThrowsAsync<OperationCanceledException>("ConnectAsync cancelled while there is no answer", async _ =>
+        {
+            await cancellation.CancelAsync();
+            await attempt.WaitAsync();
+        });
         return CheckOutcome.Passed;
     }
 

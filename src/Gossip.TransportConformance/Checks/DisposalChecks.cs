@@ -128,20 +128,24 @@ internal static class DisposalChecks
 
     private static async Task<CheckOutcome> GivesUpSilenceAsync(CheckRun run)
     {
-        if (run.Factory.SilentAddress is not { } silent)
+        Peer alice = await run.StartAsync();
+        using var cancellation = new CancellationTokenSource();
+        if (await SilentAttempt.TryBeginAsync(run, alice, cancellation.Token) is not { } attempt)
         {
             return CheckOutcome.NotApplicable;
         }
 
-        Peer alice = await run.StartAsync();
-        Task<TransportException> attempt = run.ThrowsAsync<TransportException>(
-            "ConnectAsync, when its transport is disposed,",
-            async token => run.Own(await alice.Transport.ConnectAsync(silent, token)));
+        try
+        {
+            await alice.DisposeAsync();
 
-        await alice.DisposeAsync();
-
-        await attempt;
-        return CheckOutcome.Passed;
+            await run.ThrowsAsync<TransportException>("ConnectAsync, when its transport is disposed,", _ => attempt.WaitAsync());
+            return CheckOutcome.Passed;
+        }
+        finally
+        {
+            await cancellation.CancelAsync(); // the attempt must not outlive a check that has failed
+        }
     }
 
     internal static async Task ExpectCompletedAsync(CheckRun run, Peer peer)

@@ -9,6 +9,9 @@ internal static class PacketChecks
     /// <summary>Larger than the largest packet of any transport.</summary>
     private const int TooLarge = 65_536;
 
+    /// <summary>So many that a wait of an eighth of a second for each takes longer than the default patience.</summary>
+    private const int SilentPackets = 500;
+
     public static IEnumerable<TransportCheck> All =>
     [
         new("A packet arrives unchanged at every local endpoint", ArrivesAsync),
@@ -18,6 +21,7 @@ internal static class PacketChecks
         new("A packet that is too large is refused and not truncated", TooLargeAsync),
         new("A packet to port zero is refused", PortZeroAsync),
         new("Packets to an unused address do not throw or block, and have no effect on others", UnusedAddressAsync),
+        new("Packets to a silent address do not block, and do not delay others", SilentAddressAsync),
         new("A transport can reach itself", ItselfAsync),
         new("The payload can be reused after sending returns", ReusedPayloadAsync),
         new("A packet does not change until its reader returns it", HeldPacketAsync),
@@ -92,6 +96,28 @@ internal static class PacketChecks
 
         await alice.DeliverAsync([2], bob);
         await bob.DeliverAsync([3], alice);
+    }
+
+    private static async Task<CheckOutcome> SilentAddressAsync(CheckRun run)
+    {
+        if (run.Factory.SilentAddress is not { } silent)
+        {
+            return CheckOutcome.NotApplicable;
+        }
+
+        Peer alice = await run.StartAsync(), bob = await run.StartAsync();
+        await run.WithinAsync($"TrySendPacket to return immediately for {SilentPackets} packets to {silent}", token =>
+        {
+            for (int number = 0; number < SilentPackets && !token.IsCancellationRequested; number++)
+            {
+                alice.Transport.TrySendPacket([1], silent);
+            }
+
+            return Task.CompletedTask;
+        });
+
+        await alice.DeliverAsync([2], bob, bob.Address, isFlooded: true);
+        return CheckOutcome.Passed;
     }
 
     private static async Task ItselfAsync(CheckRun run)

@@ -17,6 +17,7 @@ internal static class StreamChecks
     [
         new("A stream carries bytes in both directions", BothDirectionsAsync),
         new("Megabytes arrive complete and in order, in both directions concurrently", LargeAsync),
+        new("The buffer can be reused after a write has completed", ReusedBufferAsync),
         new("Many concurrent streams are not mixed up", ManyAtOnceAsync),
         new("Data written before a connection is accepted waits for its reader", WrittenEarlyAsync),
         new("A waiting read can be cancelled", CancelledReadAsync),
@@ -41,6 +42,26 @@ internal static class StreamChecks
         byte[] there = Bytes.Random(Large, seed: 1), back = Bytes.Random(Large, seed: 2);
 
         await Task.WhenAll(near.WriteInChunksAsync(there), far.WriteAsync(back), far.ExpectAsync(there), near.ExpectAsync(back));
+    }
+
+    private static async Task ReusedBufferAsync(CheckRun run)
+    {
+        (CheckedStream near, CheckedStream far) = await OpenAsync(run);
+        byte[] all = Bytes.Random(1 << 20);
+        byte[] buffer = new byte[4 << 10];
+
+        Task writing = run.WithinAsync($"{all.Length:N0} bytes to be written from one buffer", async token =>
+        {
+            for (int offset = 0; offset < all.Length; offset += buffer.Length)
+            {
+                all.AsSpan(offset, buffer.Length).CopyTo(buffer);
+                await near.Stream.WriteAsync(buffer, token);
+            }
+
+            Array.Clear(buffer);
+        });
+
+        await Task.WhenAll(far.ExpectAsync(all), writing);
     }
 
     private static async Task ManyAtOnceAsync(CheckRun run)
@@ -135,10 +156,12 @@ internal static class StreamChecks
         return await alice.OpenAsync(bob);
     }
 
-    private static Task EchoAsync(CheckRun run, Stream stream) => run.WithinAsync("10,000 bytes to be read and sent back", async token =>
-    {
-        byte[] bytes = new byte[10_000];
-        await stream.ReadExactlyAsync(bytes, token);
-        await stream.WriteAsync(bytes, token);
-    });
+    private static Task EchoAsync(CheckRun run, Stream stream) => run.WithinAsync(
+        $"10,000 bytes to be read and sent back {CheckedStream.WithoutFlush}",
+        async token =>
+        {
+            byte[] bytes = new byte[10_000];
+            await stream.ReadExactlyAsync(bytes, token);
+            await stream.WriteAsync(bytes, token);
+        });
 }

@@ -7,6 +7,7 @@ namespace Gossip.TransportConformance.Running;
 internal sealed class CheckRun(string check, TransportFactory factory, CancellationToken cancellationToken)
 {
     private readonly ConcurrentStack<IAsyncDisposable> _owned = new();
+    private readonly ConcurrentStack<IAsyncDisposable> _ownedStreams = new();
     private readonly ConcurrentDictionary<string, bool> _sent = new();
 
     public TransportFactory Factory => factory;
@@ -60,7 +61,8 @@ internal sealed class CheckRun(string check, TransportFactory factory, Cancellat
     public T Own<T>(T disposable)
         where T : IAsyncDisposable
     {
-        _owned.Push(disposable);
+        ConcurrentStack<IAsyncDisposable> owned = disposable is Stream ? _ownedStreams : _owned;
+        owned.Push(disposable);
         return disposable;
     }
 
@@ -153,21 +155,39 @@ internal sealed class CheckRun(string check, TransportFactory factory, Cancellat
 
     private async Task CleanUpAsync(bool hasPassed)
     {
-        while (_owned.TryPop(out IAsyncDisposable? disposable))
+        while (TakeNextToDispose() is [var first, ..] together)
         {
-            Task disposal = Task.Run(async () => await disposable.DisposeAsync(), CancellationToken.None);
+            Task disposal = Task.WhenAll(
+                together.Select(owned => Task.Run(async () => await owned.DisposeAsync(), CancellationToken.None)));
             try
             {
                 await disposal.WaitAsync(factory.Patience, CancellationToken.None);
             }
             catch (Exception exception) when (hasPassed)
             {
-                throw Failure($"{disposable.GetType().Name} to be disposed at the end", Describe(exception), exception);
+                throw Failure($"{first.GetType().Name} to be disposed at the end", Describe(exception), exception);
             }
             catch (Exception)
             {
                 // The check has already failed. Its own failure is more useful.
             }
         }
+    }
+
+    /// <summary>Returns all streams, because disposing one may wait for its other end. Without any, returns the newest object.</summary>
+    private List<IAsyncDisposable> TakeNextToDispose()
+    {
+        List<IAsyncDisposable> next = [];
+        while (_ownedStreams.TryPop(out IAsyncDisposable? stream))
+        {
+            next.Add(stream);
+        }
+
+        if (next.Count == 0 && _owned.TryPop(out IAsyncDisposable? other))
+        {
+            next.Add(other);
+        }
+
+        return next;
     }
 }

@@ -3,6 +3,9 @@ namespace Gossip.TransportConformance.Running;
 /// <summary>One end of a stream under test. Reads and writes fail the check if they take too long.</summary>
 internal sealed class CheckedStream(CheckRun run, Stream stream)
 {
+    /// <summary>Names the usual cause of bytes that do not arrive.</summary>
+    public const string WithoutFlush = "without a flush (a node never flushes a stream)";
+
     public Stream Stream => stream;
 
     public Task WriteAsync(byte[] bytes) =>
@@ -22,9 +25,10 @@ internal sealed class CheckedStream(CheckRun run, Stream stream)
     /// <summary>Fails unless exactly these bytes are read next.</summary>
     public async Task ExpectAsync(byte[] bytes)
     {
-        string expected = $"{bytes.Length:N0} bytes to be read as they were written";
         byte[] actual = new byte[bytes.Length];
-        await run.WithinAsync(expected, token => stream.ReadExactlyAsync(actual, token).AsTask());
+        await run.WithinAsync(
+            $"{bytes.Length:N0} bytes to arrive {WithoutFlush}", token => stream.ReadExactlyAsync(actual, token).AsTask());
+        string expected = $"{bytes.Length:N0} bytes to be read as they were written";
         int same = bytes.AsSpan().CommonPrefixLength(actual);
         run.Expect(same == bytes.Length, expected, $"they differ from byte {same:N0} on");
     }

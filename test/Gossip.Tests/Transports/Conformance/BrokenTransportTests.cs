@@ -27,6 +27,12 @@ public class BrokenTransportTests
     [TestCase(typeof(VagueTransport), "Connecting to an address at which nothing listens reports a refused connection", "had neither")]
     [TestCase(typeof(DeafTransport), "Connecting with a cancelled token throws", "nothing was thrown")]
     [TestCase(typeof(DeafTransport), "A waiting read can be cancelled", "not happened after")]
+    [TestCase(typeof(VagueTransport), "Connecting to an address at which nothing listens reports a refused connection", "behind a proxy")]
+    [TestCase(typeof(AccusingTransport), "No other failure to connect reports a refused connection", "it was true")]
+    [TestCase(typeof(StubbornTransport), "Cancelling ends an unanswered connection attempt", "not happened after")]
+    [TestCase(typeof(StubbornTransport), "Disposal ends an unanswered connection attempt", "not happened after")]
+    [TestCase(typeof(QueueingTransport), "Packets to a silent address do not block, and do not delay others", "not happened after")]
+    [TestCase(typeof(BorrowingTransport), "The buffer can be reused after a write has completed", "they differ from byte")]
     [Category("Medium")]
     public async Task A_transport_that_breaks_a_rule_fails_its_check(Type transport, string check, string what)
     {
@@ -37,6 +43,18 @@ public class BrokenTransportTests
         Assert.That(failure!.Check, Is.EqualTo(check));
         Assert.That(failure.Actual, Does.Contain(what).IgnoreCase);
         Assert.That(failure.Message, Does.StartWith(check).And.Contain(failure.Expected).And.Contain(failure.Actual));
+    }
+
+    [Test]
+    [Category("Medium")]
+    public void A_stream_that_needs_a_flush_fails_with_that_reason()
+    {
+        var factory = new FlushFactory();
+        TransportCheck check = Check("A stream carries bytes in both directions");
+
+        TransportConformanceException? failure = Assert.ThrowsAsync<TransportConformanceException>(() => check.RunAsync(factory));
+
+        Assert.That(failure!.Message, Does.Contain("without a flush"));
     }
 
     [Test]
@@ -93,6 +111,17 @@ public class BrokenTransportTests
                 await inner.DisposeAsync();
             }
         }
+    }
+
+    /// <summary>Is impatient only after the first write, so that a stall cannot make an earlier step fail.</summary>
+    private sealed class FlushFactory : TransportFactory
+    {
+        private readonly InMemoryNetwork _network = new();
+        private volatile bool _hasWritten;
+
+        public override TimeSpan Patience => _hasWritten ? TimeSpan.FromSeconds(1) : base.Patience;
+
+        public override ITransport Create() => new BufferingTransport(_network.CreateTransport(), () => _hasWritten = true);
     }
 
     private sealed class ThrowingFactory : TransportFactory

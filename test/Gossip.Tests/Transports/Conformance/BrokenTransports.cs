@@ -171,6 +171,79 @@ public sealed class VagueTransport(ITransport inner) : TransportWrapper(inner)
     }
 }
 
+/// <summary>Calls each failure a refusal.</summary>
+public sealed class AccusingTransport(ITransport inner) : TransportWrapper(inner)
+{
+    public override async ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await base.ConnectAsync(destination, cancellationToken);
+        }
+        catch (TransportException exception)
+        {
+            throw new TransportException(exception.Message, exception) { IsConnectionRefused = true };
+        }
+    }
+}
+
+/// <summary>Looks at the token, and at its own disposal, only before it connects. An attempt then never ends.</summary>
+public sealed class StubbornTransport(ITransport inner) : TransportWrapper(inner)
+{
+    private volatile bool _isDisposed;
+
+    public override ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return _isDisposed ? base.ConnectAsync(destination, cancellationToken) : new(new TaskCompletionSource<Stream>().Task);
+    }
+
+    protected override ValueTask CloseAsync()
+    {
+        _isDisposed = true;
+        return base.CloseAsync();
+    }
+}
+
+/// <summary>Sends the packets for all destinations from one loop, which waits up to 2 s for a connection with each.</summary>
+public sealed class QueueingTransport(ITransport inner) : TransportWrapper(inner)
+{
+    private readonly Channel<(byte[] Payload, NodeAddress Destination)> _queue = Channel.CreateBounded<(byte[], NodeAddress)>(1_024);
+    private Task _sending = Task.CompletedTask;
+
+    public override async ValueTask StartAsync(CancellationToken cancellationToken)
+    {
+        await base.StartAsync(cancellationToken);
+        _sending = SendAsync();
+    }
+
+    public override bool TrySendPacket(ReadOnlySpan<byte> payload, in NodeAddress destination) =>
+        _queue.Writer.TryWrite((payload.ToArray(), destination));
+
+    protected override async ValueTask CloseAsync()
+    {
+        _queue.Writer.TryComplete();
+        await base.CloseAsync();
+        await _sending;
+    }
+
+    private async Task SendAsync()
+    {
+        await foreach ((byte[] payload, NodeAddress destination) in _queue.Reader.ReadAllAsync())
+        {
+            try
+            {
+                await using Stream stream = await Inner.ConnectAsync(destination, TimeSpan.FromSeconds(2), TimeProvider.System, default);
+                Inner.TrySendPacket(payload, destination);
+            }
+            catch (Exception exception) when (exception is TransportException or TimeoutException)
+            {
+                // The packet is lost.
+            }
+        }
+    }
+}
+
 /// <summary>Does not listen to the tokens of reads.</summary>
 public sealed class DeafTransport(ITransport inner) : TransportWrapper(inner)
 {

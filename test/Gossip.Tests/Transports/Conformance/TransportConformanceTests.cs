@@ -55,6 +55,7 @@ public class TransportConformanceTests<TFactory>
         .. factory.SilentAddress is null
             ? new[]
             {
+                "Packets to a silent address do not block, and do not delay others",
                 "Cancelling ends an unanswered connection attempt",
                 "Disposal ends an unanswered connection attempt",
             }
