@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Dissemination;
 using Gossip.Members;
 using Gossip.Pings;
 using Gossip.Scheduling;
@@ -10,7 +11,7 @@ namespace Gossip.Addresses;
 /// Collects the facts for the <see cref="AddressRule"/> while the node runs, and announces the address that it chooses. It looks at the
 /// first connection, when a ping was not answered, before it starts a push/pull, and before a lone node answers one. That costs a node in
 /// a healthy cluster almost nothing. Members that suspect this node, or answer it only over streams, put its address in doubt. After a
-/// suspicion, a name that this node advertises is also resolved again.
+/// suspicion, a name that this node advertises is also resolved again. So it is while the advertised address may be stale.
 /// </summary>
 internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinger pinger, MembershipMailbox mailbox, Errands errands)
 {
@@ -23,13 +24,16 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
     private Task? _adopting;
     private Task _moving = Task.CompletedTask;
 
-    /// <summary>What this node is finding out about its address. One suspicion can begin both.</summary>
+    /// <summary>What this node is finding out about its address. One suspicion can begin both a test and a lookup.</summary>
     [Flags]
     private enum Inquiries
     {
         None = 0,
         Test = 1,
         Lookup = 2,
+
+        /// <summary>Whether the name's address is stale. Its own lookup never holds up the one after a suspicion.</summary>
+        Review = 4,
     }
 
     /// <summary>Whether there is no other live member. Then no ping can fail, so only a push/pull checks the address.</summary>
@@ -40,6 +44,9 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
 
     /// <summary>The live members other than this node.</summary>
     public IEnumerable<Member> Others => node.Table.Snapshot.Where(member => !node.Local.Is(member.Name));
+
+    /// <summary>The links that carry packets, because datagrams do not pass.</summary>
+    private IEnumerable<IPacketDetour> Detours => Others.Select(member => pinger.FindDetour(member.ListedAddress)).OfType<IPacketDetour>();
 
     /// <summary>
     /// Advertises the local address of the first connection with another node, whichever of the two has opened it. The address from the
@@ -87,10 +94,20 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
                 Follow(Observe([other], isDoubted: false));
             }
 
-            if (isAccused && !_underWay.HasFlag(Inquiries.Lookup) && node.Options.ResolveAdvertised is { } resolve)
+            if (node.Options.ResolveAdvertised is not { } resolve)
+            {
+                return;
+            }
+
+            if (isAccused && !_underWay.HasFlag(Inquiries.Lookup))
             {
                 _underWay |= Inquiries.Lookup;
                 errands.Start("resolving the advertised name", stopping => ResolveAsync(resolve, other, stopping));
+            }
+            else if (_underWay == Inquiries.None && MayBeStale())
+            {
+                _underWay |= Inquiries.Review;
+                errands.Start("reviewing the advertised name", stopping => ReviewAsync(resolve, stopping));
             }
         }
         catch (Exception exception)
@@ -184,5 +201,54 @@ internal sealed class AddressWatch(NodeContext node, ITransport transport, Pinge
         {
             _underWay &= ~Inquiries.Lookup;
         }
+    }
+
+    /// <summary>
+    /// A node that has started with a stale answer of DNS is never suspected, because the links that it opens carry its packets. A node
+    /// behind NAT that gets no datagrams looks the same, so this is only a reason to ask.
+    /// </summary>
+    private bool MayBeStale() => Detours.Any() && !node.Options.Machine.Has(node.Local.EndPoint.Address);
+
+    /// <summary>
+    /// Moves to the address that the name gives now, if this machine has it, and the advertised one is dead. Behind NAT, a name can
+    /// also give the address of another machine, or an inner address that no member reaches.
+    /// </summary>
+    private async Task ReviewAsync(Func<CancellationToken, Task<IPEndPoint>> resolve, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IPEndPoint advertised = node.Local.EndPoint;
+            IPEndPoint found = await resolve(cancellationToken);
+            bool isOwn = AddressRule.IsReachableFromElsewhere(found.Address) && node.Options.Machine.Has(found.Address);
+            if (isOwn && await IsDeadAsync(advertised, cancellationToken) && advertised.Equals(node.Local.EndPoint))
+            {
+                _configured = found;
+                Follow(AddressFacts.None);
+            }
+        }
+        catch (TransportException)
+        {
+            return; // the old address stays
+        }
+        finally
+        {
+            _underWay &= ~Inquiries.Review;
+        }
+    }
+
+    /// <summary>Finds out whether neither datagrams nor connections reach the advertised address. A NAT may forward only TCP.</summary>
+    private async Task<bool> IsDeadAsync(IPEndPoint advertised, CancellationToken cancellationToken)
+    {
+        if (await WorksAsync([.. Others.Take(MostOthers)], cancellationToken))
+        {
+            return false;
+        }
+
+        var self = new NodeAddress(node.Local.Name, advertised);
+        StreamAnswer ownAnswer =
+            await pinger.Streams.PingAsync(self, pinger.Pending.NextSequenceNumber(), node.Options.ProbeTimeout, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        bool hasMemberConnected = Detours.Any(link => !link.IsDialled);
+        return !ownAnswer.IsAnswered && !hasMemberConnected && !IsAlone;
     }
 }

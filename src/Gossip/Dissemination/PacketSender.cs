@@ -178,6 +178,9 @@ internal sealed class PacketSender(NodeContext node, ITransport transport, Outgo
 /// <summary>Another way for the packets to one member.</summary>
 internal interface IPacketDetour
 {
+    /// <summary>Whether this node has opened it.</summary>
+    bool IsDialled { get; }
+
     /// <summary>Sends a packet without waiting. It may be lost.</summary>
     /// <returns>Whether the packet was queued.</returns>
     bool TrySend(ReadOnlySpan<byte> packet);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
+using Gossip.Joining;
 using Gossip.Simulation;
 using Gossip.Transports;
 
@@ -35,6 +36,12 @@ internal sealed class SimulatedMachine : IMachine
     /// <summary>The address at which a firewall drops the datagrams of other machines, or <see cref="IPAddress.Any"/> for all.</summary>
     public IPAddress? DropsDatagramsAt { get; set; }
 
+    /// <summary>The address of a NAT that forwards to this machine.</summary>
+    public IPAddress? Outer { get; set; }
+
+    /// <summary>Whether that NAT also forwards what this machine sends to it (hairpinning).</summary>
+    public bool ReachesOwnOuterAddress { get; set; }
+
     /// <summary>The route to other machines prefers the newest address.</summary>
     private IPAddress? Source => _addresses.Select(own => own.Address).LastOrDefault(s_shared.Contains);
 
@@ -47,7 +54,8 @@ internal sealed class SimulatedMachine : IMachine
     }
 
     /// <summary>Starts a node at the next port.</summary>
-    public VirtualNode Start(VirtualCluster cluster, GossipOptions? like = null, string? name = null) => cluster.AddNode(
+    public VirtualNode Start(
+        VirtualCluster cluster, GossipOptions? like = null, string? name = null, ResolveSeed? resolve = null) => cluster.AddNode(
         name,
         options => options with
         {
@@ -57,6 +65,7 @@ internal sealed class SimulatedMachine : IMachine
             SeedProvider = like?.SeedProvider,
             AllowedNetworks = like?.AllowedNetworks ?? options.AllowedNetworks,
             AdvertiseEndPoint = like?.AdvertiseEndPoint,
+            ResolveSeed = resolve ?? options.ResolveSeed,
         },
         new IPEndPoint(Own, _nextPort++));
 
@@ -77,7 +86,13 @@ internal sealed class SimulatedMachine : IMachine
             return this;
         }
 
-        return Source is not null && s_shared.Contains(address) ? _all.Find(machine => machine.Has(address)) : null;
+        if (address.Equals(Outer))
+        {
+            return ReachesOwnOuterAddress ? this : null;
+        }
+
+        bool hasRoute = Source is not null && s_shared.Contains(address);
+        return hasRoute ? _all.Find(machine => machine.Has(address) || address.Equals(machine.Outer)) : null;
     }
 
     private bool Drops(IPAddress address) => IPAddress.Any.Equals(DropsDatagramsAt) || address.Equals(DropsDatagramsAt);
