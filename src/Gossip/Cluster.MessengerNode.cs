@@ -98,9 +98,11 @@ public sealed partial class Cluster
                 return await pinger.Streams.PingAsync(member.ListedAddress, pinger.Pending.NextSequenceNumber(), timeout, stopping) switch
                 {
                     { IsAnswered: true } => Knock.Answered,
+                    { IsIgnored: true, IsOpaque: true } => Knock.Unreachable,
                     { IsIgnored: true } => Knock.Ignored,
                     { IsRefused: true } => Knock.Refused,
                     { IsUnreachable: true } => Knock.Unreachable,
+                    { IsOpaque: true } => Knock.Broken,
                     _ => Knock.Failed,
                 };
             },

@@ -35,6 +35,9 @@ internal abstract class Connection
     /// <inheritdoc cref="IDataLink.Route"/>
     public virtual Route Route => Route.Untold;
 
+    /// <inheritdoc cref="IDataLink.IsOpaque"/>
+    public virtual bool IsOpaque => false;
+
     /// <inheritdoc cref="IDataLink.IsDialled"/>
     public virtual bool IsDialled => false;
 

@@ -45,6 +45,7 @@ internal sealed class Contact
     private volatile bool _needsNotice;
     private bool _hasVoted;
     private Route _link;
+    private bool _isLinkOpaque;
     private LinkEnd _linkEnd;
     private bool _hadLease;
     private bool _hasYielded;
@@ -134,7 +135,7 @@ internal sealed class Contact
     /// <inheritdoc cref="Evidence.IsVoter"/>
     public bool IsVoter { get; set; }
 
-    public Evidence Evidence => new(Outgoing, _link, _linkEnd, _hadLease, IsVoter);
+    public Evidence Evidence => new(Outgoing, _link, _linkEnd, _hadLease, IsVoter) { IsLinkOpaque = _isLinkOpaque };
 
     /// <summary>When its machine first refused a connection since the last one was lost. The verdict takes a moment longer.</summary>
     public long? FirstRefusal { get; set; }
@@ -169,6 +170,7 @@ internal sealed class Contact
         ToleratesStalls = connection.Abilities.HasFlag(Abilities.Stalls);
         Links++;
         _link = connection.Route;
+        _isLinkOpaque = connection.IsOpaque;
         _linkEnd = LinkEnd.None;
         Outgoing = IsProxyDeclared ? Route.Proxied : connection.IsDialled || _link == Route.Untold ? _link : null;
         RouteDue = 0;

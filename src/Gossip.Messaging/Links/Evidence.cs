@@ -14,8 +14,14 @@ namespace Gossip.Messaging.Links;
 /// <param name="IsVoter">Whether the two share something that needs a majority.</param>
 internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd End, bool HadLease, bool IsVoter)
 {
+    /// <summary>
+    /// Whether the latest link ran on a stream of an unknown type. A transport whose streams share a connection ends them all when its
+    /// keep-alive fails, so a network partition then looks like a link that the peer has closed.
+    /// </summary>
+    public bool IsLinkOpaque { get; init; }
+
     /// <summary>Whether the peer's machine has closed the link. [OwnAbortProvesNothing]</summary>
-    public bool IsClosedByPeer => End == LinkEnd.There && Link != Route.Proxied;
+    public bool IsClosedByPeer => End == LinkEnd.There && Link != Route.Proxied && !IsLinkOpaque;
 
     /// <summary>Whether the peer, if it still runs, has given up its vote: see <see cref="MustYield"/>.</summary>
     public bool HasPeerYielded => End == LinkEnd.There && Link == Route.Direct && HadLease;
@@ -29,6 +35,7 @@ internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd En
     {
         Knock.Refused => Sign.Refused,
         Knock.Failed => Sign.Dropped,
+        Knock.Broken => Sign.Broken,
         _ => null,
     };
 
@@ -37,8 +44,15 @@ internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd En
         Sign.Replaced => Finding.Ended,
         _ when Outgoing == Route.Proxied => Finding.None, // [ProxyProvesNothing]
 
-        // An earlier version cannot tell its route, and never gives up its vote. A peer without a vote has none to give up.
-        Sign.DeclaredEnded or Sign.Refused or Sign.Dropped when Link == Route.Untold || !IsVoter => Finding.Ended,
+        // A peer without a vote has none to give up.
+        Sign.DeclaredEnded or Sign.Refused or Sign.Dropped or Sign.Broken when !IsVoter => Finding.Ended,
+
+        // The transport may have caused these by itself.
+        Sign.Broken => Finding.None,
+        Sign.DeclaredEnded or Sign.Dropped when IsLinkOpaque => Finding.None,
+
+        // An earlier version, or the transport of an application, cannot tell its route, and never gives up its vote.
+        Sign.DeclaredEnded or Sign.Refused or Sign.Dropped when Link == Route.Untold => Finding.Ended,
         Sign.Refused when Outgoing is not null || IsClosedByPeer => Finding.Ended,
         Sign.Ignored when Outgoing is not null => Finding.Paused,
         Sign.Unreached when HasPeerYielded => Finding.Vanished,
@@ -73,6 +87,9 @@ internal enum Sign
 
     /// <summary>Like <see cref="Refused"/>, but the connection is accepted, and closed without an answer.</summary>
     Dropped,
+
+    /// <summary>Like <see cref="Dropped"/>, on a stream of an unknown type, which may never have reached the peer's machine.</summary>
+    Broken,
 
     /// <summary>Since its link ended, and for longer than a lease, neither connections nor packets nor other members reach it.</summary>
     Unreached,

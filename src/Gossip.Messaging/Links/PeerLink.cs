@@ -45,6 +45,8 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public override Route Route => link.Route;
 
+    public override bool IsOpaque => link.IsOpaque;
+
     public override bool IsDialled => link.IsDialled;
 
     public override bool IsReleased => _isAborted || link.IsReleased;

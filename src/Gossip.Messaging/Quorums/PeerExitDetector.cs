@@ -148,7 +148,7 @@ internal sealed class PeerExitDetector(MessengerContext context, Peers peers, Me
         }
 
         peers.Crashed(ended => ended == peer);
-        if (sign is Sign.Refused or Sign.Dropped or Sign.Unreached)
+        if (sign is Sign.Refused or Sign.Dropped or Sign.Broken or Sign.Unreached)
         {
             mesh.StopWaitingFor(peer, mayReturn: finding == Finding.Vanished);
         }

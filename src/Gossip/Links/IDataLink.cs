@@ -33,6 +33,9 @@ internal interface IDataLink
     /// <inheritdoc cref="Link.Route"/>
     Route Route { get; }
 
+    /// <inheritdoc cref="Link.IsOpaque"/>
+    bool IsOpaque { get; }
+
     /// <inheritdoc cref="Link.IsDialled"/>
     bool IsDialled { get; }
 

@@ -99,6 +99,9 @@ internal class Link(FrameStream frames, LinkContext context) : IDataLink
     /// <summary>What stands between its ends. Both see the same.</summary>
     public virtual Route Route => Route.Untold;
 
+    /// <summary>Whether its stream is of an unknown type, so that its end may be the work of this node's own transport.</summary>
+    public bool IsOpaque => frames.Stream.IsOpaque();
+
     /// <summary>Whether this node has opened it.</summary>
     public virtual bool IsDialled => false;
 

@@ -88,7 +88,7 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             }
 
             await stream.DisposeAsync();
-            return (StreamAnswer.None, null);
+            return (StreamAnswer.None with { IsOpaque = stream.IsOpaque() }, null);
         }
         catch (Exception exception)
         {
@@ -98,7 +98,14 @@ internal sealed class StreamPinger(NodeContext node, ITransport transport, Strea
             bool isRefused = exception is TransportException { IsConnectionRefused: true };
             bool isIgnored = deadline.HasExpired && exception is OperationCanceledException
                 && !isUnreachable && !cancellationToken.IsCancellationRequested;
-            return (StreamAnswer.None with { IsRefused = isRefused, IsUnreachable = isUnreachable, IsIgnored = isIgnored }, null);
+            StreamAnswer failure = StreamAnswer.None with
+            {
+                IsRefused = isRefused,
+                IsUnreachable = isUnreachable,
+                IsIgnored = isIgnored,
+                IsOpaque = stream is not null && stream.IsOpaque(),
+            };
+            return (failure, null);
         }
     }
 
@@ -125,6 +132,9 @@ internal readonly record struct StreamAnswer(ulong? Instance, bool IsRefused, by
 
     /// <summary>Whether the machine accepted the connection, and nothing came until the time was over.</summary>
     public bool IsIgnored { get; init; }
+
+    /// <summary>Whether the stream that brought no answer is of an unknown type, so that it may never have reached the machine.</summary>
+    public bool IsOpaque { get; init; }
 
     /// <summary>How the connection has reached the node, if the ping asked for its instance.</summary>
     public Route Route { get; init; }

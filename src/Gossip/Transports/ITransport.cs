@@ -23,7 +23,13 @@ namespace Gossip.Transports;
 /// readers, returns the unread packets and closes the unread connections. It completes when the address is free again. Streams that were
 /// already handed out stay open and belong to their owners. It may be called at any time, any number of times, from any thread.
 /// </para>
-/// <para>To test your own transport, run it through the checks of the package Gossip.TransportConformance, which cover all of this.</para>
+/// <para>
+/// The type of a stream decides what it proves about the other node. A <see cref="NetworkStream"/>, or a stream of one of Gossip's
+/// transports, is taken for a connection of its own with the other machine. If it opens and stays silent, the process there is paused.
+/// If it ends, that machine has closed it. Any other stream may share a connection, so it proves neither to sessions, jobs and maps with
+/// confirmed writes. They then take an instance for crashed only if a connection is refused, or another process has its address.
+/// </para>
+/// <para>To test your own transport, run it through the checks of the package Gossip.TransportConformance.</para>
 /// </remarks>
 public interface ITransport : IAsyncDisposable
 {
@@ -70,6 +76,7 @@ public interface ITransport : IAsyncDisposable
     /// </summary>
     /// <remarks>
     /// Must not block. The node calls it on the thread that runs the protocol, so a call that blocks also stops the detection of failures.
+    /// A destination that does not answer must not delay the packets to others.
     /// </remarks>
     /// <param name="payload">
     /// The bytes. They are not used after the call returns. An empty packet arrives, too. The maximum length depends on the transport: at
@@ -89,13 +96,15 @@ public interface ITransport : IAsyncDisposable
     /// The stream. Its reads and writes honour their cancellation tokens. Disposing it closes the connection, and may be done any number of
     /// times. The other side then reads what was written, and after that the end, and its writes throw <see cref="IOException"/>. On this
     /// side, pending reads end, and later ones throw <see cref="ObjectDisposedException"/>. A write waits while the other side reads
-    /// slowly. One read and one write may be in progress at a time. What is written before the other side has accepted the connection waits
-    /// for it there. The node never flushes a stream, so a write must send its bytes without waiting for a flush.
+    /// slowly, and does not use its buffer after it has completed. One read and one write may be in progress at a time. What is written
+    /// before the other side has accepted the connection waits for it there. The node never flushes a stream, so a write must send its
+    /// bytes without waiting for a flush.
     /// </returns>
     /// <exception cref="TransportException">
     /// The connection was refused or cannot be made, or the transport does not listen or was disposed in the meantime. The message names
     /// the address and the reason. <see cref="TransportException.IsConnectionRefused"/> must be true if the other machine has answered that
     /// nothing listens at the address, and only then. With it, members know of a crash within a second; without it, after several.
+    /// A refusal is taken for proof that the process has ended, so it must be false for a timeout, and for the refusal of a proxy.
     /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken);

@@ -19,6 +19,8 @@ internal sealed class PeekedStream(byte first, Stream inner) : Stream, IConnecti
 
     public NetworkStream? Network => inner as NetworkStream ?? (inner as IConnectionStream)?.Network;
 
+    public bool IsOpaque => inner.IsOpaque();
+
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     public override int Read(Span<byte> buffer) => _first is null ? inner.Read(buffer) : ReadFirst(buffer);

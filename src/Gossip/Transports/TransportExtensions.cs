@@ -42,6 +42,12 @@ internal static class TransportExtensions
     public static (int Local, int Remote) Ports(this Stream stream) =>
         (stream as SocketStream)?.Ports ?? (stream as IConnectionStream)?.Ports ?? default;
 
+    /// <summary>
+    /// Returns whether a stream is neither a <see cref="NetworkStream"/> nor one of this library. It may then be one of many on a shared
+    /// connection, which opens without the other machine, and ends when its transport's keep-alive fails.
+    /// </summary>
+    public static bool IsOpaque(this Stream stream) => stream is not (NetworkStream or IConnectionStream { IsOpaque: false });
+
     /// <summary>Makes a stream wait on a loop, if it has a socket of this library.</summary>
     /// <returns>The loop, or <see langword="null"/> for any other stream.</returns>
     public static SocketLoop? MoveTo(this Stream stream, SocketLoop? loop) =>
@@ -89,6 +95,9 @@ internal interface IConnectionStream
 
     /// <inheritdoc cref="TransportExtensions.Ports"/>
     (int Local, int Remote) Ports => Network?.Ports() ?? default;
+
+    /// <inheritdoc cref="TransportExtensions.IsOpaque"/>
+    bool IsOpaque => false;
 
     /// <summary>Ends writing. The other side reads what was written, and then the end. Reading continues.</summary>
     ValueTask EndWritingAsync();

@@ -124,6 +124,9 @@ internal enum Knock
     /// <summary>The machine says that no process listens.</summary>
     Refused,
 
-    /// <summary>No machine has accepted or refused the connection.</summary>
+    /// <summary>No machine is known to have accepted or refused the connection. A silent stream of an unknown type shows neither.</summary>
     Unreachable,
+
+    /// <summary>Like <see cref="Failed"/>, on a stream of an unknown type. This node's own transport may have ended it.</summary>
+    Broken,
 }

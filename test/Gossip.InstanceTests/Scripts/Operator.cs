@@ -114,6 +114,9 @@ internal sealed class Operator(Site site, Checker checker)
             case "declare": // their instances are told of a proxy
                 Array.ForEach(machines, machine => machine.DeclaresProxy = true);
                 break;
+            case "multiplex" or "impatient": // their streams share a connection, whose keep-alive fails after 30 s or 1 s
+                Array.ForEach(machines, machine => machine.KeepAliveTimeout = TimeSpan.FromSeconds(step == "multiplex" ? 30 : 1));
+                break;
             case "windows" or "macos": // otherwise Linux
                 Array.ForEach(machines, machine => machine.Platform = step == "windows" ? OSPlatform.Windows : OSPlatform.OSX);
                 break;

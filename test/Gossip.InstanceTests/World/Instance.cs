@@ -4,6 +4,7 @@ using Gossip.Hosting.Storage;
 using Gossip.Messaging;
 using Gossip.Security;
 using Gossip.Simulation.Network;
+using Gossip.TestSupport.Doubles;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -223,7 +224,7 @@ internal sealed class Instance
     private void Configure(GossipOptions options)
     {
         options.NodeName = Name;
-        options.Transport = _transport;
+        options.Transport = Machine.KeepAliveTimeout is { } timeout ? new MultiplexingTransport(_transport, timeout, Clock) : _transport;
         options.TimeProvider = Clock;
         options.RandomSeed = Random.Next(1 << 30);
         options.Keyring = new Keyring(Key);

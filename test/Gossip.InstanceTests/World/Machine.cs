@@ -41,6 +41,9 @@ internal sealed class Machine(char name, InMemoryTransport place, Mount registry
     /// <summary>Whether its instances have <see cref="MessengerOptions.BehindProxy"/>.</summary>
     public bool DeclaresProxy { get; set; }
 
+    /// <summary>If the streams of its instances share connections: the silence after which their transport gives one up.</summary>
+    public TimeSpan? KeepAliveTimeout { get; set; }
+
     public OSPlatform Platform { get; set; } = OSPlatform.Linux;
 }
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Gossip.Messaging.Links;
 using Gossip.Messaging.Quorums;
 using Gossip.Pings;
+using Gossip.Wiring;
 
 namespace Gossip.Messaging.Tests.Links;
 
@@ -32,6 +33,39 @@ internal sealed class EvidenceTests
     [TestCase(Proxied, "None None None None None Ended")]
     public void The_signs_of_a_peer_without_a_vote_prove(Route route, string findings) =>
         Assert.That(Judge(new Evidence(route, route, LinkEnd.There, HadLease: false, IsVoter: false)), Is.EqualTo(findings));
+
+    [TestCase(Untold, LinkEnd.None, "Paused Ended None None None Ended")]
+    [TestCase(Untold, LinkEnd.There, "Paused Ended None None None Ended")]
+    [TestCase(Untold, LinkEnd.Here, "Paused Ended None None None Ended")]
+    [TestCase(Proxied, LinkEnd.There, "None None None None None Ended")]
+    public void After_a_link_of_an_unknown_type_the_signs_of_a_voter_prove(Route outgoing, LinkEnd end, string findings)
+    {
+        var evidence = new Evidence(outgoing, Untold, end, HadLease: true, IsVoter: true) { IsLinkOpaque = true };
+
+        Assert.That(Judge(evidence), Is.EqualTo(findings));
+        Assert.That(evidence.IsClosedByPeer, Is.False, "it may have served after the link had ended");
+    }
+
+    [Test]
+    public void The_type_of_the_link_does_not_matter_for_a_peer_without_a_vote()
+    {
+        var known = new Evidence(Untold, Untold, LinkEnd.There, HadLease: false, IsVoter: false);
+
+        Assert.That(Judge(known with { IsLinkOpaque = true }), Is.EqualTo(Judge(known)));
+    }
+
+    [TestCase(Direct, true, Finding.None)]
+    [TestCase(Untold, true, Finding.None)]
+    [TestCase(Proxied, true, Finding.None)]
+    [TestCase(Direct, false, Finding.Ended)]
+    [TestCase(Untold, false, Finding.Ended)]
+    [TestCase(Proxied, false, Finding.None)]
+    public void The_end_of_a_new_stream_of_an_unknown_type_proves(Route route, bool isVoter, Finding finding)
+    {
+        var evidence = new Evidence(route, route, LinkEnd.There, HadLease: true, isVoter);
+
+        Assert.That(evidence.Judge(Evidence.SignOfEnd(Knock.Broken)!.Value), Is.EqualTo(finding));
+    }
 
     [Test]
     public void An_instance_yields_just_when_its_peer_can_find_it_vanished([Values] Route link)

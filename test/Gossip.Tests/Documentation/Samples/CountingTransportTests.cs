@@ -20,15 +20,13 @@ public sealed class CountingTransportTests
         Assert.That(transport.SentBytes, Is.EqualTo(4));
     }
 
-    #region the checks of the small transport
     [TestCaseSource(typeof(TransportChecks), nameof(TransportChecks.All))]
     public async Task The_transport_keeps_the_contract(TransportCheck check) => await check.RunAsync(new Factory());
 
     private sealed class Factory : TransportFactory
     {
-        private readonly InMemoryNetwork _network = new(); // from the package Gossip.Simulation
+        private readonly InMemoryNetwork _network = new();
 
         public override ITransport Create() => new CountingTransport(_network.CreateTransport());
     }
-    #endregion
 }
