@@ -99,8 +99,7 @@ public sealed class StaleNameTests
     public void Behind_NAT_a_member_without_datagrams_moves_no_node([Seed] int seed, [Values] bool isRoundRobin)
     {
         using var cluster = new VirtualCluster(seed);
-        _machine.Add(s_inner, "eth1").Outer = s_outer;
-        VirtualNode node = Start(cluster, s_outer);
+        VirtualNode node = StartBehindNatWithOwnLinks(cluster);
         _machines[1].DropsDatagramsAt = IPAddress.Any;
 
         AssertStays(cluster, node, s_outer, answers: isRoundRobin ? [s_outer, s_dead, s_inner] : [s_inner]);
@@ -110,10 +109,9 @@ public sealed class StaleNameTests
     public void Behind_a_NAT_that_forwards_only_TCP_a_node_stays([Seed] int seed, [Values] bool isRoundRobin)
     {
         using var cluster = new VirtualCluster(seed);
-        _machine.Add(s_inner, "eth1").Outer = s_outer;
+        VirtualNode node = StartBehindNatWithOwnLinks(cluster);
         _machine.ReachesOwnOuterAddress = true;
         _machine.DropsDatagramsAt = s_outer;
-        VirtualNode node = Start(cluster, s_outer);
 
         AssertStays(cluster, node, s_outer, answers: isRoundRobin ? [s_outer, s_dead, s_inner] : [s_inner]);
     }
@@ -151,6 +149,15 @@ public sealed class StaleNameTests
         VirtualNode node = _machine.Start(cluster, like, resolve: ResolveAsync);
         cluster.Run(() => node.JoinAsync(cluster.Nodes[0]));
         cluster.Advance(s_pushPulls);
+        return node;
+    }
+
+    /// <summary>The NAT begins to forward only after the node has opened all its links, so that none of them shows that it does.</summary>
+    private VirtualNode StartBehindNatWithOwnLinks(VirtualCluster cluster)
+    {
+        _machine.Add(s_inner, "eth1");
+        VirtualNode node = Start(cluster, s_outer);
+        _machine.Outer = s_outer;
         return node;
     }
 
