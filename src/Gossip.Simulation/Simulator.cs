@@ -104,7 +104,10 @@ public sealed class Simulator : IDisposable
     }
 
     /// <summary>Starts an actor. It runs when the simulation is driven. If it fails, the driving call throws.</summary>
-    /// <remarks>The actor belongs to no node, so no crash or pause reaches it. Compare <see cref="VirtualNode.Start"/>.</remarks>
+    /// <remarks>
+    /// The actor belongs to no node, so no crash or pause reaches it. Compare <see cref="VirtualNode.Start"/>. Its exception fails the
+    /// driving call even if the code that awaits the actor catches it, so return an expected error as a value.
+    /// </remarks>
     /// <param name="actor">The work to run.</param>
     /// <returns>A task that ends with the actor.</returns>
     public Task Start(Func<Task> actor)

@@ -97,7 +97,10 @@ public sealed class VirtualCluster : IDisposable
 
     /// <summary>Starts a node. It does not join other nodes automatically.</summary>
     /// <param name="name">The node's name. The default is node-N.</param>
-    /// <param name="configure">Returns the changed options of the node.</param>
+    /// <param name="configure">
+    /// Returns the changed options of the node. <see cref="Restart"/> calls it again, so create objects with state inside it, such as a
+    /// <see cref="GossipOptions.StateExchange"/>. One that is created outside keeps its data through a crash.
+    /// </param>
     /// <param name="endPoint">
     /// The endpoint on which it listens. The default is the next free address. You can reuse the address of a crashed node.
     /// </param>
@@ -129,8 +132,9 @@ public sealed class VirtualCluster : IDisposable
     }
 
     /// <summary>
-    /// Restarts a node that has crashed or left, with the same name and options. It remembers nothing, runs no application,
-    /// and does not join automatically.
+    /// Restarts a node that has crashed or left, with the same name and options. It runs no application, and does not join
+    /// automatically. It remembers nothing, except what objects in its options hold that were created outside the callback of
+    /// <c>AddNode</c>.
     /// </summary>
     /// <param name="stopped">The stopped node.</param>
     /// <param name="endPoint">The endpoint on which it listens. The default is the previous one.</param>

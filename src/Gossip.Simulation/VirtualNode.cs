@@ -79,7 +79,8 @@ public sealed class VirtualNode
     /// </para>
     /// <para>
     /// Once the token is cancelled, an <see cref="OperationCanceledException"/> is a normal end. Every other exception, including an
-    /// earlier cancellation, makes the step throw a <see cref="SimulationFaultedException"/>.
+    /// earlier cancellation, makes the step throw a <see cref="SimulationFaultedException"/>. But an exception of a request handler
+    /// fails only its request.
     /// </para>
     /// </remarks>
     /// <param name="application">The code. Its token is cancelled when the node begins to leave.</param>
@@ -160,7 +161,8 @@ public sealed class VirtualNode
     /// <summary>Leaves the cluster and shuts down. Returns when this is complete.</summary>
     /// <remarks>
     /// The node stops as a host does: it cancels the token of <see cref="Start"/>, says goodbye, and waits up to 30 seconds for the tasks.
-    /// It then ends the remaining code as a crash does, and shuts down.
+    /// It then ends the remaining code as a crash does, and shuts down. That includes a loop over <c>ReceiveAsync</c> or
+    /// <c>WatchAsync</c> without the token, so the code after such a loop never runs.
     /// </remarks>
     public void Leave() => _owner.Run(LeaveAsync);
 

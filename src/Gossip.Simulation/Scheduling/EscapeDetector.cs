@@ -16,7 +16,7 @@ internal sealed class EscapeDetector
             For code of no node, use Simulator.Start or VirtualCluster.Run, and Simulator.Time.
             After an await, a test can be on another thread: call Advance(TimeSpan.Zero) before Messenger.Start or a token's Cancel.
             A host and BackgroundService.StartAsync use the thread pool, and do not run in virtual time.
-            Usual causes: Task.Run; ConfigureAwait(false); ChannelReader.ReadAllAsync; SemaphoreSlim.WaitAsync with a token or timeout; CancelAsync; AsTask on a channel's ValueTask; WhenAny, WhenAll or WaitAsync over a TaskCompletionSource with RunContinuationsAsynchronously (a channel's Completion is one); real timers, sockets and files.
+            Usual causes: Task.Run; ConfigureAwait(false); ChannelReader.ReadAllAsync; SemaphoreSlim.WaitAsync with a token or timeout; CancelAsync; CancelAfter on a linked source; Task.WhenEach; AsTask on a channel's ValueTask; WhenAny, WhenAll or WaitAsync over a TaskCompletionSource with RunContinuationsAsynchronously (a channel's Completion is one); real timers, sockets and files.
             It came from:
             {Environment.StackTrace}
             """;

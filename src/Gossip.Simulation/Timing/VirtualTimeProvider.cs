@@ -96,6 +96,9 @@ internal sealed class VirtualTimeProvider : TimeProvider, INetworkClock
     /// <summary>Whether the caller is on the simulation's thread, which alone may access the heap.</summary>
     internal bool OnOwnerThread => _scheduler.OnOwnerThread;
 
+    /// <summary>Makes the next step throw, because the caller is on another thread. Does not throw itself.</summary>
+    internal void ReportEscape(string deed) => _scheduler.ReportIfElsewhere(deed);
+
     /// <summary>Moves the clock to the next event that is due before a limit, and runs it.</summary>
     /// <returns>Whether there was one.</returns>
     internal bool TryFireNext(long limit)

@@ -54,10 +54,16 @@ internal sealed class VirtualTimer : ScheduledEvent, ITimer
 
         _disposed = true;
 
-        // The finalizer of PeriodicTimer calls this on its own thread. The timer is then removed when it would have fired.
-        if (_time.OnOwnerThread || Thread.CurrentThread.IsThreadPoolThread)
+        // On another thread, the timer is removed when it would have fired.
+        if (_time.OnOwnerThread)
         {
             _time.Unschedule(this);
+        }
+        else if (Thread.CurrentThread.IsThreadPoolThread)
+        {
+            // WaitAsync and a cancelled Task.Delay call this where an exception would end the process.
+            // Other threads are not reported, because the finalizer of PeriodicTimer calls this too.
+            _time.ReportEscape("A timer was stopped");
         }
     }
 

@@ -114,6 +114,54 @@ public sealed class EscapingPrimitivesTests
         Assert.That(() => simulator.Advance(s_second), Throws.InstanceOf<SimulationEscapedException>());
     }
 
+    [Test]
+    public void A_virtual_timeout_that_ends_on_the_thread_pool_fails_only_the_next_step()
+    {
+        using var simulator = new Simulator(1);
+        var source = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task wait = source.Task.WaitAsync(s_second, simulator.Time);
+
+        source.SetResult();
+
+        AssertNextStepFails(simulator, wait);
+    }
+
+    [Test]
+    public void A_virtual_delay_that_a_real_timer_cancels_fails_only_the_next_step()
+    {
+        using var simulator = new Simulator(1);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(CancellationToken.None);
+        Task wait = Task.Delay(s_second, simulator.Time, linked.Token);
+
+        linked.CancelAfter(1);
+
+        AssertNextStepFails(simulator, wait);
+    }
+
+    /// <summary>The wait stops its timer on a thread of the pool, where an exception would end this process.</summary>
+    private static void AssertNextStepFails(Simulator simulator, Task wait)
+    {
+        Assert.That(SpinWait.SpinUntil(() => wait.IsCompleted, s_hang));
+
+        // The wait can complete a moment before it stops its timer.
+        string? report = null;
+        Assert.That(SpinWait.SpinUntil(() => (report = FindEscape(simulator)) is not null, s_hang));
+        Assert.That(report, Does.StartWith("A timer was stopped"));
+    }
+
+    private static string? FindEscape(Simulator simulator)
+    {
+        try
+        {
+            simulator.Advance(TimeSpan.Zero);
+            return null;
+        }
+        catch (SimulationEscapedException escape)
+        {
+            return escape.Message;
+        }
+    }
+
     private static TestCaseData Case(string name, Func<Simulator, Task> escape) =>
         new TestCaseData<Func<Simulator, Task>>(escape).SetArgDisplayNames(name);
 
