@@ -4,6 +4,7 @@ using Gossip.AspNetCore.CachedValues;
 using Gossip.AspNetCore.Circuits;
 using Gossip.Hosting.Order;
 using Gossip.Messaging;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -22,6 +23,10 @@ internal sealed class CircuitCookie(IServiceProvider services)
     /// <summary>Read on demand, so that an application without Blazor does not search its files.</summary>
     private string Build => field ??= $"{services.GetRequiredService<BuildId>().Value:N}";
 
+    /// <summary>Whether the application has JavaScript initializers. Blazor looks for the same file, and writes it into the page.</summary>
+    private bool HasInitializers => services.GetService<IWebHostEnvironment>() is { } host
+        && host.WebRootFileProvider.GetFileInfo($"{host.ApplicationName}.modules.json").Exists;
+
     public static void Add(IServiceCollection services)
     {
         BuildId.Add(services);
@@ -39,11 +44,11 @@ internal sealed class CircuitCookie(IServiceProvider services)
 
     /// <summary>
     /// Keeps new pages away from an old release that still runs, as after a blue/green switch. Their negotiations look like those of pages
-    /// that reconnect. So the cookie is deleted when a page begins or ends, with requests that a reconnecting page does not send.
+    /// that reconnect. So the cookie is deleted with a request that a reconnecting page does not send.
     /// </summary>
     public void DeleteIfOfOtherBuild(HttpContext context, Messenger messenger)
     {
-        if (!BeginsOrEndsPage(context.Request))
+        if (!AnnouncesNewPage(context.Request))
         {
             return;
         }
@@ -73,10 +78,15 @@ internal sealed class CircuitCookie(IServiceProvider services)
     public static bool Negotiates(HttpRequest request) => request.Path.Value is { } path && path.EndsWith("/negotiate", StringComparison.Ordinal)
         && (path.EndsWith("/_blazor/negotiate", StringComparison.Ordinal) || Read(request) is not null);
 
-    private static bool BeginsOrEndsPage(HttpRequest request)
+    /// <summary>
+    /// A new page asks for the initializers, unless it already contains them. Only then does the end of the former page count instead,
+    /// because its answer can come late, and delete the cookie of the new one. A navigation cannot serve, because the browser sends the
+    /// cookie only to the hub.
+    /// </summary>
+    private bool AnnouncesNewPage(HttpRequest request)
     {
         ReadOnlySpan<char> path = request.Path.Value;
-        return path.EndsWith("/_blazor/initializers") || path.EndsWith("/_blazor/disconnect");
+        return path.EndsWith("/_blazor/initializers") || (path.EndsWith("/_blazor/disconnect") && HasInitializers);
     }
 
     private bool LeadsToOtherBuild(string value, Messenger messenger) =>

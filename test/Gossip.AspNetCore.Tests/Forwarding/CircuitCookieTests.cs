@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Gossip.AspNetCore.CachedValues;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.FileProviders;
 using Microsoft.Net.Http.Headers;
 
 namespace Gossip.AspNetCore.Tests.Forwarding;
@@ -49,10 +51,10 @@ public sealed class CircuitCookieTests
     }
 
     [Test]
-    public async Task Another_build_deletes_it_when_a_page_begins_or_ends(
+    public async Task Another_build_deletes_it_when_a_page_may_be_new(
         [Values(Initializers, Disconnect)] string path, [Values] bool isOf015)
     {
-        await using Farm farm = WithBuilds();
+        await using Farm farm = WithBuilds(hasInitializers: path == Disconnect);
         (WebApplication blue, WebApplication green) = (await StartAsync(farm, Blue), await StartAsync(farm, Green));
 
         using HttpResponseMessage answer = await SendAsync(farm, green, path, await CookieOfAsync(farm, blue, isOf015));
@@ -63,9 +65,20 @@ public sealed class CircuitCookieTests
     }
 
     [Test]
-    public async Task The_same_build_keeps_it([Values(Initializers, Disconnect)] string path)
+    public async Task Without_initializers_the_end_of_a_page_leaves_it_for_other_pages([Values] bool isOf015)
     {
         await using Farm farm = WithBuilds();
+        (WebApplication blue, WebApplication green) = (await StartAsync(farm, Blue), await StartAsync(farm, Green));
+
+        using HttpResponseMessage answer = await SendAsync(farm, green, Disconnect, await CookieOfAsync(farm, blue, isOf015));
+
+        Assert.That(CookiesOf(answer), Is.Empty);
+    }
+
+    [Test]
+    public async Task The_same_build_keeps_it([Values(Initializers, Disconnect)] string path)
+    {
+        await using Farm farm = WithBuilds(hasInitializers: true);
         (WebApplication owner, WebApplication entry) = (await StartAsync(farm, Blue), await StartAsync(farm, Blue));
 
         using HttpResponseMessage answer = await SendAsync(farm, entry, path, await CookieOfAsync(farm, owner, isOf015: false));
@@ -113,11 +126,24 @@ public sealed class CircuitCookieTests
         Assert.That(isRead, Is.EqualTo(hasBlazor));
     }
 
-    private static Farm WithBuilds()
+    private static Farm WithBuilds(bool hasInitializers = false)
     {
         Farm farm = Farm.WithBlazor();
         farm.Configure += builder => builder.Services.AddSingleton(new BuildId(new Guid(builder.Configuration["Build"]!)));
+        if (hasInitializers)
+        {
+            farm.Configure += builder => AddInitializer(builder.Environment);
+        }
+
         return farm;
+    }
+
+    /// <summary>Writes the file in which the SDK lists an application's JavaScript initializers.</summary>
+    private static void AddInitializer(IWebHostEnvironment environment)
+    {
+        string root = TemporaryFolder.Create("wwwroot");
+        File.WriteAllText(Path.Combine(root, $"{environment.ApplicationName}.modules.json"), """["shop.lib.module.js"]""");
+        environment.WebRootFileProvider = new PhysicalFileProvider(root);
     }
 
     private static Task<WebApplication> StartAsync(Farm farm, Guid build, params string[] settings) =>
