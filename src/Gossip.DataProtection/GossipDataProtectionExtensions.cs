@@ -44,7 +44,7 @@ public static class GossipDataProtectionExtensions
         }
 
         services.AddOptions<KeyManagementOptions>().Configure<IServiceProvider>((options, provider) => options.XmlRepository = IsDesignTime(provider)
-            ? new UnsavedKeys(folder, provider.GetRequiredService<ILoggerFactory>())
+            ? DesignTimeKeys.Create(folder, provider)
             : provider.GetRequiredService<KeyRepository>());
         return builder;
     }
@@ -91,7 +91,9 @@ public static class GossipDataProtectionExtensions
                 IKeyManager keys = provider.GetRequiredService<IKeyManager>();
                 if (!isInUse(provider))
                 {
-                    return Create(keys);
+                    return provider.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository is DesignTimeKeys tool
+                        ? new ObservedKeyRing(Create(keys), tool.SaveOrWarn)
+                        : Create(keys);
                 }
 
                 var resolver = new UsableKeyResolver(

@@ -66,7 +66,8 @@ public sealed class GossipHostingOptions
 
     /// <summary>
     /// Whether the application is only loaded by a tool. The default is true under <c>dotnet ef</c> and the tools that write OpenAPI documents.
-    /// The node's options are then not read: a node without a network stands in, which needs no key. No job runs, and no file is written.
+    /// The node's options are then not read: a node without a network stands in, which needs no key. No job runs, and no file is written,
+    /// except in Development for a new Data Protection key with which the tool protects something.
     /// </summary>
     public bool DesignTime { get; set; } = DesignTimeTools.IsOneRunning;
 

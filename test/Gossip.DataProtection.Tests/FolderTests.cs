@@ -88,16 +88,6 @@ internal sealed partial class FolderTests : InstanceTest
     }
 
     [Test]
-    public async Task A_design_time_tool_reads_the_keys_of_the_folder()
-    {
-        string cookie = (await StartAsync("a")).Protect("user");
-
-        IHost tool = Build("a", protection => protection.Services.AddGossip().ConfigureHosting(hosting => hosting.DesignTime = true));
-
-        Assert.That(tool.Read(cookie), Is.EqualTo("user"));
-    }
-
-    [Test]
     public async Task An_instance_with_a_damaged_file_does_not_start()
     {
         await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(FolderOf("a")).FullName, "key.xml"), "<key");

@@ -49,8 +49,8 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
     /// <summary>Whether the keys are in the <see cref="Folder"/>.</summary>
     public bool IsInUse => OptionsOf(services).XmlRepository is KeyRepository;
 
-    /// <summary>A design-time tool reads the same keys, and writes none.</summary>
-    private bool AreRead => OptionsOf(services).XmlRepository is KeyRepository or UnsavedKeys;
+    /// <summary>A design-time tool reads the same keys.</summary>
+    private bool AreRead => OptionsOf(services).XmlRepository is KeyRepository or DesignTimeKeys;
 
     /// <returns>A function that tells what has become of the keys; <see langword="null"/> if the application protects no data.</returns>
     public static Func<IServiceProvider, Part>? Add(IServiceCollection services, Application application)
@@ -69,7 +69,7 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
 
         return provider => new Part("login keys", nameof(GossipSharingOptions.LoginKeys), OptionsOf(provider) switch
         {
-            { XmlRepository: KeyRepository or UnsavedKeys } => PartState.Shared,
+            { XmlRepository: KeyRepository or DesignTimeKeys } => PartState.Shared,
             var options => isDefault && HasNoStore(options) ? PartState.SwitchedOff : PartState.Chosen,
         });
     }
@@ -139,7 +139,7 @@ internal sealed class LoginKeys(IServiceProvider services, Application applicati
         if (_copied is not null || HasNoStore(options))
         {
             options.XmlRepository = isDesignTime
-                ? new UnsavedKeys(Folder.PlannedName, services.GetRequiredService<ILoggerFactory>())
+                ? DesignTimeKeys.Create(Folder.PlannedName, services)
                 : services.GetRequiredService<KeyRepository>();
         }
     }

@@ -63,6 +63,23 @@ public sealed class LoginKeysTests
     }
 
     [Test]
+    public async Task In_Development_the_application_reads_what_a_tool_has_seeded([Values(null, "Shop")] string? name)
+    {
+        await using var apps = new Applications();
+        string[] settings =
+        [
+            "environment=Development", "Gossip:KeyFolder=", "WEBSITE_INSTANCE_ID=1", $"HOME={TemporaryFolder.Create("home")}",
+            $"contentRoot={TemporaryFolder.Create("content")}", $"Gossip:DataProtectionName={name}",
+        ];
+        string seeded = Protector(apps.Build(WithProtection, [.. settings, "Gossip:DesignTime=true"])).Protect("ann");
+        Assert.That(apps.Warnings, Is.Empty);
+
+        WebApplication app = await apps.StartAsync(WithProtection, settings);
+
+        Assert.That(Protector(app).Unprotect(seeded), Is.EqualTo("ann"));
+    }
+
+    [Test]
     public async Task Without_a_writable_home_the_keys_are_temporary_and_it_is_said()
     {
         await using var apps = new Applications();

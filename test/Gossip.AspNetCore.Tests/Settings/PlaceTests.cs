@@ -107,6 +107,7 @@ public sealed class PlaceTests
         Assert.That(message.Contains("GOSSIP_KEY"), Is.EqualTo(!hasKey), message);
         Assert.That(message.Contains("Gossip__Seeds") && message.Contains("Gossip__Registry"), Is.EqualTo(!hasRegistry), message);
         Assert.That(message, Does.Contain("Gossip__Alone=true"));
+        Assert.That(message, Does.Contain("DOTNET_ENVIRONMENT=Development").And.Contain("Gossip__DesignTime=true"));
     }
 
     [Test]
@@ -151,7 +152,7 @@ public sealed class PlaceTests
     }
 
     [Test]
-    public async Task Under_a_design_time_tool_nothing_is_needed_or_written([Values("Development", "Production")] string environment)
+    public async Task A_design_time_tool_needs_nothing_and_writes_at_most_a_key([Values("Development", "Production")] string environment)
     {
         await using var apps = new Applications();
         (string home, string root) = (TemporaryFolder.Create("home"), TemporaryFolder.Create("content"));
@@ -161,8 +162,23 @@ public sealed class PlaceTests
 
         await app.StartAsync().WaitAsync(Patience.Limit);
 
+        Assert.That(Written(), Is.Empty);
+        Assert.That(apps.Warnings, Is.Empty);
+
+        // The session's cookie is the first thing that the new key protects.
         Assert.That(await apps.GetAsync(app, "/count"), Is.EqualTo("1"));
-        Assert.That(Directory.GetFileSystemEntries(home).Concat(Directory.GetFileSystemEntries(root)), Is.Empty);
+        if (environment == "Development")
+        {
+            string[] files = Directory.GetFiles(home, "*", SearchOption.AllDirectories);
+            Assert.That(files.Select(Path.GetExtension), Is.EquivalentTo([".xml", ".gitignore"]));
+            Assert.That(Directory.GetFileSystemEntries(root), Is.Empty);
+        }
+        else
+        {
+            Assert.That(Written(), Is.Empty);
+        }
+
+        string[] Written() => [.. Directory.GetFileSystemEntries(home), .. Directory.GetFileSystemEntries(root)];
     }
 
     [Test]
