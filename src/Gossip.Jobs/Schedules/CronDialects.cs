@@ -16,7 +16,7 @@ internal static partial class CronDialects
     public static CronExpression Parse(string text)
     {
         string bare = text.StartsWith("cron(", StringComparison.Ordinal) && text.EndsWith(')') ? text[5..^1] : text;
-        string[] fields = bare.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string[] fields = WholeName().Replace(bare, name => name.Value[..3]).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         return fields switch
         {
             [['@', ..]] => Read(fields),
@@ -85,7 +85,7 @@ internal static partial class CronDialects
 
     private static CronExpression Read(string[] fields) => fields.Any(Jitter().IsMatch)
         ? throw new FormatException("H is not supported.")
-        : CronExpression.Parse(string.Join(' ', fields), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+        : CronExpression.Parse(string.Join(' ', CronSteps.Rewrite(fields)), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
 
     private static bool HasWeekdayZero(string field) => WeekdayNumber().Matches(field).Any(number => number.Groups[1].Value == "0");
 
@@ -104,6 +104,12 @@ internal static partial class CronDialects
 
     [GeneratedRegex("[A-Za-z]{3}/")]
     private static partial Regex StepAfterName();
+
+    /// <summary>The whole name of a weekday or a month. Cronos takes only the first three letters.</summary>
+    [GeneratedRegex(
+        "(Sun|Mon|Tues|Wednes|Thurs|Fri|Satur)day|January|February|March|April|June|July|August|September|October|November|December",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex WholeName();
 
     /// <summary>An H that is no part of a name. Versions of Cronos refuse it with different exceptions.</summary>
     [GeneratedRegex("(?<![A-Za-z@_])[Hh]")]
