@@ -4,6 +4,7 @@ namespace Gossip.Jobs;
 public interface IScheduledJob
 {
     /// <summary>Does the work. An exception is logged, and the run is not repeated.</summary>
+    /// <remarks>The next run waits for this one, however long it takes. So give each call that can hang a timeout.</remarks>
     /// <param name="dueTime">When this run was due, with the offset of the job's time zone. With the name of the job, it identifies the run.</param>
     /// <param name="cancellationToken">
     /// Cancelled when the job has to leave this instance and its <see cref="ScheduledJobOptions.TimeToFinish"/> is over, and immediately when its

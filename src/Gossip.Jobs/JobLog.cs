@@ -43,6 +43,12 @@ internal static partial class JobLog
         + "If you want the further cluster, add it with AddGossip")]
     public static partial void HasOwnCluster(this ILogger logger, string job, string cluster, string others);
 
+    [LoggerMessage(
+        319, LogLevel.Warning,
+        "The run of {Job} that was due at {DueTime:O} has not ended after {Duration}, and this instance begins no other until it has. "
+        + "If it hangs, restart this instance, and give the job's work a timeout")]
+    public static partial void RunOverdue(this ILogger logger, string job, DateTimeOffset dueTime, TimeSpan duration);
+
     [LoggerMessage(307, LogLevel.Warning, "The run of {Job} that is due at {DueTime:O} begins although not all members know of it")]
     public static partial void RunUnconfirmed(this ILogger logger, string job, DateTimeOffset dueTime);
 

@@ -20,6 +20,12 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
     /// <summary>Progress that is further ahead of the clock would silence the job. One of the two is wrong.</summary>
     private static readonly TimeSpan FurthestAhead = TimeSpan.FromDays(1);
 
+    /// <summary>No run is overdue sooner than this. With a dense schedule, sound runs outlast due times all the time.</summary>
+    private static readonly TimeSpan EarliestOverdue = TimeSpan.FromMinutes(1);
+
+    /// <summary>Every run is overdue after this long. A yearly job could otherwise hang for two years without a warning.</summary>
+    private static readonly TimeSpan LatestOverdue = TimeSpan.FromDays(1);
+
     private readonly SharedProgress _shared = new(context.Messenger, context.Name);
     private readonly Starts _starts = new(context);
     private CancellationToken _stopping;
@@ -214,9 +220,13 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
         long started = context.Time.GetTimestamp();
         using var cancellation = new CancellationTokenSource();
         using CancellationTokenSource timeToFinish = context.Time.CreateTimeout(Timeout.InfiniteTimeSpan);
+        TimeSpan untilOverdue = FindTimeUntilOverdue(Now);
         JobOutcome outcome = JobOutcome.Succeeded;
         try
         {
+            using CancellationTokenSource overdue = context.Time.CreateTimeout(untilOverdue);
+            using CancellationTokenRegistration warning = overdue.Token.Register(
+                () => context.Log.RunOverdue(context.Name, run.DueTime, TimeSpan.FromSeconds(Math.Round(untilOverdue.TotalSeconds))));
             using CancellationTokenRegistration soon = ending.Register(() => timeToFinish.CancelAfter(options.TimeToFinish));
             using CancellationTokenRegistration late = timeToFinish.Token.Register(() =>
             {
@@ -259,6 +269,21 @@ internal sealed class ScheduledWork(JobContext context, Schedule schedule, Sched
             // The next holder would take the run for interrupted.
             await _shared.ExchangeAsync(aborting);
         }
+    }
+
+    /// <summary>
+    /// Returns how long a run may last without a warning. The next due time may pass, because that run is only late. The one after it
+    /// costs a run, which is logged as skipped only when this run ends.
+    /// </summary>
+    private TimeSpan FindTimeUntilOverdue(DateTimeOffset start)
+    {
+        DateTimeOffset next = schedule.After(start);
+        if (next - start >= LatestOverdue)
+        {
+            return LatestOverdue;
+        }
+
+        return TimeSpan.FromTicks(Math.Clamp((schedule.After(next) - start).Ticks, EarliestOverdue.Ticks, LatestOverdue.Ticks));
     }
 
     /// <summary>Logs first, because the process may end before the run does.</summary>
