@@ -15,7 +15,7 @@ public sealed record MessengerOptions
     /// </summary>
     /// <remarks>
     /// The default one sends the public members that can be set, or passed to a constructor. So a property with a private setter arrives
-    /// empty, and so does a type such as <c>Color</c>. docs/cluster/messaging.md names the values that change.
+    /// empty, and so do <c>Color</c> and the struct unions of F#. docs/cluster/messaging.md names the values that change.
     /// </remarks>
     public IMessageSerializer Serializer { get; set; } = RuntimeFeature.IsDynamicCodeSupported ? new MessagePackMessages() : new NoSerializer();
 

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Gossip.Messaging.Serialization;
 
-/// <summary>Takes the place of the default serialiser in an application that was compiled ahead of time.</summary>
+/// <summary>Takes the place of the default serialiser in an application that may not create code at run time.</summary>
 internal sealed class NoSerializer : IMessageSerializer
 {
     public void Serialize<T>(IBufferWriter<byte> output, T value) => throw Missing(typeof(T));
@@ -10,6 +10,7 @@ internal sealed class NoSerializer : IMessageSerializer
     public T Deserialize<T>(ReadOnlyMemory<byte> bytes) => throw Missing(typeof(T));
 
     private static InvalidOperationException Missing(Type type) => new(
-        $"{type} needs a serialiser, because this application was compiled ahead of time. Set {nameof(MessengerOptions)}.{nameof(MessengerOptions.Serializer)}, "
-        + $"for example to a {nameof(JsonMessageSerializer)}.");
+        $"{type} needs a serialiser, because this application was compiled ahead of time, or has PublishAot set. "
+        + $"Set {nameof(MessengerOptions)}.{nameof(MessengerOptions.Serializer)}, for example to a {nameof(JsonMessageSerializer)}. "
+        + "A program of one file has PublishAot by default. There, you can add the line '#:property PublishAot=false' instead.");
 }

@@ -38,7 +38,8 @@ internal sealed class MessengerParts
     {
         Context = context;
         _metrics = MessengerMetrics.Create(context.NodeOptions);
-        var serializer = new PlainOrSerialized(TrimmingWarning.Around(context.Options.Serializer, context.Logger));
+        IMessageSerializer chosen = MessagePackMessages.WithWarnings(context.Options.Serializer, context.Logger);
+        var serializer = new PlainOrSerialized(TrimmingWarning.Around(chosen, context.Logger));
         Codec = new MessageCodec(serializer);
         Peers = new Peers(context.Time, context.Options.Application.Trim());
         Mesh = new Mesh(context, Peers)

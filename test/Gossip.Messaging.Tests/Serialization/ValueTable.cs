@@ -126,7 +126,13 @@ internal static class ValueTable
             Sent: () => show(value),
             Write: () => Write(new Envelope<T>(value, 1)),
             WriteAsBefore: () => MessagePackSerializer.Serialize(new Envelope<T>(value, 1), Former),
-            Read: bytes => show(Read<Envelope<T>>(bytes).Value));
+            Read: bytes => show(Read<Envelope<T>>(bytes).Value),
+            Copy: serializer =>
+            {
+                var output = new ArrayBufferWriter<byte>();
+                serializer.Serialize(output, new Envelope<T>(value, 1));
+                serializer.Deserialize<Envelope<T>>(output.WrittenMemory);
+            });
     }
 
     private static string NameOf(Type type) =>
@@ -147,5 +153,11 @@ internal static class ValueTable
     }
 
     /// <summary>A value, and how to send and compare it.</summary>
-    internal sealed record Row(string Name, Func<object?> Sent, Func<byte[]> Write, Func<byte[]> WriteAsBefore, Func<byte[], object?> Read);
+    internal sealed record Row(
+        string Name,
+        Func<object?> Sent,
+        Func<byte[]> Write,
+        Func<byte[]> WriteAsBefore,
+        Func<byte[], object?> Read,
+        Action<IMessageSerializer> Copy);
 }
