@@ -23,15 +23,15 @@ internal sealed record Loss(Type Type, LossCause Cause);
 /// <param name="message">The declared type of the messages.</param>
 internal sealed class MessageLosses(Type message)
 {
-    private readonly ConcurrentDictionary<Type, bool> _seenStructs = [];
+    private readonly ConcurrentDictionary<Type, bool> _isRestored = [];
     private ImmutableHashSet<Loss> _found = [];
 
     public ImmutableHashSet<Loss> Found => Volatile.Read(ref _found);
 
-    /// <summary>MessagePack also writes computed properties. A struct in one of those is no loss, because the receiver computes it.</summary>
+    /// <summary>MessagePack also writes computed properties. A struct in those is no loss, because the receiver computes it.</summary>
     public void NoteUnsettableStruct(Type type)
     {
-        if (_seenStructs.TryAdd(type, true) && ObjectShape.FindRestoredTypes(message).Contains(type))
+        if (_isRestored.GetOrAdd(type, static (part, root) => ObjectShape.FindRestoredTypes(root).Contains(part), message))
         {
             Add(new Loss(type, LossCause.UnsettableStruct));
         }
@@ -39,5 +39,5 @@ internal sealed class MessageLosses(Type message)
 
     public void NoteEditedType(Type type) => Add(new Loss(type, LossCause.HotReload));
 
-    private void Add(Loss loss) => ImmutableInterlocked.Update(ref _found, found => found.Add(loss));
+    private void Add(Loss loss) => ImmutableInterlocked.Update(ref _found, static (found, added) => found.Add(added), loss);
 }

@@ -69,10 +69,10 @@ internal sealed class ObjectShape
     /// <summary>Returns the position of a member among the <see cref="Parameters"/>, or -1.</summary>
     public int PositionOf(MemberInfo member) => Array.FindIndex(Parameters, parameter => Matches(parameter, member));
 
-    /// <summary>Type arguments stand for the content of collections, tuples and nullable values.</summary>
+    /// <summary>Type arguments stand for the content of collections, and of the framework's wrappers such as nullable values.</summary>
     private static IEnumerable<Type> PartsOf(Type type) =>
     [
-        .. type.GenericTypeArguments,
+        .. type.Assembly == typeof(object).Assembly ? type.GenericTypeArguments : [],
         .. type.GetInterfaces().Where(face => face.IsAssignableTo(typeof(IEnumerable))).SelectMany(face => face.GenericTypeArguments),
         .. type.HasElementType ? [type.GetElementType()!] : Type.EmptyTypes,
         .. type.GetCustomAttributes<UnionAttribute>().Select(union => union.SubType),

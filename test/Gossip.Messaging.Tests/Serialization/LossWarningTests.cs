@@ -11,7 +11,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.Messaging.Tests.Serialization;
 
-/// <summary>The warnings about data that the default serializer loses. Losses are kept for each type of message, so tests share none.</summary>
+/// <summary>
+/// The warnings about data that the default serializer loses. The process keeps the losses of each type of message, so a test that
+/// expects none uses types of its own.
+/// </summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [SuppressMessage("Design", "CA1034", Justification = "The serializer needs public types.")]
 [SuppressMessage("Performance", "CA1815", Justification = "The shapes under test.")]
@@ -50,6 +53,8 @@ public sealed class LossWarningTests : IDisposable
         AssertWarns(new Dictionary<string, List<Amount>> { ["tea"] = [Amount.Of(7)] });
         AssertWarns(new Amounts { Amount.Of(7) });
         AssertWarns((1, Amount.Of(7)));
+        AssertWarns<IEnumerable<Amount>>([Amount.Of(7)]);
+        AssertWarns<ReadOnlyMemory<Amount>>(new[] { Amount.Of(7) });
 
         static void AssertWarns<T>(T value)
         {
