@@ -49,7 +49,10 @@ public static class GossipJobsExtensions
     /// <param name="cron">
     /// A cron expression of crontab, Azure Functions, Quartz or AWS, or a macro such as <c>@daily</c>. Separate several with semicolons.
     /// </param>
-    /// <param name="timeZone">The time zone of the expression, such as <c>Europe/Berlin</c>.</param>
+    /// <param name="timeZone">
+    /// The time zone of the expression, such as <c>Europe/Berlin</c>. A time that daylight saving time repeats is due once, unless the
+    /// expression's second, minute or hour has a <c>*</c>, a range or a step.
+    /// </param>
     /// <param name="configure">Changes the options. Called immediately.</param>
     /// <returns>The services.</returns>
     /// <exception cref="ArgumentException">The expression, the zone or an option is not valid, or another job has the name.</exception>

@@ -85,7 +85,8 @@ internal static partial class CronDialects
 
     private static CronExpression Read(string[] fields) => fields.Any(Jitter().IsMatch)
         ? throw new FormatException("H is not supported.")
-        : CronExpression.Parse(string.Join(' ', CronSteps.Rewrite(fields)), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+        : CronExpression.Parse(
+            string.Join(' ', CronSteps.Rewrite(fields)), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
 
     private static bool HasWeekdayZero(string field) => WeekdayNumber().Matches(field).Any(number => number.Groups[1].Value == "0");
 

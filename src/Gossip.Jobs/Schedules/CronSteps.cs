@@ -55,6 +55,6 @@ internal static partial class CronSteps
     /// <param name="Length">How many values the field has.</param>
     /// <param name="Unit">What it counts.</param>
     /// <param name="First">Its first value.</param>
-    /// <param name="IsTimeOfDay">Whether it is the second, minute or hour. In the other fields, Cronos takes a step of their length.</param>
+    /// <param name="IsTimeOfDay">Whether it is the second, minute or hour. In the others, Cronos takes a step of their length.</param>
     private sealed record Field(int Length, string Unit, string First, bool IsTimeOfDay);
 }
