@@ -18,8 +18,9 @@ public static class GossipJobsExtensions
     /// </summary>
     /// <typeparam name="TService">
     /// The service, such as a <see cref="BackgroundService"/>. It is created in its own scope each time this instance gets the job, unless the application
-    /// registers the type itself, before or after this call. Other services cannot inject it otherwise. If it throws or cannot be created,
-    /// <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves.
+    /// registers the type itself. Other services cannot inject it otherwise. If it throws or cannot be created,
+    /// <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves. Register it before this call if the container
+    /// cannot construct it, as with a <c>required string</c> under Autofac, or an open generic whose constraint does not fit.
     /// </typeparam>
     /// <param name="services">The services.</param>
     /// <param name="configure">Changes the options. Called immediately.</param>
