@@ -18,8 +18,9 @@ public static class GossipJobsExtensions
     /// </summary>
     /// <typeparam name="TService">
     /// The service, such as a <see cref="BackgroundService"/>. It is created in its own scope each time this instance gets the job, unless the application
-    /// registers the type itself, before or after this call. Other services cannot inject it otherwise. If it throws or cannot be created,
-    /// <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves.
+    /// registers the type itself. Other services cannot inject it otherwise. If it throws or cannot be created,
+    /// <c>HostOptions.BackgroundServiceExceptionBehavior</c> applies, and the job moves. Register it before this call if the container
+    /// cannot construct it, as with a <c>required string</c> under Autofac, or an open generic whose constraint does not fit.
     /// </typeparam>
     /// <param name="services">The services.</param>
     /// <param name="configure">Changes the options. Called immediately.</param>
@@ -49,7 +50,10 @@ public static class GossipJobsExtensions
     /// <param name="cron">
     /// A cron expression of crontab, Azure Functions, Quartz or AWS, or a macro such as <c>@daily</c>. Separate several with semicolons.
     /// </param>
-    /// <param name="timeZone">The time zone of the expression, such as <c>Europe/Berlin</c>.</param>
+    /// <param name="timeZone">
+    /// The time zone of the expression, such as <c>Europe/Berlin</c>. A time that daylight saving time repeats is due once, unless the
+    /// expression's second, minute or hour has a <c>*</c>, a range or a step.
+    /// </param>
     /// <param name="configure">Changes the options. Called immediately.</param>
     /// <returns>The services.</returns>
     /// <exception cref="ArgumentException">The expression, the zone or an option is not valid, or another job has the name.</exception>
