@@ -12,6 +12,7 @@ internal sealed partial class GrafanaTests : TelemetryTest
 {
     private const string Most = "Live members, by the node that sees most";
     private const string Fewest = "Live members, by the node that sees fewest";
+    private const string Unseen = "Nodes that some node does not see";
 
     private static readonly JsonNode Dashboard = JsonNode.Parse(Repository.Read("docs/grafana-dashboard.json"))!;
 
@@ -88,10 +89,44 @@ internal sealed partial class GrafanaTests : TelemetryTest
 
         store.Expect(QueryOf(Most), ("{}", 2));
         store.Expect(QueryOf(Fewest), ("{}", 1));
+        store.Expect(QueryOf(Unseen), ("{}", 2));
         store.Expect(QueryOf("Failed members"), ("{}", 0));
         store.Expect(QueryOf("Nodes whose packets are blocked"), ("{}", 0));
         store.Expect($"count_values(\"seen\", {QueryOf("Live members")})", ("{seen=\"2\"}", 2), ("{seen=\"1\"}", 1));
         store.Expect($"count(group by ({LegendOf("Live members")}) ({QueryOf("Live members")}))", ("{}", 3));
+        await store.VerifyAsync();
+    }
+
+    [Test]
+    public async Task A_cluster_that_is_split_into_two_and_two_shows_as_split(
+        [ValueSource(typeof(MetricRoute), nameof(MetricRoute.All))] MetricRoute route)
+    {
+        Cluster[] nodes = [await StartAsync(Patient), await StartAsync(Patient), await StartAsync(Patient), await StartAsync(Patient)];
+        await JoinAsync(nodes[0], nodes[1]);
+        await JoinAsync(nodes[2], nodes[3]);
+        var store = new Promtool((await ExportAsync(nodes)).Select(route.Deliver));
+
+        store.Expect(QueryOf(Unseen), ("{}", 2));
+        store.Expect($"count_values(\"seen\", {QueryOf("Live members")})", ("{seen=\"2\"}", 4));
+        store.Expect(ReportingNodes(), ("{}", 4));
+        if (MetricRoute.WithChoices.Contains(route))
+        {
+            store.Expect(QueryOf(Unseen, node: nodes[0].LocalMember.Name), ("{}", 2));
+            store.Expect(ReportingNodes(node: nodes[0].LocalMember.Name), ("{}", 4));
+        }
+
+        await store.VerifyAsync();
+    }
+
+    [Test]
+    public async Task A_member_that_sends_no_metrics_does_not_show_as_a_split(
+        [ValueSource(typeof(MetricRoute), nameof(MetricRoute.All))] MetricRoute route)
+    {
+        Cluster reporting = await StartAsync(Patient);
+        await JoinAsync(reporting, await StartAsync(Patient));
+        var store = new Promtool((await ExportAsync([reporting])).Select(route.Deliver));
+
+        store.Expect(QueryOf(Unseen), ("{}", 0));
         await store.VerifyAsync();
     }
 
@@ -109,6 +144,8 @@ internal sealed partial class GrafanaTests : TelemetryTest
 
         store.Expect(QueryOf(Most), members);
         store.Expect(QueryOf(Fewest), members);
+        store.Expect(ReportingNodes(), members);
+        store.Expect(QueryOf(Unseen), ($"{{{label}=\"orders\"}}", 0), ($"{{{label}=\"metrics\"}}", 0));
         await store.VerifyAsync();
     }
 
@@ -134,11 +171,16 @@ internal sealed partial class GrafanaTests : TelemetryTest
         return [.. scrape.Series.Where(series => names.Contains(series.Labels["otel_scope_gossip_node"]))];
     }
 
-    private static string QueryOf(string panel) => Fill(Targets.Single(target => target.Panel == panel).Query);
+    /// <summary>Returns the first query of a panel.</summary>
+    private static string QueryOf(string panel, string node = ".*") =>
+        Fill(Targets.First(target => target.Panel == panel).Query, node: node);
+
+    private static string ReportingNodes(string node = ".*") =>
+        Fill(Targets.Single(target => target.Legend.EndsWith("nodes that report", StringComparison.Ordinal)).Query, node: node);
 
     /// <summary>Returns the labels that name the lines of a panel.</summary>
     private static string LegendOf(string panel) =>
-        string.Join(", ", Label().Matches(Targets.Single(target => target.Panel == panel).Legend).Select(label => label.Groups[1].Value));
+        string.Join(", ", Label().Matches(Targets.First(target => target.Panel == panel).Legend).Select(label => label.Groups[1].Value));
 
     /// <summary>Returns a query for the values that a variable offers.</summary>
     private static string ChoicesOf(string name)
