@@ -28,9 +28,15 @@ internal sealed class Promtool(IEnumerable<Series> stored)
             ["promql_expr_test"] = _expectations.DeepClone(),
         };
 
+        await RunAsync(new JsonObject { ["tests"] = new JsonArray(test) });
+    }
+
+    /// <summary>Fails unless all tests of a test file pass.</summary>
+    public static async Task RunAsync(JsonObject content)
+    {
         // JSON is also YAML.
         string file = Path.Combine(TemporaryFolder.Create("promtool"), "test.yml");
-        await File.WriteAllTextAsync(file, new JsonObject { ["tests"] = new JsonArray(test) }.ToJsonString());
+        await File.WriteAllTextAsync(file, content.ToJsonString());
         (int exitCode, string output, string errors) = await ChildProcess.RunAsync("promtool", "test", "rules", file);
         Assert.That(exitCode, Is.Zero, $"{output}\n{errors}");
     }
