@@ -30,6 +30,32 @@ internal sealed class AccessCodeTests
     }
 
     [Test]
+    public async Task Instances_without_a_key_take_only_their_own_code()
+    {
+        await using Site first = await Site.StartAsync(new MadeUpNode(3), "Production");
+        await using Site second = await Site.StartAsync(new MadeUpNode(3), "Production");
+        string code = await CodeAsync(first);
+
+        Assert.That(((await first.GetAsync(query: code)).Status, (await second.GetAsync(query: code)).Status), Is.EqualTo((200, 403)));
+    }
+
+    [Test]
+    public async Task A_code_ends_with_its_key()
+    {
+        var keyring = new Keyring(Key);
+        await using Site site = await Site.StartAsync(new MadeUpNode(3) { Keyring = keyring }, "Production");
+        string code = await CodeAsync(site);
+        byte[] next = Keyring.GenerateKey();
+        keyring.Add(next);
+        keyring.Use(next);
+        Assert.That((await site.GetAsync(query: code)).Status, Is.EqualTo(200));
+
+        keyring.Remove(Key);
+
+        Assert.That((await site.GetAsync(query: code)).Status, Is.EqualTo(403));
+    }
+
+    [Test]
     public async Task A_code_lasts_a_day_and_then_the_log_has_a_new_one()
     {
         var time = new FakeTimeProvider();

@@ -17,18 +17,22 @@ internal sealed class AdmissionTests
         Assert.That((await site.GetAsync("192.0.2.7")).Status, Is.EqualTo(200));
     }
 
-    [TestCase("text/html")]
-    [TestCase("application/json")]
-    [TestCase("text/event-stream")]
-    public async Task In_production_the_page_and_its_data_are_closed_without_a_policy(string accept)
+    [TestCase("Production", "text/html", "")]
+    [TestCase("Production", "application/json", "")]
+    [TestCase("Production", "text/event-stream", "")]
+    [TestCase("Production", "*/*", "?gossip-file=script")]
+    [TestCase("Production", "application/json", "?gossip-file=style")]
+    [TestCase("Staging", "application/json", "")]
+    [TestCase("Development2", "application/json", "")]
+    public async Task Outside_Development_all_is_closed_without_a_policy(string environment, string accept, string query)
     {
-        await using Site site = await Site.StartAsync(new MadeUpNode(3), "Production");
+        await using Site site = await Site.StartAsync(new MadeUpNode(3), environment);
 
         // As a reverse proxy on the same machine forwards it, without a header that says so.
-        (int status, string type, _, string body) = await site.GetAsync("127.0.0.1", accept);
+        (int status, string type, _, string body) = await site.GetAsync("127.0.0.1", accept, query).WaitAsync(Patience.Limit);
 
         Assert.That((status, type), Is.EqualTo((403, "text/plain; charset=utf-8")));
-        Assert.That(body, Does.Contain("RequireAuthorization").And.Not.Contain("shop-1"));
+        Assert.That(body, Does.Contain("RequireAuthorization").And.Not.Contain("shop-1").And.Not.Match("[0-9a-f]{32}"));
     }
 
     [Test]
@@ -47,6 +51,8 @@ internal sealed class AdmissionTests
     [TestCase("::1", true)]
     [TestCase("::ffff:127.0.0.1", true)]
     [TestCase("192.0.2.7", false)]
+    [TestCase("10.0.0.7", false)]
+    [TestCase("fe80::7", false)]
     [TestCase(null, false)]
     public async Task The_code_from_the_log_opens_the_page_on_the_same_machine_only(string? from, bool isOpen)
     {
@@ -57,6 +63,8 @@ internal sealed class AdmissionTests
         Assert.That((await site.GetAsync(from, query: query)).Status, Is.EqualTo(isOpen ? 200 : 403));
         Assert.That((await site.GetAsync(from, query: "?code=")).Status, Is.EqualTo(403));
         Assert.That((await site.GetAsync(from, query: $"{query}0")).Status, Is.EqualTo(403));
+        Assert.That((await site.GetAsync(from, query: query[..^1])).Status, Is.EqualTo(403));
+        Assert.That((await site.GetAsync(from)).Status, Is.EqualTo(403), "each request needs the code");
     }
 
     [TestCase("operator", 200)]

@@ -215,6 +215,15 @@ internal sealed class SharedKeysTests : InstanceTest
         Throws.InvalidOperationException.With.Message.Contains("not encrypted").And.Message.Contains("Gossip:Keys"));
 
     [Test]
+    public async Task A_cluster_with_a_key_that_sends_in_clear_is_refused([Values] bool verifiesIncoming) => await Assert.ThatAsync(
+        () => StartAsync("a", protection => protection.Services.PostConfigure<GossipOptions>(options =>
+        {
+            options.VerifyIncoming = verifiesIncoming;
+            options.VerifyOutgoing = false;
+        })),
+        Throws.InvalidOperationException.With.Message.Contains("not encrypted"));
+
+    [Test]
     public async Task A_missing_messenger_is_named()
     {
         IHost host = Hosts.Build(services => services.AddDataProtection().PersistKeysToGossip(FolderOf("a")));

@@ -14,7 +14,9 @@ internal sealed class TestAuthority : IDisposable
     /// <param name="name">Its common name. That of an intermediate gets a unique ending, so that no store has its namesake.</param>
     /// <param name="parent">The issuer, if this is an intermediate authority.</param>
     /// <param name="uses">The uses to which it restricts its certificates. By default it allows all.</param>
-    public TestAuthority(string name = "Test authority", TestAuthority? parent = null, string[]? uses = null)
+    /// <param name="extension">A further extension of its certificate.</param>
+    public TestAuthority(
+        string name = "Test authority", TestAuthority? parent = null, string[]? uses = null, X509Extension? extension = null)
     {
         _isIntermediate = parent is not null;
         CertificateRequest request = _key.Request(new(_isIntermediate ? $"CN={name} {Guid.NewGuid():N}" : $"CN={name}"));
@@ -24,6 +26,11 @@ internal sealed class TestAuthority : IDisposable
         if (uses is not null)
         {
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. uses.Select(use => new Oid(use))], critical: false));
+        }
+
+        if (extension is not null)
+        {
+            request.CertificateExtensions.Add(extension);
         }
 
         DateTimeOffset now = DateTimeOffset.UtcNow;
@@ -61,11 +68,15 @@ internal sealed class TestAuthority : IDisposable
     }
 
     /// <summary>A certificate that says where this authority publishes what it has revoked.</summary>
-    public X509Certificate2 IssueWithListAt(string nodeName, string address)
+    public X509Certificate2 IssueWithListAt(string nodeName, string address) =>
+        IssueWith(nodeName, CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([address]));
+
+    /// <summary>A certificate for a node, with a further extension.</summary>
+    public X509Certificate2 IssueWith(string nodeName, X509Extension extension)
     {
         using TestKey key = TestKey.Create();
         CertificateRequest request = Request(nodeName, key, usage: null);
-        request.CertificateExtensions.Add(CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([address]));
+        request.CertificateExtensions.Add(extension);
         request.CertificateExtensions.Add(KeyIdentifier);
         return Issue(request, key, fromHours: -1, untilHours: 1);
     }
@@ -89,9 +100,12 @@ internal sealed class TestAuthority : IDisposable
     {
         var builder = new CertificateRevocationListBuilder();
         Array.ForEach(revoked, certificate => builder.AddEntry(certificate));
-        return builder.Build(
-            Certificate.SubjectName, _key.Signer, 1, renewalDue, HashAlgorithmName.SHA256, KeyIdentifier, renewalDue.AddDays(-2));
+        return Sign(builder, renewalDue);
     }
+
+    /// <summary>Signs any revocation list.</summary>
+    public byte[] Sign(CertificateRevocationListBuilder list, DateTimeOffset renewalDue) => list.Build(
+        Certificate.SubjectName, _key.Signer, 1, renewalDue, HashAlgorithmName.SHA256, KeyIdentifier, renewalDue.AddDays(-2));
 
     /// <summary>Options of a node on loopback that trusts this authority and has a certificate of it.</summary>
     public TlsTransportOptions Options(string nodeName) => Options(nodeName, Issue(nodeName));

@@ -26,6 +26,19 @@ internal sealed class CacheSetupTests
     }
 
     [Test]
+    public void A_host_with_a_key_that_sends_in_clear_does_not_start()
+    {
+        IHost host = _hosts.Fixture.Build(services => services.AddGossipDistributedCache().AddGossip(_hosts.Fixture.Quick("plain"))
+            .Configure(options =>
+            {
+                options.Keyring = new Keyring(Keyring.GenerateKey());
+                options.VerifyOutgoing = false;
+            }));
+
+        Assert.That(() => host.StartAsync(), Throws.InvalidOperationException.With.Message.Contains("not encrypted"));
+    }
+
+    [Test]
     public void The_cache_wins_over_the_one_in_memory_in_either_order([Values] bool isFirst)
     {
         IHost host = _hosts.Fixture.Build(services => _ = isFirst

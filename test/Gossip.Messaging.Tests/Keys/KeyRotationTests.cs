@@ -144,6 +144,15 @@ public sealed class KeyRotationTests
     }
 
     [Test]
+    public void A_node_that_sends_plain_messages_does_not_change_its_key()
+    {
+        using var messengers = new MessengerFixture(1, configure: options => WithKeyring(options) with { VerifyOutgoing = false });
+
+        Assert.That(() => Rotate(messengers), Throws.InvalidOperationException);
+        Assert.That(Rings(messengers).Single(), Is.EqualTo(new[] { new byte[32] }));
+    }
+
+    [Test]
     public void A_failed_member_is_named_as_absent_even_to_a_new_node()
     {
         using var messengers = Encrypted(3);

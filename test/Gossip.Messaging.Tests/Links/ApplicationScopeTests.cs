@@ -47,6 +47,25 @@ public sealed class ApplicationScopeTests
     }
 
     [Test]
+    public void A_map_stays_in_the_application_if_either_side_says_so([Values(1, 3)] int careless, [Values] bool opensLast)
+    {
+        using MessengerFixture messengers = Start();
+        int[] order = opensLast ? [2, 4 - careless, careless] : [careless, 4 - careless, 2];
+        Dictionary<int, ReplicatedMap<int>> maps = [];
+        foreach (int node in order)
+        {
+            MessageScope scope = node == careless ? MessageScope.Cluster : MessageScope.Application;
+            maps[node] = messengers[node].Map<int>("map", new() { Scope = scope });
+            messengers.Cluster.Run(async () => await maps[node].SetAsync($"{node}", 0));
+            messengers.Advance(5);
+        }
+
+        messengers.Advance(60);
+
+        Assert.That(maps.OrderBy(map => map.Key).Select(map => string.Concat(map.Value.Keys.Order())), Is.EqualTo(["12", "12", "3"]));
+    }
+
+    [Test]
     [Category("Medium")]
     public void A_request_stays_in_the_application_if_either_side_says_so([Values] bool askerSaysSo)
     {

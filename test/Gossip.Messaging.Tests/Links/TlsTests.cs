@@ -54,7 +54,7 @@ public sealed class TlsTests
     }
 
     [Test]
-    public async Task A_member_cannot_open_a_link_under_the_name_of_another()
+    public async Task A_member_cannot_open_a_link_or_stream_under_the_name_of_another([Values("link", "stream")] string kind)
     {
         await using Cluster alice = await StartAsync("alice");
         await using Cluster bob = await StartAsync("bob");
@@ -63,11 +63,41 @@ public sealed class TlsTests
         await mallory.StartAsync(_limit.Token);
 
         var request = new ArrayBufferWriter<byte>();
-        PingMessage.Write(request, 1, "alice", sourceNode: "bob", linkSecret: [0]);
+        PingMessage.Write(request, 1, "alice", sourceNode: "bob", linkSecret: [0], linkKind: Enum.Parse<LinkKind>(kind, true));
         byte[] answer = await ExchangeAsync(mallory, alice, request);
 
         Assert.That((MessageType)answer[0], Is.EqualTo(MessageType.Error));
-        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain("'mallory' cannot open a link as 'bob'"));
+        Assert.That(Encoding.UTF8.GetString(answer), Does.Contain($"'mallory' cannot open a {kind} as 'bob'"));
+    }
+
+    /// <summary>The nodes have no messenger, whose link would end too and take the stream with it.</summary>
+    [Test]
+    [Category("Medium")]
+    public async Task A_stream_breaks_when_the_certificate_of_its_other_end_is_revoked([Values("dialler", "listener")] string revoked)
+    {
+        bool isRevoked = false;
+        await using Cluster dialler = await StartCheckingAsync("dialler"), listener = await StartCheckingAsync("listener");
+        var accepted = new TaskCompletionSource<Stream>(TaskCreationOptions.RunContinuationsAsynchronously);
+        listener.AsMessengerNode().AcceptStreams((_, _) => (accepted.SetResult, CancellationToken.None));
+        await using Stream? writer = await dialler.AsMessengerNode().OpenStreamAsync(listener.LocalMember, [1], default, _limit.Token);
+        await using Stream reader = await accepted.Task.WaitAsync(_limit.Token);
+        await writer!.WriteAsync(new byte[1], _limit.Token);
+        await reader.ReadExactlyAsync(new byte[1], _limit.Token);
+
+        Volatile.Write(ref isRevoked, true);
+
+        using var patience = new CancellationTokenSource(Patience.Limit);
+        await Assert.ThatAsync(async () => await reader.ReadAsync(new byte[1], patience.Token), Throws.InstanceOf<IOException>());
+
+        Task<Cluster> StartCheckingAsync(string name) => Cluster.StartAsync(GossipOptions.Local().Patient() with
+        {
+            NodeName = name,
+            Transport = new TlsTransport(_authority.Options(name) with
+            {
+                MaximumLinkAge = TimeSpan.FromSeconds(1),
+                IsRevoked = certificate => Volatile.Read(ref isRevoked) && certificate.Subject == $"CN={revoked}",
+            }),
+        });
     }
 
     [Test]

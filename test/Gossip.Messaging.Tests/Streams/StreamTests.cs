@@ -61,18 +61,15 @@ public sealed class StreamTests
     }
 
     [Test]
-    public void A_stream_breaks_when_its_key_is_removed()
+    public void A_stream_breaks_when_either_side_removes_its_key([Values(0, 1)] int remover)
     {
         byte[] former = Keyring.GenerateKey(), next = Keyring.GenerateKey();
-        var keyring = new Keyring(former);
-        using var messengers = new MessengerFixture(2, options: new GossipOptions { Keyring = keyring });
-        (Stream dialled, _) = Open(messengers);
+        using var messengers = new MessengerFixture(2, configure: options => options with { Keyring = new Keyring(next, former) });
+        (Stream dialled, Stream accepted) = Open(messengers);
 
-        keyring.Add(next);
-        keyring.Use(next);
-        keyring.Remove(former);
+        messengers[remover].Cluster.Context.Options.Keyring!.Remove(former);
 
-        Assert.That(() => Read(messengers, dialled, 1), Throws.InstanceOf<IOException>());
+        Assert.That(() => Read(messengers, remover == 0 ? accepted : dialled, 1), Throws.InstanceOf<IOException>());
     }
 
     [Test]

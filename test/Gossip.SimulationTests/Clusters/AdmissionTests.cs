@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.Simulation;
+using Gossip.Simulation.Network;
 using static Gossip.SimulationTests.Messaging.MessagingFixture;
 
 namespace Gossip.SimulationTests.Clusters;
@@ -88,6 +89,21 @@ public sealed class AdmissionTests
         cluster.Advance(TimeSpan.FromSeconds(10));
 
         Assert.That(strict.Cluster.TryGetMember(cluster.Nodes[1].Name, out Member? member) ? (member.State, member.Metadata.Length) : default, Is.EqualTo((MemberState.Alive, 9)));
+    }
+
+    [Test]
+    public void The_filter_decides_again_when_a_member_restarts([Values] bool isStillWanted, [Values] bool joinsDirectly)
+    {
+        var filter = new Filter(candidate => isStillWanted || candidate.Metadata.IsEmpty);
+        using VirtualCluster cluster = Strict(filter, out VirtualNode strict);
+        VirtualNode former = cluster.Nodes[2];
+
+        former.Crash(CrashKind.MachineLost);
+        VirtualNode restarted = cluster.AddNode(former.Name, options => options with { Metadata = new byte[1] }, former.EndPoint);
+        cluster.Run(() => restarted.JoinAsync(joinsDirectly ? strict : cluster.Nodes[1]));
+        cluster.Advance(Enough);
+
+        Assert.That(strict.Events.Any(change => !change.Member.Metadata.IsEmpty), Is.EqualTo(isStillWanted));
     }
 
     [Test]
@@ -214,6 +230,40 @@ public sealed class AdmissionTests
         Assert.That(allowed.Sees(outside));
         Assert.That(guarded.StateOf(outside), Is.Null);
         Assert.That(guarded.Sees(allowed));
+    }
+
+    [Test]
+    public void No_table_makes_a_node_list_or_contact_an_address_outside_its_networks(
+        [Values(MemberState.Alive, MemberState.Suspect)] MemberState state, [Values] bool hasFailedBefore, [Values] bool isOutside)
+    {
+        using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { HealInterval = TimeSpan.Zero });
+        RecordingTransport sent = null!;
+        VirtualNode guarded = cluster.AddNode(configure: options => options with
+        {
+            AllowedNetworks = Networks("10.0.0.0/24"),
+            Transport = sent = new RecordingTransport(options.Transport!),
+        });
+        if (hasFailedBefore)
+        {
+            VirtualNode former = cluster.AddNode("moved");
+            cluster.Run(() => former.JoinAsync(guarded));
+            former.Crash(CrashKind.ProcessLost);
+            Assert.That(cluster.RunUntil(() => guarded.Cluster.Members.KnownCount == 1, TimeSpan.FromMinutes(5)), "it is forgotten");
+        }
+
+        IPEndPoint address = IPEndPoint.Parse(isOutside ? "10.7.0.1:7946" : "10.0.0.99:7946");
+        cluster.AddNode("moved", endPoint: address);
+        Member moved = Member.AtStart(GossipOptions.Lan(), "moved", address, default);
+        VirtualNode lister = cluster.AddNode("lister", options => options with
+        {
+            KnownMembers = [moved.With(state, incarnation: 9, options.TimeProvider)],
+        });
+        cluster.Run(() => lister.JoinAsync(guarded));
+        cluster.Advance(Enough);
+
+        IEnumerable<IPEndPoint> contacted = [.. sent.Packets.Select(packet => packet.To), .. sent.Streams.Select(stream => stream.To)];
+        Assert.That(contacted.Contains(address), Is.EqualTo(!isOutside));
+        Assert.That(guarded.Events.Any(change => change.Member.EndPoint.Equals(address)), Is.EqualTo(!isOutside));
     }
 
     [Test]

@@ -165,7 +165,7 @@ public sealed class ReplayTests : IAsyncDisposable
             await packets.SendAsync(bytes, target);
         }
 
-        foreach ((MemoryStream bytes, _) in Enumerable.Repeat(_recorded.Streams.ToArray(), 3).SelectMany(recorded => recorded))
+        foreach ((MemoryStream bytes, _, _) in Enumerable.Repeat(_recorded.Streams.ToArray(), 3).SelectMany(recorded => recorded))
         {
             using var connection = new TcpClient();
             await connection.ConnectAsync(target);

@@ -35,6 +35,7 @@ public sealed class RevocationFileTests
         Row("in DER and PEM", [.. First, .. Utf8(B)]),
         Row("with a certificate", Utf8(A + Pem(Two.Certificate) + B)),
         Row("two of one authority", Utf8(A + B + Pem(Label, One.RevocationList()))),
+        Row("two of one authority, the empty one first", Utf8(Pem(Label, One.RevocationList()) + A + B)),
     ];
 
     /// <summary>Releases up to 0.15 started with each of these.</summary>
@@ -68,6 +69,28 @@ public sealed class RevocationFileTests
 
         Assert.That(Revoked.Append(One.Issue("c")).Select(lists.Contains), Is.EqualTo([true, true, false]));
         Assert.That(warnings, Is.Empty);
+    }
+
+    [TestCase(null)]
+    [TestCase(X509RevocationReason.Unspecified)]
+    [TestCase(X509RevocationReason.KeyCompromise)]
+    [TestCase(X509RevocationReason.Superseded)]
+    [TestCase(X509RevocationReason.CessationOfOperation)]
+    [TestCase(X509RevocationReason.CertificateHold)]
+    public void Each_entry_of_a_list_applies_whatever_its_reason_and_serial_number(X509RevocationReason? reason)
+    {
+        using TestKey key = TestKey.Create();
+        byte[] longNumber = [.. Enumerable.Repeat((byte)0xF1, 18)];
+        byte[][] serialNumbers = [[1], [0x80], [1, 2, 3], [1, .. longNumber], [2, .. longNumber]];
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        X509Certificate2[] certificates = Array.ConvertAll(
+            serialNumbers, number => key.Request(new("CN=a")).Create(One.Certificate.SubjectName, key.Signer, now, now, number));
+        var list = new CertificateRevocationListBuilder();
+        Array.ForEach(certificates[..^1], certificate => list.AddEntry(certificate, reason: reason));
+
+        RevocationLists lists = Read(One.Sign(list, now.AddDays(1))).Lists;
+
+        Assert.That(certificates.Select(lists.Contains), Is.EqualTo([true, true, true, true, false]));
     }
 
     [TestCaseSource(nameof(FilesWithAnUnreadList))]

@@ -15,6 +15,15 @@ public sealed class TlsPeerVerifierTests : TlsFixture
     private TlsMetrics _metrics = null!;
     private FakeTimeProvider _time = null!;
 
+    /// <summary>How a node stops trusting a peer.</summary>
+    public enum Withdrawal
+    {
+        Root,
+        Intermediate,
+        Callback,
+        Name,
+    }
+
     [SetUp]
     public void CreateClock()
     {
@@ -232,6 +241,51 @@ public sealed class TlsPeerVerifierTests : TlsFixture
     }
 
     [Test]
+    public async Task A_link_ends_at_a_later_check_if_its_trust_is_withdrawn_then([Values] Withdrawal withdrawal)
+    {
+        using var other = new TestAuthority("Other");
+        using var issuer = new TestAuthority("Issuer", Authority);
+        X509Certificate2 bob = issuer.Issue("bob");
+        string authorities = Write(Pem(other.Certificate) + Pem(Authority.Certificate));
+        string list = Write(other.RevocationList());
+        bool isWithdrawn = false;
+        var timers = new CountedTimers(_time, LinkAge);
+        TlsPeerVerifier verifier = Verifier(Alice with
+        {
+            TimeProvider = timers,
+            TrustedAuthorities = null,
+            TrustedAuthoritiesPath = authorities,
+            RevocationListPath = list,
+            IsRevoked = _ => isWithdrawn && withdrawal == Withdrawal.Callback,
+            PeerIdentity = TlsPeerIdentity.FromRule((_, _) => !(isWithdrawn && withdrawal == Withdrawal.Name)),
+        });
+        verifier.Prepare();
+        Task link = verifier.WaitUntilInvalidAsync([bob.RawData, issuer.Certificate.RawData], "bob", Deadline);
+        Assert.That(await PassesCheckAsync());
+
+        isWithdrawn = true;
+        if (withdrawal == Withdrawal.Root)
+        {
+            await File.WriteAllTextAsync(authorities, Pem(other.Certificate));
+        }
+        else if (withdrawal == Withdrawal.Intermediate)
+        {
+            await File.WriteAllTextAsync(list, Pem("X509 CRL", Authority.RevocationList(issuer.Certificate)));
+        }
+
+        Assert.That(await PassesCheckAsync(), Is.False);
+        await link;
+
+        async Task<bool> PassesCheckAsync()
+        {
+            int waits = timers.Count;
+            _time.Advance(LinkAge);
+            await EventuallyAsync(() => timers.Count > waits || link.IsCompleted);
+            return !link.IsCompleted;
+        }
+    }
+
+    [Test]
     public async Task A_link_whose_certificate_expires_at_its_check_waits_for_no_file()
     {
         X509Certificate2 bob = Authority.Issue("bob");
@@ -266,7 +320,9 @@ public sealed class TlsPeerVerifierTests : TlsFixture
     }
 
     /// <summary>Shows when a wait has begun, so that the test moves the clock only afterwards.</summary>
-    private sealed class CountedTimers(TimeProvider time) : TimeProvider
+    /// <param name="time">The clock.</param>
+    /// <param name="shortest">Shorter waits, such as those for a file, are not counted.</param>
+    private sealed class CountedTimers(TimeProvider time, TimeSpan shortest = default) : TimeProvider
     {
         private int _count;
 
@@ -277,7 +333,11 @@ public sealed class TlsPeerVerifierTests : TlsFixture
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             ITimer timer = time.CreateTimer(callback, state, dueTime, period);
-            Interlocked.Increment(ref _count);
+            if (dueTime >= shortest)
+            {
+                Interlocked.Increment(ref _count);
+            }
+
             return timer;
         }
     }

@@ -130,6 +130,23 @@ public sealed class TlsRevocationTests : TlsFixture
     }
 
     [Test]
+    public async Task A_stranger_cannot_make_a_node_download_its_issuer([Values] bool strangerDials)
+    {
+        using var server = new ListServer { Answer = [] };
+        using var strangers = new TestAuthority("Strangers");
+        var issuerAt = new X509AuthorityInformationAccessExtension(ocspUris: null, caIssuersUris: [server.Address]);
+        TlsTransport alice = await StartAsync("alice");
+        TlsTransport stranger = await StartAsync("stranger", strangers.IssueWith("stranger", issuerAt));
+
+        string refusal = strangerDials
+            ? await RefusalAsync(stranger, AddressOf("alice", alice))
+            : await RefusalAsync(alice, AddressOf("stranger", stranger));
+
+        Assert.That(refusal, Does.Contain("which is not trusted"));
+        Assert.That(server.Questions, Is.Zero);
+    }
+
+    [Test]
     public void A_list_without_a_trusted_signature_is_ignored()
     {
         using var strangers = new TestAuthority("Strangers");

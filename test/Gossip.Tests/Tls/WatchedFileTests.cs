@@ -84,6 +84,38 @@ public sealed class WatchedFileTests : TlsFixture
     }
 
     [Test]
+    public async Task A_file_is_read_again_if_only_its_time_or_only_its_length_changes([Values] bool isLink, [Values] bool keepsLength)
+    {
+        string target = Write(A.PadRight(3000));
+        DateTime written = File.GetLastWriteTimeUtc(target);
+        WatchedFile<X509Certificate2Collection> file = Watch(isLink ? LinkTo(target) : target);
+
+        await File.WriteAllTextAsync(target, B.PadRight(keepsLength ? 3000 : 3001));
+        File.SetLastWriteTimeUtc(target, keepsLength ? written.AddMinutes(-1) : written);
+        await RefreshAsync(file);
+
+        Assert.That(Subjects(file), Is.EqualTo(["CN=b"]));
+    }
+
+    [Test]
+    public async Task A_file_of_the_same_length_is_read_again_when_Kubernetes_replaces_its_folder()
+    {
+        SymbolicLinks.Require();
+        string first = Write(A.PadRight(3000));
+        string second = Write(B.PadRight(3000));
+        File.SetLastWriteTimeUtc(second, File.GetLastWriteTimeUtc(first).AddMinutes(1));
+        string data = Path.Combine(TemporaryFolder.Create("mount"), "..data");
+        Directory.CreateSymbolicLink(data, Path.GetDirectoryName(first)!);
+        WatchedFile<X509Certificate2Collection> file = Watch(LinkTo(Path.Combine(data, Path.GetFileName(first))));
+
+        Directory.Delete(data);
+        Directory.CreateSymbolicLink(data, Path.GetDirectoryName(second)!);
+        await RefreshAsync(file);
+
+        Assert.That(Subjects(file), Is.EqualTo(["CN=b"]));
+    }
+
+    [Test]
     public async Task A_cancelled_wait_is_no_fault_of_the_file()
     {
         string path = Write(A);
@@ -95,6 +127,12 @@ public sealed class WatchedFileTests : TlsFixture
         await Assert.ThatAsync(() => refreshing, Throws.InstanceOf<OperationCanceledException>());
         Assert.That(file.Fault, Is.Null);
         await hanging.WaitForReaderAsync();
+    }
+
+    private static string LinkTo(string target)
+    {
+        SymbolicLinks.Require();
+        return File.CreateSymbolicLink(Path.Combine(TemporaryFolder.Create("link"), "link"), target).FullName;
     }
 
     private static WatchedFile<X509Certificate2Collection> Watch(string path)

@@ -133,6 +133,26 @@ public sealed class LayeredPacketTests
     }
 
     [Test]
+    public void Plaintext_in_any_layers_is_dropped_also_after_an_encrypted_packet(
+        [Values("", "shop")] string label, [Values] bool compress, [Values] bool crc, [Values(1, 2)] int messages)
+    {
+        LayerSettings settings = Layers.Encrypted(new Keyring(Layers.Key(), Layers.Key(16)), label);
+        var reader = new PacketReader(settings);
+        var handler = new RecordingHandler();
+
+        foreach (LayerSettings sender in (LayerSettings[])[Layers.Labelled(label), settings, Layers.Labelled(label)])
+        {
+            var writer = new PacketWriter(1400, sender);
+            writer.Begin(1400);
+            Assert.That(Enumerable.Range(0, messages).All(_ => writer.TryAdd(Message)));
+            reader.Read(writer.Finish(new PacketLayers(compress, crc)).ToArray(), handler);
+        }
+
+        Assert.That(handler.Messages, Has.Count.EqualTo(messages));
+        Assert.That(handler.Drops, Is.EqualTo([DropReason.Undecryptable, DropReason.Undecryptable]));
+    }
+
+    [Test]
     public void Plaintext_packets_are_read_while_a_cluster_moves_to_encryption()
     {
         var moving = new LayerSettings { Keyring = Layers.Ring(), VerifyIncoming = false };

@@ -93,12 +93,8 @@ public sealed class LayeredStreamTests
     }
 
     [TestCase("0a00000000"), TestCase("0a0000001c"), TestCase("0a01400401"), TestCase("0affffffff"), TestCase("0a80000000")]
-    public void An_impossible_length_is_refused_before_its_bytes_arrive(string hex)
-    {
-        var stream = new TrickleStream(Convert.FromHexString(hex), int.MaxValue, stallsAtEnd: true);
-
-        Assert.That(() => ReadAsync(stream, Layers.Encrypted()), Refused("claims another length"));
-    }
+    public void An_impossible_length_is_refused_before_its_bytes_arrive(string hex) =>
+        Assert.That(() => ReadAsync(Convert.FromHexString(hex), Layers.Encrypted()), Refused("claims another length"));
 
     [TestCase("0a01400000"), TestCase("0a0000001d"), TestCase("0a0100000000112233")]
     public void A_claimed_length_allocates_nothing(string hex)
@@ -109,12 +105,55 @@ public sealed class LayeredStreamTests
         Assert.That(stream.LargestReadAsked, Is.LessThan(10_000));
     }
 
+    /// <summary>A reader that asks for a second byte finds the end of the stream, and reports that instead.</summary>
     [Test]
-    public void A_message_in_clear_is_refused_at_its_first_byte([Values(0, 2, 6, 8, 9, 13)] byte type)
+    public void A_message_in_clear_is_refused_at_its_first_byte([Values] bool isAnswer)
     {
-        var stream = new TrickleStream([type], int.MaxValue, stallsAtEnd: true);
+        StreamRole role = isAnswer ? StreamRole.Dialler : StreamRole.Listener;
+        foreach (MessageType type in Enum.GetValues<MessageType>().Except([MessageType.Encrypted, MessageType.Label]))
+        {
+            Assert.That(() => ReadAsync([(byte)type], Layers.Encrypted(), role), Refused("not encrypted"), $"{type}");
+        }
+    }
 
-        Assert.That(() => ReadAsync(stream, Layers.Encrypted()), Refused("not encrypted"));
+    [Test]
+    public async Task Each_message_of_a_connection_needs_the_key_and_the_label(
+        [Values("the same", "no key", "another key", "another label")] string sealedWith,
+        [Values(0, 1, 2)] int earlierMessages,
+        [Values] bool isAnswer,
+        [Values] bool compress)
+    {
+        LayerSettings settings = Layers.Encrypted(label: "shop");
+        LayerSettings sender = sealedWith switch
+        {
+            "no key" => Layers.Labelled("shop"),
+            "another key" => Layers.Encrypted(Layers.Ring(32, 7), "shop"),
+            "another label" => Layers.Encrypted(label: "blog"),
+            _ => settings,
+        };
+        byte[] valid = await SendAsync(settings, StreamRole.Listener);
+        byte[] bytes =
+        [
+            .. isAnswer ? [] : LabelLayer.Encode("shop"u8),
+            .. Enumerable.Repeat(valid, earlierMessages).SelectMany(message => message),
+            .. await SendAsync(sender, StreamRole.Listener, compress),
+        ];
+        using MessageStreamReader reader = Reader(bytes, settings, isAnswer ? StreamRole.Dialler : StreamRole.Listener, bytesPerRead: 1);
+        for (int i = 0; i < earlierMessages; i++)
+        {
+            Assert.That(await ReadNextAsync(), Is.EqualTo(Payload));
+        }
+
+        await Assert.ThatAsync(ReadNextAsync, sender == settings
+            ? Is.EqualTo(Payload)
+            : Throws.InstanceOf<WireException>().And.Matches<WireException>(exception => exception.Fault == WireFault.WrongKey));
+
+        async Task<byte[]> ReadNextAsync()
+        {
+            Assert.That(await reader.HasNextAsync(default));
+            await reader.ReadTypeAsync(default);
+            return (await reader.ReadUserMessageAsync(default)).ToArray();
+        }
     }
 
     [Test]
@@ -143,7 +182,7 @@ public sealed class LayeredStreamTests
 
     [Test]
     public void A_missing_label_is_noticed_at_the_first_byte() =>
-        Assert.That(() => ReadAsync(new TrickleStream([8], 1, stallsAtEnd: true), Layers.Labelled("a")), Refused("missing"));
+        Assert.That(() => ReadAsync([8], Layers.Labelled("a")), Refused("missing"));
 
     [Test]
     public void An_answer_with_a_label_is_refused() =>

@@ -3,14 +3,15 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Transports;
 
-namespace Gossip.Tests.Clusters;
+namespace Gossip.TestSupport.Doubles;
 
 /// <summary>Records every packet and every stream that a node sends, as an attacker on the path could.</summary>
 internal sealed class RecordingTransport(ITransport inner) : ITransport
 {
     public ConcurrentQueue<(byte[] Bytes, IPEndPoint To)> Packets { get; } = new();
 
-    public ConcurrentQueue<(MemoryStream Bytes, IPEndPoint To)> Streams { get; } = new();
+    /// <summary>What was sent and answered on each connection that the node has opened.</summary>
+    public ConcurrentQueue<(MemoryStream Bytes, MemoryStream Answer, IPEndPoint To)> Streams { get; } = new();
 
     /// <summary>Where connections lead instead, if anywhere.</summary>
     public IPEndPoint? Detour { get; set; }
@@ -32,13 +33,15 @@ internal sealed class RecordingTransport(ITransport inner) : ITransport
     public async ValueTask<Stream> ConnectAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         var bytes = new MemoryStream();
-        Streams.Enqueue((bytes, destination.EndPoint));
-        return new RecordedStream(await inner.ConnectAsync(destination with { EndPoint = Detour ?? destination.EndPoint }, cancellationToken), bytes);
+        var answer = new MemoryStream();
+        Streams.Enqueue((bytes, answer, destination.EndPoint));
+        Stream stream = await inner.ConnectAsync(destination with { EndPoint = Detour ?? destination.EndPoint }, cancellationToken);
+        return new RecordedStream(stream, bytes, answer);
     }
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
-    private sealed class RecordedStream(Stream inner, MemoryStream bytes) : Stream
+    private sealed class RecordedStream(Stream inner, MemoryStream bytes, MemoryStream answer) : Stream
     {
         public override bool CanRead => true;
 
@@ -54,7 +57,12 @@ internal sealed class RecordingTransport(ITransport inner) : ITransport
             set => throw new NotSupportedException();
         }
 
-        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) => inner.ReadAsync(buffer, cancellationToken);
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            int count = await inner.ReadAsync(buffer, cancellationToken);
+            answer.Write(buffer.Span[..count]);
+            return count;
+        }
 
         public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
