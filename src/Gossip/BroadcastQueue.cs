@@ -1,8 +1,7 @@
 using System.Net;
-using Gossip.Broadcasting;
 using Gossip.Members;
-using Gossip.Messaging;
 using Gossip.Scheduling;
+using Gossip.UserMessages.Broadcasts;
 using Gossip.Wire;
 
 namespace Gossip;

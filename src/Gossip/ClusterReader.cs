@@ -6,7 +6,7 @@ using System.Text;
 using Gossip.Joining;
 using Gossip.Scheduling;
 using Gossip.Security;
-using Gossip.Synchronization;
+using Gossip.Synchronization.ViewRepair;
 using Gossip.Transports;
 using Gossip.Wire;
 

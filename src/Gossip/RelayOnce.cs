@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 using System.Security.Cryptography;
-using Gossip.Messaging;
+using Gossip.UserMessages.Broadcasts;
 
 namespace Gossip;
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Threading.Channels;
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.TestSupport.Layering;
@@ -14,10 +15,15 @@ public sealed class LayeringTests
     /// <summary>From the ground up. A folder may use only those before it, so there is no cycle.</summary>
     private static readonly string[] Floors =
     [
-        "Scheduling", "Transports", "Security", "Wire", "Diagnostics", "Supervision", "Members", "Events", "Load", "Dissemination", "Views",
-        "Pings", "Broadcasting", "Addresses", "Checks", "Links", "Transports.Tls", "Synchronization", "Crashes", "Lanes", "Messaging",
-        "Joining", "Repair", "Detection", "Reception", "Wiring",
+        "Scheduling", "Transports", "Security", "Wire", "Diagnostics", "Supervision", "Members", "Events",
+        "Load.JoinStorms", "Load", "Dissemination", "Views", "Pings", "Addresses", "Links", "Transports.Tls",
+        "Detection.Checks", "Detection.Crashes", "Detection", "Synchronization",
+        "UserMessages.Inbox", "UserMessages.Broadcasts", "UserMessages.Direct",
+        "Joining", "Reception", "Wiring",
     ];
+
+    /// <summary>These are parts of push/pull. They use its exchange, and its actor uses them, so they share its floor.</summary>
+    private static readonly string[] PartsOfSynchronization = ["Gossip.Synchronization.Joins", "Gossip.Synchronization.ViewRepair"];
 
     /// <summary>The core, and the transport that has a package of its own but uses internal parts of the core.</summary>
     private static readonly Assembly[] Library = [typeof(Cluster).Assembly, typeof(TlsTransport).Assembly];
@@ -26,6 +32,7 @@ public sealed class LayeringTests
     public void No_folder_depends_on_one_above_it()
     {
         Dictionary<string, int> floorOf = Floors.Index().ToDictionary(floor => $"Gossip.{floor.Item}", floor => floor.Index);
+        Array.ForEach(PartsOfSynchronization, part => floorOf[part] = floorOf["Gossip.Synchronization"]);
 
         string[] upward =
         [
@@ -50,7 +57,7 @@ public sealed class LayeringTests
             .Where(name => name.StartsWith("Gossip.", StringComparison.Ordinal))
             .Distinct();
 
-        Assert.That(folders, Is.SubsetOf(Floors.Select(name => $"Gossip.{name}")));
+        Assert.That(folders, Is.SubsetOf(Floors.Select(name => $"Gossip.{name}").Concat(PartsOfSynchronization)));
     }
 
     [Test]

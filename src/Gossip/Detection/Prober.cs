@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Gossip.Crashes;
+using Gossip.Detection.Crashes;
 using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Pings;

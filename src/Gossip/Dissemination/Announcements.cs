@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 using Gossip.Wire;
 

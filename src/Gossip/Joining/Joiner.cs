@@ -3,6 +3,7 @@ using Gossip.Diagnostics;
 using Gossip.Members;
 using Gossip.Pings;
 using Gossip.Synchronization;
+using Gossip.Synchronization.Joins;
 using Gossip.Transports;
 
 namespace Gossip.Joining;

@@ -1,3 +1,4 @@
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 using Gossip.Scheduling;
 

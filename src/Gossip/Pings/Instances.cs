@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Security.Cryptography;
-using Gossip.Messaging;
 using Gossip.Scheduling;
+using Gossip.UserMessages.Direct;
 using Gossip.Wire;
 
 namespace Gossip.Pings;

@@ -2,9 +2,10 @@ using System.Net;
 using System.Threading.Channels;
 using Gossip.Diagnostics;
 using Gossip.Members;
-using Gossip.Messaging;
 using Gossip.Pings;
 using Gossip.Transports;
+using Gossip.UserMessages.Broadcasts;
+using Gossip.UserMessages.Inbox;
 using Gossip.Wire;
 
 namespace Gossip.Reception;

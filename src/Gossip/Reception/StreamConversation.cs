@@ -5,7 +5,9 @@ using Gossip.Members;
 using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
+using Gossip.Synchronization.ViewRepair;
 using Gossip.Transports;
+using Gossip.UserMessages.Direct;
 using Gossip.Wire;
 
 namespace Gossip.Reception;

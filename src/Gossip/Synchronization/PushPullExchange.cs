@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 using Gossip.Addresses;
 using Gossip.Diagnostics;
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
+using Gossip.Synchronization.Joins;
+using Gossip.Synchronization.ViewRepair;
 using Gossip.Transports;
 using Gossip.Wire;
 

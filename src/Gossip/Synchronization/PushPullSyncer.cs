@@ -2,6 +2,7 @@ using Gossip.Diagnostics;
 using Gossip.Load;
 using Gossip.Members;
 using Gossip.Scheduling;
+using Gossip.Synchronization.Joins;
 using Gossip.Views;
 
 namespace Gossip.Synchronization;

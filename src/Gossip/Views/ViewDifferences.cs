@@ -1,4 +1,4 @@
-using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 using Gossip.Scheduling;
 using Gossip.Wire;

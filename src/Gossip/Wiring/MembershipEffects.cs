@@ -3,6 +3,7 @@ using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Events;
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 using Gossip.Transports;
 using Gossip.Wire;

@@ -5,11 +5,12 @@ using Gossip.Detection;
 using Gossip.Diagnostics;
 using Gossip.Joining;
 using Gossip.Members;
-using Gossip.Messaging;
 using Gossip.Pings;
 using Gossip.Scheduling;
 using Gossip.Synchronization;
+using Gossip.Synchronization.Joins;
 using Gossip.Transports;
+using Gossip.UserMessages.Inbox;
 using Gossip.Wire;
 
 namespace Gossip.Wiring;

@@ -1,7 +1,7 @@
 using System.Net;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using static Gossip.SimulationTests.Messaging.MessagingFixture;
+using static Gossip.SimulationTests.UserMessages.MessagingFixture;
 
 namespace Gossip.SimulationTests.Clusters;
 

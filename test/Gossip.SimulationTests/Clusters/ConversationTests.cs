@@ -1,7 +1,7 @@
 using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 using Gossip.Wire;
 
 namespace Gossip.SimulationTests.Clusters;

@@ -2,7 +2,7 @@ using System.Net;
 using Gossip.Simulation;
 using Gossip.Simulation.Scenarios;
 using Gossip.SimulationTests.Exploration;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 
 namespace Gossip.SimulationTests.Clusters;
 

@@ -3,7 +3,7 @@ using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.Simulation.Scenarios;
 using Gossip.SimulationTests.Exploration;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 
 namespace Gossip.SimulationTests.Clusters;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 
 namespace Gossip.SimulationTests.Clusters;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 using Gossip.Wire;
 
 namespace Gossip.SimulationTests.Clusters;

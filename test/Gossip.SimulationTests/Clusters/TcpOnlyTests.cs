@@ -3,7 +3,7 @@ using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.SimulationTests.Diagnostics;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 
 namespace Gossip.SimulationTests.Clusters;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Gossip.Simulation;
-using Gossip.SimulationTests.Messaging;
 
 namespace Gossip.SimulationTests.Diagnostics;
 

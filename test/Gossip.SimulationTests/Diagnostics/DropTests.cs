@@ -1,6 +1,6 @@
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 using Gossip.Transports;
 
 namespace Gossip.SimulationTests.Diagnostics;

@@ -120,7 +120,7 @@ public sealed class BugFindingTests
             "seed 1, nodes 12, starters 12, seconds 1, compression False, broadcasts 20, datagram 1280");
 
         ExplorationOutcome outcome = ExplorationRun.Execute(
-            plan, (_, options) => Messaging.Audience.OnlyGossips(options) with { Limits = new() { PacketBufferSize = 1600 } });
+            plan, (_, options) => UserMessages.Audience.OnlyGossips(options) with { Limits = new() { PacketBufferSize = 1600 } });
 
         Assert.That(outcome.Breach?.Invariant, Is.AnyOf(LoadBounds.Traffic, LoadBounds.Broadcasts), $"{outcome}");
         Assert.That(ExplorationRun.Execute(plan).Breach, Is.Null);
@@ -134,7 +134,7 @@ public sealed class BugFindingTests
             at 4 for 3 partition 3
             """);
 
-        ExplorationOutcome outcome = ExplorationRun.Execute(plan, (_, options) => Messaging.Audience.OnlyGossips(options));
+        ExplorationOutcome outcome = ExplorationRun.Execute(plan, (_, options) => UserMessages.Audience.OnlyGossips(options));
 
         Assert.That(outcome.Breach?.Invariant, Is.EqualTo(DeliveryCheck.Name), $"{outcome}");
         Assert.That(ExplorationRun.Execute(plan).Breach, Is.Null);

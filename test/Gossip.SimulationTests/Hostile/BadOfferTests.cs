@@ -1,7 +1,7 @@
 using Gossip.Reception;
 using Gossip.Simulation.Network;
 using Gossip.Simulation.Scenarios;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages;
 using Gossip.Wire;
 
 namespace Gossip.SimulationTests.Hostile;

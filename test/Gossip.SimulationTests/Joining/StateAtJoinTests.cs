@@ -1,6 +1,6 @@
 using Gossip.Simulation;
 using Gossip.Simulation.Scenarios;
-using static Gossip.SimulationTests.Messaging.MessagingFixture;
+using static Gossip.SimulationTests.UserMessages.MessagingFixture;
 
 namespace Gossip.SimulationTests.Joining;
 

@@ -1,5 +1,5 @@
 using Gossip.Simulation;
-using static Gossip.SimulationTests.Messaging.MessagingFixture;
+using static Gossip.SimulationTests.UserMessages.MessagingFixture;
 
 namespace Gossip.SimulationTests.Kernel;
 

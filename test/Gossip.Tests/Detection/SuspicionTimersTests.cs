@@ -1,5 +1,5 @@
-using Gossip.Checks;
 using Gossip.Detection;
+using Gossip.Detection.Checks;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 

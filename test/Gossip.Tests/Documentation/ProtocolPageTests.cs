@@ -1,4 +1,5 @@
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 
 namespace Gossip.Tests.Documentation;

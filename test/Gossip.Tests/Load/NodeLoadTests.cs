@@ -1,5 +1,6 @@
 using System.Net;
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
 using Microsoft.Extensions.Time.Testing;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Threading.Channels;
 using Gossip.Diagnostics;
 using Gossip.Members;
-using Gossip.Reception;
 using Gossip.Security;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;

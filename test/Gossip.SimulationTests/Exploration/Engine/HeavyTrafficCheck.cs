@@ -1,7 +1,7 @@
 using Gossip.Simulation;
 using Gossip.Simulation.Exploration.Invariants;
 using Gossip.Simulation.Network;
-using Gossip.SimulationTests.Messaging;
+using Gossip.SimulationTests.UserMessages.Broadcasts;
 
 namespace Gossip.SimulationTests.Exploration.Engine;
 

@@ -1,6 +1,6 @@
-using Gossip.Broadcasting;
 using Gossip.Simulation;
 using Gossip.Simulation.Exploration.Invariants;
+using Gossip.UserMessages.Broadcasts;
 
 namespace Gossip.SimulationTests.Exploration.Engine;
 

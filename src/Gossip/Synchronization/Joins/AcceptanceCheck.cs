@@ -1,0 +1,99 @@
+using System.Net;
+using Gossip.Diagnostics;
+using Gossip.Members;
+using Gossip.Scheduling;
+using Gossip.Synchronization.ViewRepair;
+using Gossip.Transports;
+using Gossip.Wire;
+
+namespace Gossip.Synchronization.Joins;
+
+/// <summary>
+/// Warns if a seed has answered a join, but has not accepted this node. A seed of this library says that in its answer. memberlist, and
+/// versions before 0.8, answer the same in both cases, so they are asked for their members a little later.
+/// </summary>
+internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, StreamCodec codec, Errands errands)
+{
+    /// <summary>The maximum number of seeds that are checked concurrently.</summary>
+    private const int MostChecks = 16;
+
+    /// <summary>How often a seed must lack this node. A busy memberlist merges long after it has answered.</summary>
+    private const int Questions = 2;
+
+    private readonly HashSet<IPEndPoint> _underWay = [];
+
+    /// <summary>Judges the answer to a join, after its merge.</summary>
+    public void Answered(NodeAddress seed, PushPullState answer)
+    {
+        node.Strand.AssertCurrent();
+        // The answer has been merged, so this is above the incarnation of an earlier run that the seed still lists.
+        uint incarnation = node.Local.Incarnation;
+        if (answer.Header.IsAccepted is { } isAccepted)
+        {
+            if (!isAccepted && node.Diagnostics.Throttle.Allows(LogCause.JoinNotAccepted, out LeftOut leftOut))
+            {
+                node.Diagnostics.Log.JoinNotAccepted(seed.ToString(), leftOut);
+            }
+        }
+        else if (!ListsThisNode(answer, incarnation) && _underWay.Count < MostChecks && _underWay.Add(seed.EndPoint))
+        {
+            errands.Start("checking whether a seed has accepted this node", stopping => CheckAsync(seed, incarnation, stopping));
+        }
+    }
+
+    private async Task CheckAsync(NodeAddress seed, uint incarnation, CancellationToken cancellationToken)
+    {
+        try
+        {
+            for (int question = 0; question < Questions; question++)
+            {
+                // The answer has all members, so a large cluster is asked later, as with push/pulls.
+                TimeSpan wait = ClusterScale.PushPullInterval(node.Options.StreamTimeout / 4, node.Table.Snapshot.Count);
+                await node.Time.DelayAsync(wait, cancellationToken);
+                if (node.Local.IsLeaving || !await LacksThisNodeAsync(seed, incarnation, cancellationToken))
+                {
+                    return;
+                }
+            }
+
+            if (node.Diagnostics.Throttle.Allows(LogCause.JoinNotListed, out LeftOut leftOut))
+            {
+                node.Diagnostics.Log.JoinNotListed(seed.ToString(), leftOut);
+            }
+        }
+        finally
+        {
+            _underWay.Remove(seed.EndPoint);
+        }
+    }
+
+    private async Task<bool> LacksThisNodeAsync(NodeAddress seed, uint incarnation, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using Stream stream = await transport.ConnectAsync(seed, node.Options.StreamTimeout, node.Time, cancellationToken);
+            using MessageStreamReader reader = codec.Reader(stream, StreamRole.Dialler);
+            return !ListsThisNode(await MemberPull.AskAsync(stream, reader, codec, cancellationToken), incarnation);
+        }
+        catch (Exception exception)
+        {
+            // A seed that has gone is no sign of a refusal, and the probes report it.
+            cancellationToken.ThrowIfCancellationRequested();
+            node.Diagnostics.TellUnexpected("asking a seed for its members", exception);
+            return false;
+        }
+    }
+
+    private bool ListsThisNode(PushPullState state, uint incarnation)
+    {
+        foreach (PushPullNode member in state.Nodes)
+        {
+            if (node.Local.Is(member.Name))
+            {
+                return member.Incarnation >= incarnation && member.State is MemberState.Alive or MemberState.Suspect;
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,88 @@
+using Gossip.Dissemination;
+using Gossip.Load;
+using Gossip.Load.JoinStorms;
+using Gossip.Members;
+using Gossip.Pings;
+using Gossip.Scheduling;
+using Gossip.Views;
+
+namespace Gossip.Synchronization.Joins;
+
+/// <summary>
+/// Lets a node that joins a large cluster leave its announcement to the seed, which may be collecting hundreds of them into one batch. The node
+/// waits for as long as the seed says that it collects (protocol section 10).
+/// </summary>
+internal sealed class SeedWait(
+    NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, RepairMailbox repair, Errands errands)
+{
+    /// <summary>The wait ends after this many stream timeouts in any case: after 30 s on a local network.</summary>
+    private const int MostTimeouts = 3;
+
+    public required JoinStorm Storm { get; init; }
+
+    public required NodeLoad Load { get; init; }
+
+    /// <summary>Begins to wait if this node is alone, and the answer to its join is large. Must be called before that is merged.</summary>
+    public void Begin(NodeAddress destination, List<RemoteMember> answer)
+    {
+        bool isAlone = node.Table.LiveCount == 1 && Storm.Seed is null;
+        if (!node.Options.Rules.RepairViews || !isAlone || !ClusterScale.IsLarge(answer.Count))
+        {
+            return;
+        }
+
+        int index = answer.FindIndex(member => member.State == MemberState.Alive && member.News.EndPoint.Equals(destination.EndPoint));
+        if (index >= 0)
+        {
+            Member seed = answer[index].News.ToMember(MemberState.Alive, node.Time);
+            Storm.NoteSeed(seed);
+            news.Remove(node.Local.Name);
+            errands.Start("waiting for a seed", stopping => WaitAsync(seed, stopping));
+        }
+    }
+
+    private async Task WaitAsync(Member seed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            long end = node.Time.After(node.Time.GetTimestamp(), MostTimeouts * node.Options.StreamTimeout);
+            while (node.Time.GetTimestamp() < end && await IsCollectingAsync(seed, cancellationToken))
+            {
+                if (node.Local.Incarnation > 1)
+                {
+                    mailbox.Post(new MembershipCommand.Introduce(seed)); // what the join did not bring may have been lost
+                }
+            }
+        }
+        finally
+        {
+            Storm.NoteSeedDone();
+        }
+    }
+
+    private async Task<bool> IsCollectingAsync(Member seed, CancellationToken cancellationToken)
+    {
+        long due = node.Time.After(node.Time.GetTimestamp(), node.Health.Stretch(0.15 * node.Options.StreamTimeout));
+        await node.Time.DelayUntilAsync(due, cancellationToken);
+        Load.NoteWait(due);
+        if (Storm.Seed is null || node.Table.Find(seed.ListedAddress) is not { State: MemberState.Alive })
+        {
+            return false;
+        }
+
+        ViewComparison? comparison = await pinger.CompareAsync(seed.ListedAddress, cancellationToken);
+        if (comparison is null && Load.Requires(LoadResponse.WaitForSilentSeed))
+        {
+            return true;
+        }
+
+        // A seed that is busy may be silent once.
+        comparison ??= await pinger.CompareAsync(seed.ListedAddress, cancellationToken);
+        if (comparison is not null && comparison.FindDifference() != 0)
+        {
+            repair.Ask(seed.ListedAddress, batch: comparison.Digest); // its offer has not come through
+        }
+
+        return comparison?.Digest == ViewDifferences.Collecting;
+    }
+}

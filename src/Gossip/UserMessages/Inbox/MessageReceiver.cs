@@ -1,0 +1,272 @@
+using System.Net;
+using System.Threading.Channels;
+using Gossip.Diagnostics;
+using Gossip.Scheduling;
+using Gossip.Wire;
+
+namespace Gossip.UserMessages.Inbox;
+
+/// <summary>
+/// Receives the application's messages from packets and streams, and passes on broadcasts. The relay is called in a separate loop, so that
+/// it delays only messages.
+/// </summary>
+internal sealed class MessageReceiver
+{
+    private readonly MessageInbox _inbox;
+    private readonly BroadcastQueue _broadcasts;
+    private readonly GossipOptions _options;
+    private readonly NodeDiagnostics _diagnostics;
+    private readonly WaitingSpell _waiting;
+
+    /// <summary>Limited by <see cref="HasRoomAtRelay"/>.</summary>
+    private readonly Channel<(UserMessage Message, bool MayWait)> _undecided =
+        Channel.CreateUnbounded<(UserMessage, bool)>(new UnboundedChannelOptions { SingleReader = true });
+
+    private int _undecidedCount;
+    private long _undecidedBytes;
+
+    public MessageReceiver(MessageInbox inbox, BroadcastQueue broadcasts, GossipOptions options, NodeDiagnostics diagnostics)
+    {
+        _inbox = inbox;
+        _broadcasts = broadcasts;
+        _options = options;
+        _diagnostics = diagnostics;
+        _waiting = new WaitingSpell(options.ProbeTimeout);
+        inbox.Changed += Count;
+    }
+
+    /// <summary>Raised on any thread when this node may have missed a broadcast, with the address of a node that had it.</summary>
+    public event Action<IPEndPoint>? BroadcastMissed;
+
+    /// <summary>Includes the message that the relay is deciding.</summary>
+    public int UndecidedCount => Volatile.Read(ref _undecidedCount);
+
+    private MessageLoad Undecided => new(UndecidedCount, Volatile.Read(ref _undecidedBytes));
+
+    /// <summary>Whether the sender of an offer must wait for the application. Only for the loops of the node.</summary>
+    public bool MustWait(OfferedBroadcast[] offered, bool lacksSome)
+    {
+        bool mustWait = offered.Length > 0 && _inbox.MustWait(offered, lacksSome, Undecided);
+        if (mustWait)
+        {
+            NoteWait(_inbox.Now);
+        }
+
+        return mustWait;
+    }
+
+    public void RequestState(IPEndPoint source) => BroadcastMissed?.Invoke(source);
+
+    /// <summary>Calls the relay for messages from packets. Ends immediately if there is no relay.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (_options.MessageRelay is { } relay && await _undecided.Reader.WaitToReadAsync(cancellationToken))
+        {
+            while (_undecided.Reader.TryRead(out (UserMessage Message, bool MayWait) next))
+            {
+                Apply(Decide(relay, next.Message), next.Message, next.MayWait);
+                Interlocked.Add(ref _undecidedBytes, -next.Message.Payload.Length);
+                Interlocked.Decrement(ref _undecidedCount);
+            }
+        }
+    }
+
+    /// <summary>Receives a message from a packet. Never waits. A broadcast may have a number, and then a key.</summary>
+    public void Receive(ReadOnlySpan<byte> payload, IPEndPoint source, ulong broadcastNumber, BroadcastKey? key, bool isDirect)
+    {
+        bool mayWait = false;
+        if (broadcastNumber != 0)
+        {
+            mayWait = _inbox.Judge(payload.Length, Undecided) != InboxVerdict.Refuse;
+            if (!mayWait && _broadcasts.IsRepairedBy(source))
+            {
+                return;
+            }
+
+            if (!_broadcasts.IsNew(broadcastNumber, key))
+            {
+                _diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
+                return;
+            }
+        }
+
+        var message = new UserMessage(payload.ToArray(), source, Delivery.BestEffort)
+        {
+            BroadcastNumber = broadcastNumber,
+            BroadcastKey = key,
+            IsDirect = isDirect,
+        };
+        if (_options.MessageRelay is null)
+        {
+            Deliver(message, mayWait);
+        }
+        else if (HasRoomAtRelay(mayWait))
+        {
+            Interlocked.Increment(ref _undecidedCount);
+            Interlocked.Add(ref _undecidedBytes, payload.Length);
+            _undecided.Writer.TryWrite((message, mayWait));
+        }
+        else
+        {
+            Overflow(message, UndecidedCount);
+        }
+    }
+
+    /// <summary>Receives a message from a link, if there is room. A link is shared, so nothing may wait on it.</summary>
+    public bool TryReceive(ReadOnlyMemory<byte> payload, IPEndPoint source)
+    {
+        if (!_inbox.TryPost(new UserMessage(payload.ToArray(), source, Delivery.Reliable)))
+        {
+            return false;
+        }
+
+        _diagnostics.Metrics.MessageReceived(Delivery.Reliable);
+        return true;
+    }
+
+    /// <summary>Receives a message from a stream. Waits for room, for as long as the sender can be expected to wait.</summary>
+    /// <returns>How long it has waited; <see langword="null"/> if there was room.</returns>
+    /// <exception cref="WireException">There was no room in time.</exception>
+    public async Task<TimeSpan?> ReceiveAsync(
+        ReadOnlyMemory<byte> payload, IPEndPoint source, DirectHeader? header, CancellationToken cancellationToken)
+    {
+        if (payload.IsEmpty)
+        {
+            _diagnostics.Metrics.Dropped(DropReason.Empty, TrafficKind.User);
+            return null;
+        }
+
+        // Shorter than the sender's timeout, so that the sender learns the reason.
+        using LinkedTimeout deadline = _options.TimeProvider.CreateTimeout(_options.StreamTimeout / 2, cancellationToken);
+        TimeSpan began = _inbox.Now;
+        Task posting = _inbox.PostAsync(new UserMessage(payload, source, Delivery.Reliable), deadline.Token);
+        bool waits = !posting.IsCompleted;
+        try
+        {
+            await posting;
+            _diagnostics.Metrics.MessageReceived(Delivery.Reliable);
+            return waits ? _inbox.Now - began : null;
+        }
+        catch (OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Overflow(source, _inbox.Count);
+            throw new WireException(ErrorMessage.InboxFull(header));
+        }
+        finally
+        {
+            if (waits)
+            {
+                NoteWait(began);
+            }
+        }
+    }
+
+    /// <summary>The relay has the limits of the inbox, and room for each broadcast that the inbox takes or holds.</summary>
+    private bool HasRoomAtRelay(bool mayWait)
+    {
+        (int count, long bytes) = Undecided;
+        int depth = mayWait ? Math.Max(_options.Limits.InboxDepth, InboxRule.MostHeld) : _options.Limits.InboxDepth;
+        return count < depth && bytes + ((long)count * UnreadMessages.Overhead) < _options.Limits.MaximumInboxBytes;
+    }
+
+    private void NoteWait(TimeSpan began)
+    {
+        TimeSpan added = _waiting.Add(began, _inbox.Now);
+        _diagnostics.Broadcasts.SendersWait(added, _waiting.Duration, _inbox.Count);
+    }
+
+    private RelayDecision Decide(IMessageRelay relay, UserMessage message)
+    {
+        try
+        {
+            return relay.Decide(message);
+        }
+        catch (Exception exception)
+        {
+            _diagnostics.PolicyFailed(nameof(IMessageRelay), exception);
+            return RelayDecision.Deliver;
+        }
+    }
+
+    private void Apply(RelayDecision decision, UserMessage message, bool mayWait)
+    {
+        if (decision == RelayDecision.Discard)
+        {
+            _diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User);
+            return;
+        }
+
+        if (decision == RelayDecision.DeliverAndRelay && !message.IsDirect)
+        {
+            PassOn(message);
+        }
+
+        Deliver(message, mayWait);
+    }
+
+    private void PassOn(UserMessage message)
+    {
+        if (message.Payload.Length <= _broadcasts.MaximumMessageLength)
+        {
+            _broadcasts.Relay(message);
+        }
+        else
+        {
+            _diagnostics.Broadcasts.NotRelayed(message.Origin, message.Payload.Length, _broadcasts.MaximumMessageLength);
+        }
+    }
+
+    private void Deliver(UserMessage message, bool mayWait)
+    {
+        if (mayWait)
+        {
+            _inbox.PostBroadcast(message);
+        }
+        else if (_inbox.TryPost(message))
+        {
+            _diagnostics.Metrics.MessageReceived(Delivery.BestEffort);
+        }
+        else
+        {
+            Overflow(message, _inbox.Count);
+        }
+    }
+
+    private void Count(InboxChanges changes)
+    {
+        for (int i = 0; i < changes.Admitted; i++)
+        {
+            _diagnostics.Metrics.MessageReceived(Delivery.BestEffort);
+        }
+
+        if (changes.Skipped > 0)
+        {
+            _diagnostics.Metrics.Dropped(DropReason.Repeated, TrafficKind.User, changes.Skipped);
+        }
+
+        for (int i = 0; i < changes.Dropped?.Count; i++)
+        {
+            Overflow(changes.Dropped[i], _inbox.Count);
+        }
+    }
+
+    private void Overflow(UserMessage message, int waiting)
+    {
+        Overflow(message.Origin, waiting);
+        if (message.BroadcastNumber != 0)
+        {
+            _diagnostics.Metrics.BroadcastMissed();
+            RequestState(message.Origin);
+        }
+    }
+
+    private void Overflow(IPEndPoint source, int waiting)
+    {
+        _diagnostics.Metrics.Dropped(DropReason.InboxFull, TrafficKind.User);
+        if (_diagnostics.Throttle.Allows(LogCause.InboxFull, out LeftOut leftOut))
+        {
+            _diagnostics.Log.InboxFull(source, waiting, leftOut);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using Gossip.Members;
+using Gossip.Scheduling;
+
+namespace Gossip.UserMessages.Inbox;
+
+/// <summary>Warns of a reader that is far behind, long before the inbox is full. Sleeps while the inbox is empty.</summary>
+internal sealed class ReaderWatch(NodeContext node, MessageInbox inbox)
+{
+    /// <summary>The warning is repeated when the lag is this many times as long. A reader may have stopped for good.</summary>
+    private const int Growth = 6;
+
+    private static readonly TimeSpan s_longestLag = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromSeconds(1);
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        TimeSpan reported = TimeSpan.Zero;
+        while (await inbox.WaitAsync(cancellationToken))
+        {
+            TimeSpan lag = inbox.Lag;
+            if (lag < s_longestLag)
+            {
+                reported = TimeSpan.Zero;
+            }
+            else if (lag >= Growth * reported)
+            {
+                reported = lag;
+                node.Diagnostics.Broadcasts.ReaderLags(inbox.OldestAge, inbox.Count);
+            }
+
+            TimeSpan left = s_longestLag - lag;
+            await node.Time.DelayAsync(left > s_shortestPause ? left : s_shortestPause, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using Gossip.UserMessages.Direct;
+
+namespace Gossip.Tests.UserMessages.Direct;
+
+internal sealed class LaneWidthTests
+{
+    [TestCase(240, true, 100_000, LaneWidth.Most)]
+    [TestCase(240, true, 100, 100)]
+    [TestCase(240, true, 0, LaneWidth.Least)]
+    [TestCase(240, false, 100, LaneWidth.Least)]
+    [TestCase(4000, true, 100, LaneWidth.Least)]
+    [TestCase(4, true, 100, LaneWidth.Least)]
+    [TestCase(5, true, 100, 100)]
+    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_are_slow_or_near(
+        int milliseconds, bool isInDemand, int allowed, int places)
+    {
+        LaneWidth width = New();
+
+        Accept(width, 1000, _ => milliseconds, isInDemand, allowed);
+
+        Assert.That(width.Places, Is.EqualTo(places));
+    }
+
+    [Test]
+    public void A_lane_stops_widening_when_the_line_is_full()
+    {
+        LaneWidth width = New();
+
+        Accept(width, 5000, places => Math.Max(100, places));
+
+        Assert.That(width.Places, Is.InRange(100, 125));
+    }
+
+    [Test]
+    public void A_lane_widens_again_on_a_path_that_has_become_longer()
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 10);
+
+        Accept(width, 1000, _ => 240);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Most));
+    }
+
+    [Test]
+    public void The_queue_of_a_wide_lane_is_not_taken_for_a_longer_path()
+    {
+        LaneWidth width = New();
+        Accept(width, LaneWidth.Least, _ => 250);
+
+        Accept(width, 2 * LaneWidth.Least, _ => 500);
+        Accept(width, 1, _ => 500);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    [Test]
+    public void A_wide_lane_goes_on_narrowing_while_its_messages_are_slow()
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 250);
+
+        Accept(width, 100, _ => 500);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    [TestCase(2 * LaneWidth.Least, 0)]
+    [TestCase((2 * LaneWidth.Least) + 1, 1)]
+    public void Only_more_slow_messages_in_a_row_than_two_lanes_hold_show_a_longer_path(int slow, int widening)
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 10, isInDemand: false);
+        Accept(width, slow, _ => 240);
+
+        Accept(width, 1, _ => 240);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + widening));
+    }
+
+    [TestCase(ConnectionUse.Only, 240, 1)]
+    [TestCase(ConnectionUse.First, 240, 0)]
+    [TestCase(ConnectionUse.First, 3000, 0)]
+    [TestCase(ConnectionUse.First, 3001, -1)]
+    [TestCase(ConnectionUse.Later, 96, 1)]
+    [TestCase(ConnectionUse.Later, 97, 0)]
+    [TestCase(ConnectionUse.Later, 120, 0)]
+    [TestCase(ConnectionUse.Later, 121, -1)]
+    public void A_message_is_compared_only_with_others_of_its_place_on_a_connection(ConnectionUse use, int milliseconds, int change)
+    {
+        LaneWidth width = New();
+        width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(80), ConnectionUse.Later, LaneWidth.Most), isInDemand: true);
+
+        width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(milliseconds), use, LaneWidth.Most), isInDemand: true);
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + 1 + change));
+    }
+
+    [Test]
+    public void A_failure_narrows_the_lane()
+    {
+        LaneWidth width = New();
+        Accept(width, 100, _ => 240);
+
+        width.Failed();
+
+        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+    }
+
+    private static LaneWidth New() => new(longest: TimeSpan.FromSeconds(3));
+
+    private static void Accept(
+        LaneWidth width, int count, Func<int, int> milliseconds, bool isInDemand = true, int allowed = LaneWidth.Most)
+    {
+        for (int message = 0; message < count; message++)
+        {
+            TimeSpan took = TimeSpan.FromMilliseconds(milliseconds(width.Places));
+            width.Accepted(20_000, new Transfer(took, ConnectionUse.Only, allowed), isInDemand);
+        }
+    }
+}
