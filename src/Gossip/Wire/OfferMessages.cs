@@ -5,20 +5,28 @@ using System.Text.Unicode;
 
 namespace Gossip.Wire;
 
-/// <summary>One broadcast in a <see cref="BroadcastOffer"/>.</summary>
+/// <summary>One entry of a <see cref="BroadcastOffer"/>: the id of a broadcast that the sender has or had, without its payload.</summary>
 /// <param name="Number">Identifies the broadcast.</param>
-/// <param name="Age">How long the sender of the offer has kept it for repair, in whole milliseconds.</param>
+/// <param name="Age">
+/// How long ago the offer's sender queued it, in whole milliseconds; zero while it still waits for acknowledgements.
+/// </param>
 /// <param name="IsGone">Whether the sender no longer has its bytes.</param>
 internal readonly record struct OfferedBroadcast(ulong Number, TimeSpan Age, bool IsGone);
 
-/// <summary>Lists broadcasts, and asks which of them the receiver lacks. The reply is an <see cref="OfferAnswer"/>.</summary>
+/// <summary>
+/// A packet that lists broadcast ids, and asks which of them the receiver lacks, like IHAVE in gossipsub. The reply is an
+/// <see cref="OfferAnswer"/>.
+/// </summary>
 /// <param name="Token">Identifies the list.</param>
 /// <param name="Stamp">The sender's clock in milliseconds. The answer repeats it, which measures the round trip.</param>
 /// <param name="From">The name of the sender.</param>
 /// <param name="Broadcasts">Up to <see cref="MostBroadcasts"/>.</param>
 internal sealed record BroadcastOffer(ulong Token, uint Stamp, string From, OfferedBroadcast[] Broadcasts)
 {
-    /// <summary>One for each bit of <see cref="OfferAnswer.Lacking"/>.</summary>
+    /// <summary>
+    /// The maximum number of broadcasts in one offer, because the answer has one bit for each in the 64 of
+    /// <see cref="OfferAnswer.Lacking"/>.
+    /// </summary>
     public const int MostBroadcasts = 64;
 
     public const int EntryLength = sizeof(ulong) + sizeof(uint);
@@ -26,14 +34,21 @@ internal sealed record BroadcastOffer(ulong Token, uint Stamp, string From, Offe
     private const int HeaderLength = sizeof(ulong) + sizeof(uint) + sizeof(byte);
     private const uint GoneBit = 1u << 31;
 
-    /// <summary>The name of the ack's field.</summary>
+    /// <summary>
+    /// The MessagePack field name under which a broadcast offer travels. On the wire, an offer is an ack message with this one field.
+    /// </summary>
     public static ReadOnlySpan<byte> Field => "Have"u8;
 
-    /// <summary>Returns how many broadcasts a node can list in a message of some length.</summary>
+    /// <summary>
+    /// Returns how many broadcasts fit into an offer of at most <paramref name="length"/> bytes from the node named
+    /// <paramref name="from"/>. The result is between 1 and 64.
+    /// </summary>
     public static int CapacityOf(string from, int length) =>
         Math.Clamp((length - AckEnvelope.Overhead - HeaderLength - Encoding.UTF8.GetByteCount(from)) / EntryLength, 1, MostBroadcasts);
 
-    /// <summary>Decodes the value of the field, or returns <see langword="null"/> if it is malformed.</summary>
+    /// <summary>
+    /// Decodes an offer from the value of the ack field that carries it, or returns <see langword="null"/> if it is malformed.
+    /// </summary>
     public static BroadcastOffer? Read(ReadOnlySpan<byte> value)
     {
         if (value.Length < HeaderLength || value.Length < HeaderLength + value[HeaderLength - 1])
@@ -59,7 +74,7 @@ internal sealed record BroadcastOffer(ulong Token, uint Stamp, string From, Offe
         return new BroadcastOffer(BinaryPrimitives.ReadUInt64BigEndian(value), stamp, Encoding.UTF8.GetString(name), broadcasts);
     }
 
-    /// <summary>Encodes the whole message, with its type byte.</summary>
+    /// <summary>Encodes this offer as a complete ack message, including the leading byte for the message type.</summary>
     public byte[] Encode()
     {
         int nameLength = Encoding.UTF8.GetByteCount(From);
@@ -81,9 +96,12 @@ internal sealed record BroadcastOffer(ulong Token, uint Stamp, string From, Offe
     }
 }
 
-/// <summary>Says which broadcasts of an offer a node lacks.</summary>
-/// <param name="Token">That of the offer.</param>
-/// <param name="Stamp">That of the offer.</param>
+/// <summary>
+/// The reply to a <see cref="BroadcastOffer"/>, like IWANT in gossipsub. It asks for the listed broadcasts that the node lacks, and so
+/// acknowledges the others.
+/// </summary>
+/// <param name="Token">The offer's token, repeated to match the answer to it.</param>
+/// <param name="Stamp">The offer's timestamp, repeated to measure the round trip.</param>
 /// <param name="Lacking">A bit for each broadcast that the node wants, the lowest for the first.</param>
 /// <param name="Membership">How long the node has been a member. It wants no older broadcasts.</param>
 /// <param name="IsBusy">Whether the node's inbox is full, so that the offer should be repeated later.</param>
@@ -95,10 +113,15 @@ internal readonly record struct OfferAnswer(ulong Token, uint Stamp, ulong Lacki
     private const int Length = MembershipStart + sizeof(uint);
     private const uint BusyBit = 1u << 31;
 
-    /// <summary>The name of the ack's field.</summary>
+    /// <summary>
+    /// The MessagePack field name under which the answer to a broadcast offer travels. On the wire, it is an ack message with this one
+    /// field.
+    /// </summary>
     public static ReadOnlySpan<byte> Field => "Lack"u8;
 
-    /// <summary>Decodes the value of the field, or returns <see langword="null"/> if it is malformed.</summary>
+    /// <summary>
+    /// Decodes an answer from the value of the ack field that carries it, or returns <see langword="null"/> if it is malformed.
+    /// </summary>
     public static OfferAnswer? Read(ReadOnlySpan<byte> value)
     {
         if (value.Length != Length)
@@ -115,7 +138,7 @@ internal readonly record struct OfferAnswer(ulong Token, uint Stamp, ulong Lacki
             membership >= BusyBit);
     }
 
-    /// <summary>Encodes the whole message, with its type byte.</summary>
+    /// <summary>Encodes this answer as a complete ack message, including the leading byte for the message type.</summary>
     public byte[] Encode()
     {
         byte[] message = AckEnvelope.Create(Field, Length, out Span<byte> value);
@@ -127,16 +150,28 @@ internal readonly record struct OfferAnswer(ulong Token, uint Stamp, ulong Lacki
     }
 }
 
-/// <summary>An ack that answers no ping, with a single field. memberlist and earlier versions ignore it without a complaint.</summary>
+/// <summary>
+/// Wraps this library's own packets in a memberlist ack that answers no ping and has a single field. memberlist and earlier versions ignore
+/// such an ack without a complaint, so it is safe to send to any member.
+/// </summary>
 internal static class AckEnvelope
 {
-    /// <summary>The type, a map of one, a name of four letters, and the header of the value.</summary>
+    /// <summary>
+    /// The bytes that the envelope adds before its value: the message type, the header of a MessagePack map with one field, the field's
+    /// four-letter name, and the header of the value.
+    /// </summary>
     public const int Overhead = 10;
 
-    /// <summary>Marks the application message after it as one for a single member: the field "One" is true.</summary>
+    /// <summary>
+    /// An encoded ack whose field "One" is true. It goes before an application message in a packet, and marks that message as addressed to
+    /// a single member, so that it is not relayed as a broadcast.
+    /// </summary>
     public static ReadOnlySpan<byte> ForOne => [(byte)MessageType.Ack, 0x81, 0xa3, (byte)'O', (byte)'n', (byte)'e', 0xc3];
 
-    /// <summary>Creates a message, and returns the room for its value too.</summary>
+    /// <summary>
+    /// Allocates an ack message with one field, and writes its headers. The caller writes the field's <paramref name="length"/> bytes into
+    /// <paramref name="value"/>.
+    /// </summary>
     public static byte[] Create(ReadOnlySpan<byte> field, int length, out Span<byte> value)
     {
         byte[] message = new byte[Overhead + length];
@@ -147,7 +182,10 @@ internal static class AckEnvelope
         return message;
     }
 
-    /// <summary>Whether the body of an ack has just this field. The value is empty if its length is wrong.</summary>
+    /// <summary>
+    /// Returns whether the body of an ack is an envelope with the field name <paramref name="field"/>, and extracts its value. The value is
+    /// empty if its stated length is wrong.
+    /// </summary>
     public static bool TryOpen(ReadOnlySpan<byte> body, ReadOnlySpan<byte> field, out ReadOnlySpan<byte> value)
     {
         value = default;
@@ -160,6 +198,6 @@ internal static class AckEnvelope
         return true;
     }
 
-    /// <summary>Converts a duration to 31 bits, which last for 24 days.</summary>
+    /// <summary>Converts a duration to whole milliseconds for the wire, clamped to 31 bits, which last for 24 days.</summary>
     public static uint Milliseconds(TimeSpan duration) => (uint)Math.Clamp(duration.Ticks / TimeSpan.TicksPerMillisecond, 0, int.MaxValue);
 }

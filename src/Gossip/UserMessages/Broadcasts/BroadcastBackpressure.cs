@@ -3,30 +3,42 @@ using Gossip.Scheduling;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Delays the outcome of this node's broadcasts that are too far ahead of a member that is catching up, as the window of TCP stops a
-/// writer. Otherwise their callers would send on, and displace what that member still lacks. Only the callers wait: the broadcasts
-/// themselves are sent and kept like any other. Guarded by <see cref="Outbox.Gate"/>.
+/// Slows the callers that await this node's broadcasts while a member is catching up on earlier ones, as the window of TCP stops a writer.
+/// A broadcast that is too far ahead of that member gets its outcome later. Otherwise the callers would send on, and push what the member
+/// still lacks out of the history. Only the callers wait: the broadcasts themselves are sent and kept like any other. Guarded by
+/// <see cref="Outbox.Gate"/>.
 /// </summary>
 internal sealed class BroadcastBackpressure
 {
-    /// <summary>How far callers may be ahead, in bytes. The rest of the memory is for the times in which the member is silent.</summary>
+    /// <summary>
+    /// How many bytes of broadcasts this node may be ahead of a member that is catching up, before their callers must wait. The rest of the
+    /// history's memory is for the times in which that member is silent.
+    /// </summary>
     public const int WindowBytes = BroadcastHistory.MostLackedBytes - BroadcastHistory.MostBytes;
 
     private readonly Queue<(KeptBroadcast Broadcast, TaskCompletionSource<BroadcastOutcome> Caller)> _waiting = [];
 
-    /// <summary>The <see cref="KeptBroadcast.Offset"/> from which callers wait.</summary>
+    /// <summary>
+    /// The end of the flow-control window, as a byte offset in the history of this node's broadcasts. The caller of a broadcast at or
+    /// beyond it waits for its outcome.
+    /// </summary>
     private long _windowEnd = long.MaxValue;
 
-    /// <summary>The number of callers that wait.</summary>
+    /// <summary>The number of callers whose outcome is being held back.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>The size of their broadcasts.</summary>
+    /// <summary>The total size of the broadcasts whose callers are being held back, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The member for which callers waited when the window was last moved.</summary>
+    /// <summary>
+    /// The lagging member for which callers were held back when the window was last moved; <see langword="null"/> if no caller was.
+    /// </summary>
     public Member? AwaitedMember { get; private set; }
 
-    /// <summary>Tells a caller the outcome of its broadcast: now, or when the window has reached that broadcast.</summary>
+    /// <summary>
+    /// Completes a caller's task with the outcome of its broadcast. If the broadcast was sent but lies beyond the flow-control window, the
+    /// caller is queued until the window reaches it.
+    /// </summary>
     public void Answer(TaskCompletionSource<BroadcastOutcome> caller, KeptBroadcast broadcast)
     {
         if (broadcast.Outcome != BroadcastOutcome.Sent || broadcast.Offset < _windowEnd)
@@ -40,23 +52,24 @@ internal sealed class BroadcastBackpressure
     }
 
     /// <summary>
-    /// Begins the window at the member that is furthest behind, among those that are catching up. Without one, no caller waits.
+    /// Moves the flow-control window so that it begins at the member that is furthest behind, among those that are catching up, and
+    /// releases the callers that are now inside it. If no member is catching up, all callers are released.
     /// </summary>
     /// <returns>When to call again, because that member may have fallen silent.</returns>
-    public TimeSpan MoveWindow(List<Feed> feeds, TimeSpan now)
+    public TimeSpan MoveWindow(List<Feed> senders, TimeSpan now)
     {
-        Feed? last = FindFurthestBehind(feeds, now);
-        _windowEnd = last is null ? long.MaxValue : last.History.OffsetFrom(last.Complete) + WindowBytes;
+        Feed? slowest = FindFurthestBehind(senders, now);
+        _windowEnd = slowest is null ? long.MaxValue : slowest.History.OffsetFrom(slowest.Complete) + WindowBytes;
         while (Count > 0 && _waiting.Peek().Broadcast.Offset < _windowEnd)
         {
             AnswerOldest();
         }
 
-        AwaitedMember = Count > 0 ? last!.Member : null;
-        return last?.FindEndOfCatchingUp() ?? TimeSpan.MaxValue;
+        AwaitedMember = Count > 0 ? slowest!.Member : null;
+        return slowest?.FindEndOfCatchingUp() ?? TimeSpan.MaxValue;
     }
 
-    /// <summary>Answers the oldest callers, until at most this many wait.</summary>
+    /// <summary>Releases the oldest waiting callers with the outcome "sent", until at most <paramref name="count"/> wait.</summary>
     public void LimitTo(int count)
     {
         while (Count > Math.Max(count, 0))
@@ -65,19 +78,19 @@ internal sealed class BroadcastBackpressure
         }
     }
 
-    private static Feed? FindFurthestBehind(List<Feed> feeds, TimeSpan now)
+    private static Feed? FindFurthestBehind(List<Feed> senders, TimeSpan now)
     {
-        Feed? last = null;
-        foreach (Feed feed in feeds)
+        Feed? slowest = null;
+        foreach (Feed sender in senders)
         {
-            bool isCatchingUp = feed.FindEndOfCatchingUp() > now;
-            if (isCatchingUp && feed.Complete < (last?.Complete ?? long.MaxValue))
+            bool isCatchingUp = sender.FindEndOfCatchingUp() > now;
+            if (isCatchingUp && sender.Complete < (slowest?.Complete ?? long.MaxValue))
             {
-                last = feed;
+                slowest = sender;
             }
         }
 
-        return last;
+        return slowest;
     }
 
     private void AnswerOldest()

@@ -2,53 +2,84 @@ using System.Diagnostics;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>Recent broadcasts in the order of their arrival. Each <see cref="Feed"/> reads them at its own pace.</summary>
+/// <summary>
+/// A log of recent broadcasts in the order of their arrival, kept so that they can be sent again to a member that lacks them. Each member's
+/// <see cref="Feed"/> reads it at its own pace. A broadcast's position is its sequence number in this log.
+/// </summary>
 /// <param name="retention">How long a broadcast is kept.</param>
 internal sealed class BroadcastHistory(TimeSpan retention)
 {
-    /// <summary>The memory for broadcasts whose push has ended, in bytes. The depth of the queue limits the others.</summary>
+    /// <summary>
+    /// The usual limit, in bytes, for broadcasts that no longer wait for acknowledgements and are kept only for retransmission. The depth
+    /// of the broadcast queue limits those that still wait.
+    /// </summary>
     public const int MostBytes = 8 << 20;
 
-    /// <summary>The same while a member lacks the oldest one. Its repair begins slowly, and new broadcasts go on meanwhile.</summary>
+    /// <summary>
+    /// The higher limit, in bytes, for broadcasts kept for retransmission, which applies while a member still lacks the oldest one.
+    /// Retransmission to that member begins slowly, and new broadcasts are added meanwhile.
+    /// </summary>
     public const int MostLackedBytes = 32 << 20;
 
-    /// <summary>The number of broadcasts whose ids outlast their bytes, so that a member that is behind can count its losses.</summary>
+    /// <summary>
+    /// The maximum number of entries that stay in the log after their payloads were freed. Their ids are still offered, so that a member
+    /// that is behind can count the broadcasts that it has lost.
+    /// </summary>
     private const int MostGone = 16_384;
 
-    /// <summary>How long <see cref="LastRemoved"/> is remembered.</summary>
+    /// <summary>
+    /// How long the id of the last removed broadcast is remembered, so that a member which returns can learn that it has missed some.
+    /// </summary>
     private static readonly TimeSpan s_memoryOfRemoved = TimeSpan.FromMinutes(10);
 
     private KeptBroadcast?[] _ring = [];
     private long _bytes;
     private long _nextOffset;
 
-    /// <summary>The broadcasts before this position have lost their bytes.</summary>
+    /// <summary>
+    /// The position of the oldest entry whose payload has not been freed by the limits of time and memory. Earlier entries keep only their
+    /// ids.
+    /// </summary>
     private long _released;
 
     public TimeSpan Retention => retention;
 
-    /// <summary>The position of the oldest broadcast.</summary>
+    /// <summary>The position (sequence number) of the oldest broadcast that is still in the log.</summary>
     public long Start { get; private set; }
 
-    /// <summary>The position of the next broadcast.</summary>
+    /// <summary>The position (sequence number) that the next added broadcast will get.</summary>
     public long End { get; private set; }
 
-    /// <summary>The first position that a member is still working on. From there on, only memory limits what is kept.</summary>
+    /// <summary>
+    /// The lowest position that is still being delivered to a member which has lately made progress. Broadcasts from there on do not expire
+    /// by age: only the memory limit removes them.
+    /// </summary>
     public long Needed { get; set; } = long.MaxValue;
 
-    /// <summary>The first position that a member has not confirmed, whether that member answers or not.</summary>
+    /// <summary>
+    /// The lowest position that some receiving member has not acknowledged, whether that member still answers or not. While the oldest
+    /// payload is at or beyond it, the higher memory limit applies.
+    /// </summary>
     public long Lacked { get; set; } = long.MaxValue;
 
-    /// <summary>The memory that is taken beyond <see cref="MostBytes"/>, because a member is behind.</summary>
+    /// <summary>How many bytes the log holds beyond its usual limit, <see cref="MostBytes"/>, because a member is behind.</summary>
     public long ExtraBytes => Math.Max(0, _bytes - MostBytes);
 
-    /// <summary>No gossip before this position waits to be ended.</summary>
+    /// <summary>
+    /// The position from which the outbox next looks for acknowledged broadcasts whose random gossip can be stopped early. Earlier ones
+    /// have been dealt with.
+    /// </summary>
     public long GossipStart { get; set; }
 
-    /// <summary>The newest broadcast that is no longer kept. A member that lacks it knows that it has missed some.</summary>
+    /// <summary>
+    /// The newest broadcast that was removed from the log. Its id is still offered to members that are behind, so that one which lacks it
+    /// knows that it has missed some.
+    /// </summary>
     public KeptBroadcast? LastRemoved { get; private set; }
 
-    /// <summary>The broadcasts that wait for confirmations, oldest first.</summary>
+    /// <summary>
+    /// The broadcasts that are still being pushed, which means that they wait for acknowledgements from members. The oldest is first.
+    /// </summary>
     public LinkedList<KeptBroadcast> Pushing { get; } = [];
 
     public bool IsEmpty => Start == End && LastRemoved is null;
@@ -84,14 +115,20 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         _ring[broadcast.Position % _ring.Length] = broadcast;
     }
 
-    /// <summary>Returns the offset of the first broadcast from a position on that is still kept.</summary>
+    /// <summary>
+    /// Returns the byte offset in the log of the first broadcast at or after a position whose payload has not been freed, or the offset of
+    /// the log's end if there is none.
+    /// </summary>
     public long OffsetFrom(long position)
     {
         long kept = Math.Max(position, _released);
         return kept < End ? this[kept].Offset : _nextOffset;
     }
 
-    /// <summary>From now on, keeps a broadcast only for repair.</summary>
+    /// <summary>
+    /// Takes a broadcast off the list of those that wait for acknowledgements. From now on it is kept only for retransmission, and counts
+    /// against the limits of time and memory for that.
+    /// </summary>
     public void EndPush(KeptBroadcast broadcast, TimeSpan now)
     {
         if (broadcast.Pushing is { } place)
@@ -103,7 +140,10 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         }
     }
 
-    /// <summary>Gives up the broadcasts that have waited for confirmations for too long, and that no member is working on.</summary>
+    /// <summary>
+    /// Gives up the broadcasts that have waited for acknowledgements for longer than the retention time, except those that are still being
+    /// delivered to a member that makes progress.
+    /// </summary>
     /// <param name="now">The time.</param>
     /// <param name="release">Called for each. Must end its push.</param>
     public void Expire(TimeSpan now, Action<KeptBroadcast> release)
@@ -115,7 +155,9 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         }
     }
 
-    /// <summary>Removes the broadcasts that are beyond the limits of time and memory.</summary>
+    /// <summary>
+    /// Frees the oldest broadcasts that are beyond the limits of time and memory, and removes the entries whose ids no member needs.
+    /// </summary>
     /// <param name="now">The time.</param>
     /// <param name="release">Called before each is removed. Must end its push.</param>
     /// <param name="queuedBytes">The size of the broadcasts whose push has ended, but which the depth of the queue still limits.</param>
@@ -151,5 +193,6 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         }
     }
 
-    private bool IsOverdue(KeptBroadcast broadcast, TimeSpan now) => broadcast.Position < Needed && now - broadcast.KeptSince > retention;
+    private bool IsOverdue(KeptBroadcast broadcast, TimeSpan now) =>
+        broadcast.Position < Needed && now - broadcast.KeptSince > retention;
 }

@@ -5,7 +5,8 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Numbers the keys of this process's broadcasts, and remembers the newest value of each key of others. Its owner locks it.
+/// Versions keyed broadcasts, where a newer value of a key supersedes an older one. It gives this process's broadcasts rising version
+/// numbers, and remembers the highest version received for each key of other processes. Its owner locks it.
 /// </summary>
 /// <param name="drawNumber">Draws a number that differs in each process.</param>
 /// <param name="capacity">The number of keys to remember. Beyond it, those that came first are forgotten.</param>
@@ -16,7 +17,10 @@ internal sealed class BroadcastKeys(Func<ulong> drawNumber, int capacity)
     private ulong? _process;
     private ulong _lastOrder;
 
-    /// <summary>Returns the key for this process's next broadcast.</summary>
+    /// <summary>
+    /// Returns the wire form of an application's key for the next broadcast: a hash of the key and this process, and a version number that
+    /// is higher than all before.
+    /// </summary>
     public BroadcastKey Next(string key)
     {
         _process ??= drawNumber();
@@ -26,7 +30,7 @@ internal sealed class BroadcastKeys(Func<ulong> drawNumber, int capacity)
         return new BroadcastKey(hash.GetCurrentHashAsUInt64(), ++_lastOrder);
     }
 
-    /// <summary>Records a key that has arrived.</summary>
+    /// <summary>Records the key and version of a broadcast that has arrived, if that version is the highest so far for the key.</summary>
     /// <returns>Whether its value is newer than all that have arrived before.</returns>
     public bool Add(BroadcastKey key)
     {

@@ -3,8 +3,9 @@ using System.Runtime.InteropServices;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Numbers this node's broadcasts, and remembers the numbers that have arrived. Numbers are drawn in blocks of 64, and a block takes one
-/// entry. So a million broadcasts fit into the memory of 16,384 random numbers. Its owner locks it.
+/// Gives this node's broadcasts their unique ids ("numbers"), and remembers the ids that have arrived, to detect duplicates. Ids are drawn
+/// in random blocks of 64, and a block takes one entry. So a million broadcasts fit into the memory of 16,384 random ids. Its owner locks
+/// it.
 /// </summary>
 /// <param name="draw">Draws a random number.</param>
 /// <param name="capacity">At least this many blocks are remembered, and at most twice as many.</param>
@@ -16,7 +17,10 @@ internal sealed class BroadcastNumbers(Func<ulong> draw, int capacity)
     private Dictionary<ulong, ulong> _earlier = [];
     private ulong _next;
 
-    /// <summary>Returns the number of this node's next broadcast, which is never 0, and remembers it.</summary>
+    /// <summary>
+    /// Returns the id for this node's next broadcast, which is never 0. It is recorded as seen, so that the broadcast is a duplicate if it
+    /// comes back.
+    /// </summary>
     public ulong Next()
     {
         if (_next % Block == 0)

@@ -7,24 +7,33 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>Runs the feeds, and ends the push of each broadcast that is confirmed. Sleeps while no broadcast is kept.</summary>
+/// <summary>
+/// The loop that sends broadcasts to members. It drives one <see cref="Feed"/> for each receiving member, sends their packets,
+/// and completes each broadcast that the members have acknowledged. Sleeps while no broadcast is kept.
+/// </summary>
 internal sealed class BroadcastPusher(
-    NodeContext node, Outbox outbox, Feeds feeds, OfferSupport support, SilentFeeds silent, PacketSender sender)
+    NodeContext node, Outbox outbox, Feeds routing, OfferSupport support, SilentFeeds downgrades, PacketSender packets)
 {
-    /// <summary>A broadcast that has been queued for this many probe timeouts shows a backlog.</summary>
+    /// <summary>A backlog is logged only if the oldest broadcast has been in the queue for longer than this many probe timeouts.</summary>
     private const int TimeoutsOfBacklog = 10;
 
     private readonly List<(Member Receiver, List<byte[]> Messages)> _outgoing = [];
 
-    /// <summary>Callers wait in turn for the backlog of a member and for its confirmations, so the gaps can be seconds long.</summary>
-    private readonly WaitingSpell _backpressureSpell = new(TimeoutsOfBacklog * node.Options.ProbeTimeout);
+    /// <summary>
+    /// Measures for how long callers have been held back for a member that is catching up, for the log. They wait in turn for that member's
+    /// backlog and for its acknowledgements, so one period may have gaps of seconds.
+    /// </summary>
+    private readonly WaitingSpell _backpressurePeriod = new(TimeoutsOfBacklog * node.Options.ProbeTimeout);
 
     private List<byte[]> _messages = [];
     private (TimeSpan Began, long OwnEnd, TaskCompletionSource Done)? _flush;
 
     public required ReplacementCheck Replacements { get; init; }
 
-    /// <summary>Whether this node has just started and is still asking its seeds. Broadcasts wait for the result.</summary>
+    /// <summary>
+    /// Returns whether this node has just started and is still trying to join its seeds. While it is, a broadcast that has no receivers
+    /// stays queued, and is not left to gossip.
+    /// </summary>
     public Func<bool> ExpectsMembers { get; set; } = static () => false;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -37,7 +46,7 @@ internal sealed class BroadcastPusher(
 
             // The transport and the log may be the application's, so they are called without the lock.
             // Compressing for each receiver would take an eighth of the processor time, and save no packet.
-            _outgoing.ForEach(each => sender.SendAll(each.Messages, each.Receiver, TrafficKind.User, compresses: false));
+            _outgoing.ForEach(each => packets.SendAll(each.Messages, each.Receiver, TrafficKind.User, compresses: false));
             _outgoing.Clear();
             Replacements.StartIfWanted();
             Report(longestWait);
@@ -66,8 +75,8 @@ internal sealed class BroadcastPusher(
         Feed? awaited;
         lock (outbox.Gate)
         {
-            Feed? own = TryAccept(feeds.Own, answer);
-            if (own is null && TryAccept(feeds.Relayed, answer) is null)
+            Feed? own = TryAccept(routing.Own, answer);
+            if (own is null && TryAccept(routing.Relayed, answer) is null)
             {
                 support.Accept(answer.Token);
             }
@@ -85,7 +94,7 @@ internal sealed class BroadcastPusher(
         outbox.Changed.Set();
     }
 
-    /// <summary>Waits until the broadcasts that are queued now have been sent, or the time is over.</summary>
+    /// <summary>Waits until the broadcasts that are in the queue now have been sent, or <paramref name="limit"/> has passed.</summary>
     public async Task FlushAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         TaskCompletionSource done = Completions.New();
@@ -105,8 +114,13 @@ internal sealed class BroadcastPusher(
         await done.AwaitAsync(cancellationToken);
     }
 
-    /// <summary>Warns of a member that lacks broadcasts which no node will repair.</summary>
-    /// <param name="hasShutDown">Whether the repair of the kept broadcasts has ended too.</param>
+    /// <summary>
+    /// Logs a warning if a member has not acknowledged broadcasts that this node can no longer retransmit. Does nothing if relaying is on,
+    /// because other members can then supply them.
+    /// </summary>
+    /// <param name="hasShutDown">
+    /// Whether this node has shut down, so that it will not retransmit the broadcasts that it still keeps either.
+    /// </param>
     public void ReportUnconfirmed(bool hasShutDown)
     {
         if (node.Options.MessageRelay is not null)
@@ -119,10 +133,10 @@ internal sealed class BroadcastPusher(
         {
             TimeSpan now = outbox.Now;
             long repairedFrom = hasShutDown ? outbox.Own.End : outbox.Own.Start;
-            behind = feeds.Own.Find(feed => feed.Complete < repairedFrom && IsLeftBehind(feed));
+            behind = routing.Own.Find(sender => sender.Complete < repairedFrom && IsLeftBehind(sender));
 
             // A member that still answers learns of its losses from the offers, unless those have ended.
-            bool IsLeftBehind(Feed feed) => feed.IsStalled(now) || (hasShutDown && feed.Backlog is not null);
+            bool IsLeftBehind(Feed sender) => sender.IsStalled(now) || (hasShutDown && sender.Backlog is not null);
         }
 
         if (behind is not null)
@@ -131,26 +145,32 @@ internal sealed class BroadcastPusher(
         }
     }
 
-    /// <summary>Without a relay, no other member repairs this node's broadcasts, so a stalled member counts too.</summary>
+    /// <summary>
+    /// Whether a flush is complete: all broadcasts queued before it began have left the queue. Without relaying, every receiver must also
+    /// have acknowledged them, even an unresponsive one, because no other member can supply them.
+    /// </summary>
     private bool IsFlushed(TimeSpan began, long ownEnd) => (outbox.Oldest is null || outbox.Oldest.Added > began)
-        && (node.Options.MessageRelay is not null || feeds.Own.TrueForAll(feed => feed.Complete >= ownEnd));
+        && (node.Options.MessageRelay is not null || routing.Own.TrueForAll(sender => sender.Complete >= ownEnd));
 
-    /// <returns>The feed that the answer belongs to.</returns>
+    /// <returns>The sender that the answer belongs to.</returns>
     private Feed? TryAccept(List<Feed> candidates, in OfferAnswer answer)
     {
         TimeSpan now = outbox.Now;
-        foreach (Feed feed in candidates)
+        foreach (Feed sender in candidates)
         {
-            if (feed.TryAccept(answer, now))
+            if (sender.TryAccept(answer, now))
             {
-                return feed;
+                return sender;
             }
         }
 
         return null;
     }
 
-    /// <summary>Collects what is due in <see cref="_outgoing"/>.</summary>
+    /// <summary>
+    /// Runs one round under the lock: applies the limits, updates the receivers, and collects the packets that are due in
+    /// <see cref="_outgoing"/>, to be sent after the lock is released.
+    /// </summary>
     /// <returns>When to look again.</returns>
     private TimeSpan Plan(out TimeSpan? longestWait)
     {
@@ -158,22 +178,22 @@ internal sealed class BroadcastPusher(
         {
             TimeSpan now = outbox.Now;
             outbox.Trim();
-            feeds.Update(now);
+            routing.Update(now);
 
             // Suspicions and the end of the retention give no signal.
             bool keeps = outbox.Own.Start < outbox.Own.End || outbox.Relayed.Start < outbox.Relayed.End;
             TimeSpan due = keeps || outbox.Count > 0 ? now + node.Options.ProbeTimeout : TimeSpan.MaxValue;
-            foreach (Feed feed in feeds.Own)
+            foreach (Feed sender in routing.Own)
             {
-                feed.SetBacklogAside(now);
+                sender.SetBacklogAside(now);
             }
 
-            Plan(feeds.Own, outbox.Own, now, ref due);
-            due = TimeSpan.FromTicks(Math.Min(due.Ticks, outbox.Backpressure.MoveWindow(feeds.Own, now).Ticks));
-            Plan(feeds.Relayed, outbox.Relayed, now, ref due);
+            Plan(routing.Own, outbox.Own, now, ref due);
+            due = TimeSpan.FromTicks(Math.Min(due.Ticks, outbox.Backpressure.MoveWindow(routing.Own, now).Ticks));
+            Plan(routing.Relayed, outbox.Relayed, now, ref due);
             if (keeps)
             {
-                support.Ask(now, feeds.Settings, _outgoing);
+                support.Ask(now, routing.Settings, _outgoing);
             }
 
             if (_flush is { } flush && IsFlushed(flush.Began, flush.OwnEnd))
@@ -186,44 +206,44 @@ internal sealed class BroadcastPusher(
         }
     }
 
-    private void Plan(List<Feed> receivers, BroadcastHistory history, TimeSpan now, ref TimeSpan due)
+    private void Plan(List<Feed> senders, BroadcastHistory history, TimeSpan now, ref TimeSpan due)
     {
         long confirmed = history.End;
-        long offered = receivers.Count == 0 ? history.End : 0;
+        long offered = senders.Count == 0 ? history.End : 0;
         history.Needed = long.MaxValue;
         history.Lacked = long.MaxValue;
-        foreach (Feed feed in receivers)
+        foreach (Feed sender in senders)
         {
-            Send(feed, feed.Member, now, ref due);
-            if (feed.Backlog is { } backlog)
+            Send(sender, sender.Member, now, ref due);
+            if (sender.Backlog is { } backlog)
             {
-                Send(backlog, feed.Member, now, ref due);
+                Send(backlog, sender.Member, now, ref due);
             }
 
-            history.Needed = Math.Min(history.Needed, feed.FindNeeded(now) ?? long.MaxValue);
-            history.Lacked = Math.Min(history.Lacked, feed.Complete);
-            offered = Math.Max(offered, feed.Next);
-            if (feed.IsStalled(now))
+            history.Needed = Math.Min(history.Needed, sender.FindNeeded(now) ?? long.MaxValue);
+            history.Lacked = Math.Min(history.Lacked, sender.Complete);
+            offered = Math.Max(offered, sender.Next);
+            if (sender.IsStalled(now))
             {
-                silent.Check(feed, now);
+                downgrades.Check(sender, now);
             }
             else
             {
-                confirmed = Math.Min(confirmed, feed.Confirmed);
+                confirmed = Math.Min(confirmed, sender.Confirmed);
             }
         }
 
-        EndPushes(history, Math.Min(confirmed, offered), hasReceivers: receivers.Count > 0);
+        EndPushes(history, Math.Min(confirmed, offered), hasReceivers: senders.Count > 0);
         outbox.Expire(history);
-        if (receivers.Count > 0 && !support.NeedsGossip())
+        if (senders.Count > 0 && !support.NeedsGossip())
         {
             outbox.EndGossipBefore(history, Math.Min(confirmed, offered));
         }
     }
 
-    private void Send(Feed feed, Member receiver, TimeSpan now, ref TimeSpan due)
+    private void Send(Feed sender, Member receiver, TimeSpan now, ref TimeSpan due)
     {
-        due = TimeSpan.FromTicks(Math.Min(due.Ticks, feed.Send(now, _messages).Ticks));
+        due = TimeSpan.FromTicks(Math.Min(due.Ticks, sender.Send(now, _messages).Ticks));
         if (_messages.Count > 0)
         {
             _outgoing.Add((receiver, _messages));
@@ -231,7 +251,10 @@ internal sealed class BroadcastPusher(
         }
     }
 
-    /// <summary>Ends the pushes before a position. This node's own broadcast must have reached a member, or is left to gossip.</summary>
+    /// <summary>
+    /// Stops waiting for acknowledgements of the broadcasts before position <paramref name="end"/>. One of this node's own must have been
+    /// acknowledged by at least one member; if there are no receivers, it is left to random gossip instead.
+    /// </summary>
     private void EndPushes(BroadcastHistory history, long end, bool hasReceivers)
     {
         LinkedListNode<KeptBroadcast>? next = history.Pushing.First;
@@ -257,8 +280,8 @@ internal sealed class BroadcastPusher(
         if (outbox.Backpressure.AwaitedMember is { } behind)
         {
             TimeSpan now = outbox.Now;
-            _backpressureSpell.Add(now, now);
-            node.Diagnostics.Broadcasts.WaitForCatchUp(behind, _backpressureSpell.Duration);
+            _backpressurePeriod.Add(now, now);
+            node.Diagnostics.Broadcasts.WaitForCatchUp(behind, _backpressurePeriod.Duration);
         }
 
         // Gossip takes some rounds, and without it some probes, even if nothing else waits.

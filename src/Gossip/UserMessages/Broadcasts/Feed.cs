@@ -5,32 +5,39 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>What all feeds of a node have in common.</summary>
+/// <summary>The settings and services that all of a node's per-member broadcast senders share.</summary>
 /// <param name="Name">The name of this node.</param>
-/// <param name="BatchLength">The number of broadcasts that fit into an offer.</param>
-/// <param name="ProbeTimeout">The measure of all waits.</param>
-/// <param name="NextToken">Returns a token that no other offer has.</param>
-/// <param name="Replacements">Says whether a broadcast may be repaired.</param>
+/// <param name="BatchLength">The number of broadcast ids that fit into one offer packet.</param>
+/// <param name="ProbeTimeout">The node's probe timeout, from which the senders' timeouts are derived.</param>
+/// <param name="NextToken">Returns a unique token, by which an answer is matched to its offer.</param>
+/// <param name="Replacements">Says whether a broadcast must be checked for a newer replacement before it is sent again.</param>
 internal sealed record FeedSettings(
     string Name, int BatchLength, TimeSpan ProbeTimeout, Func<ulong> NextToken, ReplacementLog Replacements);
 
 /// <summary>
-/// Brings the broadcasts of a history to one member, in batches. A batch is offered until the member lacks none of it. New broadcasts
-/// travel with their first offer, and others when the member asks, as with IHAVE and IWANT in libp2p's gossipsub. Has no I/O or clock.
+/// Delivers the broadcasts of a history reliably to one member, in batches. It sends an offer (a list of broadcast ids), and the member
+/// answers which of them it lacks, as with IHAVE and IWANT in libp2p's gossipsub. A batch is offered until the member lacks none of it. New
+/// broadcasts travel with their first offer, and others when the member asks. Has no I/O or clock.
 /// </summary>
 /// <param name="member">The receiver.</param>
 /// <param name="history">The broadcasts.</param>
 /// <param name="settings">The settings.</param>
-/// <param name="repairsEarlier">Whether to offer the broadcasts from before this feed too.</param>
+/// <param name="repairsEarlier">Whether to also offer the broadcasts that were completed before this sender was created.</param>
 internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings settings, bool repairsEarlier)
 {
-    /// <summary>Further broadcasts wait for an answer, and then share their packets.</summary>
+    /// <summary>
+    /// The maximum number of offers to the member that may be unanswered at one time. Further broadcasts wait for an answer, and then share
+    /// their packets.
+    /// </summary>
     private const int MostUnanswered = 4;
 
-    /// <summary>Includes the batches whose offer passes a path that their broadcasts are too long for.</summary>
+    /// <summary>
+    /// The maximum number of offered batches that the member has not fully acknowledged. It includes batches that are stuck because the
+    /// small offer gets through, while the broadcasts are too long for the network path.
+    /// </summary>
     private const int MostBatches = 64;
 
-    /// <summary>How long a lazy feed collects broadcasts for an offer.</summary>
+    /// <summary>How long a lazy sender, which announces only ids, waits for more broadcasts so that they share one offer.</summary>
     private static readonly TimeSpan s_lazyDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly List<FeedBatch> _batches = [];
@@ -47,33 +54,53 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
 
     public bool RepairsEarlier => repairsEarlier;
 
-    /// <summary>Whether to send only what the member asks for, because the origin of a broadcast pushes it there itself.</summary>
+    /// <summary>
+    /// Whether to announce only the ids of new broadcasts, and send a payload only if the member asks for it (lazy push). Set where the
+    /// member is expected to get the payload from another node, such as the broadcast's origin.
+    /// </summary>
     public bool IsLazy { get; set; }
 
-    /// <summary>The position of the first broadcast that has not been offered.</summary>
+    /// <summary>The position in the history of the first broadcast that has not yet been offered to the member.</summary>
     public long Next { get; private set; } = repairsEarlier ? 0 : history.Pushing.First?.Value.Position ?? history.End;
 
-    /// <summary>The member needs no broadcast before this position, apart from those of the <see cref="Backlog"/>.</summary>
+    /// <summary>
+    /// The position in the history before which the member has acknowledged, or does not need, every broadcast of this sender. Older
+    /// broadcasts that were handed to the <see cref="Backlog"/> sender may still be outstanding.
+    /// </summary>
     public long Confirmed => _batches.Count > 0 ? _batches[0].Start : Next;
 
-    /// <summary>The member needs no broadcast before this position.</summary>
+    /// <summary>
+    /// The position in the history before which the member has acknowledged, or does not need, every broadcast, including those that were
+    /// handed to the <see cref="Backlog"/> sender.
+    /// </summary>
     public long Complete => (Backlog ?? this).Confirmed;
 
-    /// <summary>Repairs what the member has missed while it was silent, so that new broadcasts do not wait behind that.</summary>
+    /// <summary>
+    /// A second sender to the same member, which retransmits what the member missed while it was silent, so that new broadcasts do not wait
+    /// behind that. It is <see langword="null"/> if there is nothing to catch up on.
+    /// </summary>
     public Feed? Backlog { get; private set; }
 
-    /// <summary>For how long the member's inbox has been slowing this feed.</summary>
+    /// <summary>Measures for how long the member has kept answering that its inbox is full, for logs and metrics.</summary>
     public WaitingSpell Waiting => field ??= new(settings.ProbeTimeout);
 
-    /// <summary>The time of the first offer since the member's last answer.</summary>
+    /// <summary>
+    /// When the first offer since the member's last answer was sent; <see langword="null"/> if none was sent since that answer.
+    /// </summary>
     public TimeSpan? SilentSince { get; private set; }
 
-    /// <summary>Whether the member started after some of the kept broadcasts. It does not take those, and so cannot relay them.</summary>
+    /// <summary>
+    /// Whether the member joined or restarted after the oldest broadcast in the history was added. It does not accept broadcasts from
+    /// before that time, and so cannot relay them to others.
+    /// </summary>
     public bool IsNewcomer => history.Start < history.End && _joined > history[history.Start].Added;
 
     private long End => Math.Min(_end, history.End);
 
-    /// <summary>Plans an empty offer if the member has not answered lately. Only its answer shows a quick restart.</summary>
+    /// <summary>
+    /// Queues an empty offer if the member has not answered for ten probe timeouts while broadcasts are kept. The answer says how long it
+    /// has been a member, which is the only way to notice a quick restart.
+    /// </summary>
     public void CheckForRestart(TimeSpan now)
     {
         _lastAnswer ??= now;
@@ -83,12 +110,16 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         }
     }
 
-    /// <summary>Whether the member has owed a confirmation for so long that callers no longer wait for it. Repair goes on.</summary>
+    /// <summary>
+    /// Whether the member has made no progress on its oldest unacknowledged batch for so long (a probe timeout plus four round trips) that
+    /// the callers of broadcasts no longer wait for it. Retransmission goes on.
+    /// </summary>
     public bool IsStalled(TimeSpan now) => _batches.Count > 0 && now - ProgressOf(_batches[0]) > _window.Patience;
 
     /// <summary>
-    /// Returns until when the member counts as catching up: it has lately taken broadcasts, and further ones wait for their turn. It can
-    /// be stalled all the same, by one late batch. A member that lacks only what is too long for its path is not catching up.
+    /// Returns the time until which the member counts as catching up, so that the callers of new broadcasts may be slowed for it. It is
+    /// catching up if it has lately acknowledged broadcasts, and more are waiting to be offered. That can hold even while one late batch
+    /// makes it <see cref="IsStalled"/>. A member that lacks only broadcasts that are too long for its network path is not catching up.
     /// </summary>
     public TimeSpan FindEndOfCatchingUp()
     {
@@ -97,7 +128,10 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         return own > backlog ? own : backlog;
     }
 
-    /// <summary>Returns the first position that the member is still working on, if it has answered and there is one.</summary>
+    /// <summary>
+    /// Returns the first position that the history should not expire for this member: the start of the oldest open batch that has made
+    /// progress within the retention time. Returns <see langword="null"/> if there is none, or the member has never answered.
+    /// </summary>
     public long? FindNeeded(TimeSpan now)
     {
         long? needed = Backlog?.FindNeeded(now);
@@ -112,7 +146,10 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         return needed;
     }
 
-    /// <summary>Leaves the broadcasts that no caller waits for to the <see cref="Backlog"/>, once the member answers.</summary>
+    /// <summary>
+    /// If the member answers but is more than a batch behind, hands the old broadcasts, for which no caller waits, to a separate
+    /// <see cref="Backlog"/> sender, and skips ahead to the new ones. Also drops a backlog sender that has finished.
+    /// </summary>
     public void SetBacklogAside(TimeSpan now)
     {
         if (Backlog is { } done && done.Confirmed >= done.End)
@@ -133,7 +170,10 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         }
     }
 
-    /// <summary>Adds the messages that are due to a list.</summary>
+    /// <summary>
+    /// Adds the packets that are due for the member to <paramref name="messages"/>: repeats of unanswered offers, broadcasts that it has
+    /// asked for, and new batches as far as the send window allows.
+    /// </summary>
     /// <returns>When to call again, unless an answer or a broadcast comes first.</returns>
     public TimeSpan Send(TimeSpan now, List<byte[]> messages)
     {
@@ -181,7 +221,7 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         return due;
     }
 
-    /// <returns>Whether the answer belongs to this feed.</returns>
+    /// <returns>Whether the answer belongs to this sender.</returns>
     public bool TryAccept(in OfferAnswer answer, TimeSpan now)
     {
         foreach (FeedBatch batch in _batches)
@@ -198,10 +238,16 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
 
     private static uint StampOf(TimeSpan time) => unchecked((uint)(time.Ticks / TimeSpan.TicksPerMillisecond));
 
-    /// <summary>A broadcast that still waits for confirmations is new to every member, also to one that has just joined.</summary>
+    /// <summary>
+    /// Returns the age that an offer states for a broadcast. A member declines broadcasts that are older than its membership. So one that
+    /// still waits for acknowledgements has age zero, and even a member that has just joined accepts it.
+    /// </summary>
     private static TimeSpan AgeOf(KeptBroadcast broadcast, TimeSpan now) => broadcast.Pushing is null ? now - broadcast.Added : default;
 
-    /// <summary>A request to wait counts for all batches, because the others may be waiting for the window.</summary>
+    /// <summary>
+    /// Returns when a batch last made progress, for its timeouts. An "inbox full" answer to any batch counts as progress for all, because
+    /// the others may be waiting for room in the send window.
+    /// </summary>
     private TimeSpan ProgressOf(FeedBatch batch) => _lastBusy > batch.Progressed ? _lastBusy.Value : batch.Progressed;
 
     private void Accept(FeedBatch batch, in OfferAnswer answer, TimeSpan now)
@@ -246,7 +292,10 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
         }
     }
 
-    /// <summary>Returns how many bytes another batch may take. Its last broadcast may go beyond that.</summary>
+    /// <summary>
+    /// Returns how many bytes of the send window are free for another batch, or 0 if too many offers are unanswered. The last broadcast of
+    /// a batch may go beyond that number.
+    /// </summary>
     private int Room()
     {
         int room = _window.Bytes;

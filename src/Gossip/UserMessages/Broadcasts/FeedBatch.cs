@@ -1,6 +1,9 @@
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>The broadcasts of one offer of a <see cref="Feed"/>, until the member lacks none of them.</summary>
+/// <summary>
+/// A group of up to 64 broadcasts whose ids are offered to one member in one packet, with the state of their retransmission. The
+/// <see cref="Feed"/> keeps it until the member lacks none of them.
+/// </summary>
 internal sealed class FeedBatch(ulong token, long start, List<KeptBroadcast> broadcasts)
 {
     public ulong Token => token;
@@ -9,18 +12,29 @@ internal sealed class FeedBatch(ulong token, long start, List<KeptBroadcast> bro
 
     public List<KeptBroadcast> Broadcasts => broadcasts;
 
-    /// <summary>A bit for each broadcast that the next push should take.</summary>
+    /// <summary>
+    /// A bit mask of the broadcasts in this batch whose payloads are to be sent to the member next. Bit 0 is the first broadcast.
+    /// </summary>
     public ulong Wanted { get; set; }
 
-    /// <summary>The end of the <see cref="ReplacementLog"/> when the member last asked for broadcasts.</summary>
+    /// <summary>
+    /// The end index of the <see cref="ReplacementLog"/> when the member last asked for broadcasts of this batch. Before one is sent again,
+    /// it must have been compared with the newer broadcasts up to that index, which may have replaced it.
+    /// </summary>
     public long Asked { get; set; }
 
-    /// <summary>The broadcasts take turns, so that one that never arrives does not hold up the others.</summary>
+    /// <summary>
+    /// The index in this batch at which the next transmission of payloads begins. It rotates, so that a broadcast that never arrives does
+    /// not hold up the others.
+    /// </summary>
     public int FirstToPush { get; set; }
 
     public int FewestLacking { get; set; } = int.MaxValue;
 
-    /// <summary>The length of the last push.</summary>
+    /// <summary>
+    /// The bytes of payloads and offer entries in this batch's latest transmission. They count against the send window until the member
+    /// answers.
+    /// </summary>
     public int Bytes { get; set; }
 
     public bool IsUnanswered { get; set; }
@@ -29,11 +43,14 @@ internal sealed class FeedBatch(ulong token, long start, List<KeptBroadcast> bro
 
     public TimeSpan Offered { get; set; }
 
-    /// <summary>When the batch began, or the member last took a part of it.</summary>
+    /// <summary>When the batch was created, or the member last reported that it lacks fewer of its broadcasts than before.</summary>
     public TimeSpan Progressed { get; set; }
 
     public TimeSpan Due { get; set; }
 
+    /// <summary>
+    /// Applies the member's answer: marks each broadcast whose bit is not set in <paramref name="lacking"/> as acknowledged.
+    /// </summary>
     /// <returns>The bits of the broadcasts that the member still needs.</returns>
     public ulong Confirm(ulong lacking)
     {

@@ -3,25 +3,36 @@ using Gossip.Dissemination;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>A broadcast that this node sends, or keeps for repair. Guarded by <see cref="Outbox.Gate"/>.</summary>
+/// <summary>
+/// A broadcast that this node is sending, or keeps so that it can send it again to a member that lacks it, with the state of its delivery.
+/// Guarded by <see cref="Outbox.Gate"/>.
+/// </summary>
 internal sealed class KeptBroadcast(byte[] message, ulong number)
 {
-    /// <summary>About what this object and the header of its array take, in bytes.</summary>
+    /// <summary>
+    /// The estimated memory of this object and the header of its array, in bytes. It is added to the message's length for memory limits.
+    /// </summary>
     private const int Overhead = 160;
 
-    /// <summary>0 for a broadcast of a memberlist peer, which can only be gossiped.</summary>
+    /// <summary>
+    /// The broadcast's unique id in the cluster. It is 0 for a broadcast from a memberlist peer, which has no id and can only be gossiped.
+    /// </summary>
     public ulong Number => number;
 
     /// <summary>The encoded broadcast; <see langword="null"/> once it is withdrawn, dropped or no longer kept.</summary>
     public byte[]? Message { get; set; } = message;
 
-    /// <summary>What it counts against the memory for repair, in bytes.</summary>
+    /// <summary>
+    /// The bytes that this broadcast counts against the memory limit of its history: its encoded length plus a fixed overhead.
+    /// </summary>
     public int Size { get; } = SizeOf(message);
 
-    /// <summary>Stands for its key, if it has one.</summary>
+    /// <summary>
+    /// The hash of the application's key for this broadcast, if it has a key. A newer broadcast with the same hash replaces this one.
+    /// </summary>
     public ulong? Series { get; init; }
 
-    /// <summary>Where a relayed broadcast came from; <see langword="null"/> for this node's own.</summary>
+    /// <summary>The address from which this node received a broadcast that it relays; <see langword="null"/> for this node's own.</summary>
     public IPEndPoint? Source { get; init; }
 
     public TaskCompletionSource<BroadcastOutcome>? Ended { get; set; }
@@ -30,36 +41,58 @@ internal sealed class KeptBroadcast(byte[] message, ulong number)
 
     public TimeSpan Added { get; set; }
 
-    /// <summary>When its push ended. The time for repair counts from then.</summary>
+    /// <summary>
+    /// When the broadcast stopped waiting for acknowledgements. The time for which it is kept for retransmission counts from then.
+    /// </summary>
     public TimeSpan? KeptSince { get; set; }
 
-    /// <summary>Its place in the <see cref="BroadcastHistory"/>.</summary>
+    /// <summary>The sequence number of this broadcast in its <see cref="BroadcastHistory"/>.</summary>
     public long Position { get; set; }
 
-    /// <summary>The size of all earlier broadcasts of that history, in bytes.</summary>
+    /// <summary>
+    /// The total size of all broadcasts that were added to the same history before this one, in bytes. Flow control measures by it how far
+    /// a member is behind.
+    /// </summary>
     public long Offset { get; set; }
 
-    /// <summary>Whether it was replaced or pruned, so that no member misses it.</summary>
+    /// <summary>
+    /// Whether the broadcast was cancelled, for example because a newer one replaced it or the queue was pruned. It is no longer sent, and
+    /// a member that lacks it does not count it as lost.
+    /// </summary>
     public bool IsWithdrawn { get; set; }
 
-    /// <summary>Whether a member has confirmed it.</summary>
+    /// <summary>
+    /// Whether at least one other member has acknowledged this broadcast, by answering an offer of it without asking for it.
+    /// </summary>
     public bool IsConfirmed { get; set; }
 
-    /// <summary>The index of the first newer broadcast in the <see cref="ReplacementLog"/>.</summary>
+    /// <summary>
+    /// The index in the <see cref="ReplacementLog"/> of the first broadcast that was queued after this one, and so might replace it. The
+    /// log keeps its entries from there on while this broadcast is kept.
+    /// </summary>
     public long FirstReplacer { get; set; }
 
-    /// <summary>The index of the first one there that may replace it.</summary>
+    /// <summary>
+    /// The index in the <see cref="ReplacementLog"/> of the first newer broadcast that has yet to be compared with this one. The entries
+    /// before it are known not to replace this one.
+    /// </summary>
     public long NextReplacer { get; set; }
 
     public bool AwaitsComparison { get; set; }
 
-    /// <summary>Its place among the broadcasts that wait for confirmations, while it does.</summary>
+    /// <summary>
+    /// This broadcast's node in the history's list of those that wait for acknowledgements from members; <see langword="null"/> when it
+    /// does not wait.
+    /// </summary>
     public LinkedListNode<KeptBroadcast>? Pushing { get; set; }
 
-    /// <summary>Its entry in the queue of random gossip, while it has one.</summary>
+    /// <summary>This broadcast's entry in the queue of random gossip; <see langword="null"/> when it is not being gossiped.</summary>
     public Broadcast? Gossiping { get; set; }
 
-    /// <summary>Its place in the queue that the application sees, while it is pushed or gossiped.</summary>
+    /// <summary>
+    /// This broadcast's node in the outbox's queue, whose length the application sees. It is <see langword="null"/> once the broadcast
+    /// neither waits for acknowledgements nor is gossiped.
+    /// </summary>
     public LinkedListNode<KeptBroadcast>? Queued { get; set; }
 
     public static int SizeOf(byte[] message) => Overhead + message.Length;

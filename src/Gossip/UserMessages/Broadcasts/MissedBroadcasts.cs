@@ -6,18 +6,28 @@ using Gossip.UserMessages.Inbox;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Decides when a broadcast is lost that this node lacks and a member no longer keeps. With relays, another member may still have it.
-/// A broadcast that is reported as missed counts as heard, so it never arrives afterwards. Only for the loops of the node.
+/// Decides when to report a broadcast as lost, after a member has offered its id but no longer has its payload. With relaying, another
+/// member may still supply it, so the report waits for a while. A broadcast that is reported as lost is marked as seen, so it is never
+/// delivered afterwards. Only for the loops of the node.
 /// </summary>
 internal sealed class MissedBroadcasts(NodeContext node, BroadcastQueue broadcasts, MessageReceiver messages, Errands errands)
 {
-    /// <summary>The number of broadcasts that are awaited from other members. Beyond it, the oldest count as missed.</summary>
+    /// <summary>
+    /// The maximum number of missing broadcasts that this node still hopes to get from other members. Beyond it, the oldest are reported as
+    /// lost.
+    /// </summary>
     private const int MostAwaited = 65_536;
 
-    /// <summary>The wait for other members, in probe timeouts. Each repeats its offer several times within it.</summary>
+    /// <summary>
+    /// How long to wait for another member to supply a missing broadcast before it is reported as lost, in probe timeouts. Each member
+    /// repeats its offer several times within that time.
+    /// </summary>
     private const int TimeoutsOfWait = 10;
 
-    /// <summary>The same while a full inbox keeps them waiting.</summary>
+    /// <summary>
+    /// The longest wait for a missing broadcast before it is reported as lost, in probe timeouts. It caps the usual wait, which starts
+    /// again whenever this node's full inbox turns a sender away.
+    /// </summary>
     private const int TimeoutsOfLongestWait = 60;
 
     private readonly Queue<(ulong Number, IPEndPoint Source, long Since)> _awaited = [];
@@ -25,10 +35,16 @@ internal sealed class MissedBroadcasts(NodeContext node, BroadcastQueue broadcas
     private long? _lastBusy;
     private bool _isRunning;
 
-    /// <summary>Notes that this node has told a member to wait.</summary>
+    /// <summary>
+    /// Restarts the wait before missing broadcasts are reported as lost. Called when this node's full inbox has made it tell a member to
+    /// wait, because that member may be trying to deliver one of them.
+    /// </summary>
     public void Postpone() => _lastBusy = node.Time.GetTimestamp();
 
-    /// <summary>Notes that a member no longer keeps a broadcast which this node lacks.</summary>
+    /// <summary>
+    /// Records that this node lacks a broadcast whose payload the offering member no longer has. Requests that member's state, and reports
+    /// the broadcast as lost unless another member supplies it in time.
+    /// </summary>
     public void Add(ulong number, IPEndPoint source)
     {
         node.Strand.AssertCurrent();

@@ -7,7 +7,10 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>Answers the offers of other members, and takes their answers to this node's offers.</summary>
+/// <summary>
+/// Handles the incoming packets of broadcast repair. It answers a member's offer (a list of broadcast ids) with those that this node lacks,
+/// and hands the answers to this node's own offers to the <see cref="BroadcastPusher"/>.
+/// </summary>
 internal sealed class OfferReceiver(
     NodeContext node, BroadcastQueue broadcasts, MessageReceiver messages, MissedBroadcasts missed, BroadcastPusher pusher,
     PacketSender sender)
@@ -15,7 +18,10 @@ internal sealed class OfferReceiver(
     private readonly long _started = node.Time.GetTimestamp();
     private long? _joined = node.Options.KnownMembers.Count > 0 ? node.Time.GetTimestamp() : null;
 
-    /// <summary>How long broadcasts have been meant for this node. Others can list it a moment before it lists them.</summary>
+    /// <summary>
+    /// How long this node has been in the cluster; it does not ask for broadcasts that are older. Two probe timeouts are added, up to the
+    /// node's uptime, because others can list this node a moment before it lists them.
+    /// </summary>
     private TimeSpan Membership
     {
         get

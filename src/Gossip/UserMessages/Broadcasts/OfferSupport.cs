@@ -6,37 +6,51 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Knows which members answer offers. They announce it, but memberlist and earlier versions relay an announcement without that field.
-/// So while there are broadcasts, the other members are asked with an empty offer, which those ignore. Callers hold the outbox's lock.
+/// Tracks which members support broadcast offers, the protocol by which broadcasts are acknowledged and retransmitted. The others get
+/// broadcasts only by gossip. Members announce their support, but memberlist and earlier versions drop that field when they relay an
+/// announcement. So while there are broadcasts, a member without the field is asked with an empty offer, which a node without support
+/// ignores. Callers hold the outbox's lock.
 /// </summary>
 internal sealed class OfferSupport(NodeContext node, Lock gate)
 {
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Well within the time for which broadcasts are kept.</summary>
+    /// <summary>
+    /// The longest pause between the empty offers that test whether a member supports offers. It is well within the time for which
+    /// broadcasts are kept.
+    /// </summary>
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(10);
 
     private readonly Pace _pace = new(node.Time, s_shortestPause, burst: 64);
     private Dictionary<string, Question> _questions = [];
     private MemberSnapshot? _seen;
     private long _roster = -1;
-    private bool _hasOthers;
+    private bool _needsGossip;
     private TimeSpan _nextRound;
 
-    /// <summary>Rises whenever the members change that broadcasts can be pushed to.</summary>
+    /// <summary>
+    /// A counter that rises whenever the set of members that support offers may have changed, so that the receivers of broadcasts are
+    /// chosen again.
+    /// </summary>
     public long Version { get; private set; }
 
-    /// <summary>Whether some member gets broadcasts only by gossip. A failed one counts, because gossip still goes to it.</summary>
+    /// <summary>
+    /// Whether some member is not known to support offers, so that broadcasts must also be gossiped. A failed member counts, because gossip
+    /// still goes to it. Brings the list up to date with the member table first.
+    /// </summary>
     public bool NeedsGossip()
     {
         Update();
-        return _hasOthers;
+        return _needsGossip;
     }
 
     public bool Answers(Member member) =>
         _questions.TryGetValue(member.Name, out Question? question) ? question.IsAnswered : member.AnswersOffers;
 
-    /// <summary>Follows the member table. An answer holds for one incarnation, because the next may be another program.</summary>
+    /// <summary>
+    /// Rebuilds the list of members whose support for offers must be tested, if the member table has changed. A result holds for one
+    /// incarnation, because the next may be another program.
+    /// </summary>
     public void Update()
     {
         Debug.Assert(gate.IsHeldByCurrentThread, "The outbox is locked.");
@@ -66,17 +80,23 @@ internal sealed class OfferSupport(NodeContext node, Lock gate)
         Change();
     }
 
-    /// <summary>Stops believing a member's announcement. Another program has taken its name, address and incarnation.</summary>
+    /// <summary>
+    /// Treats a member as not supporting offers until it answers one, although it announced support. Used when another program seems to
+    /// have taken over its name, address and incarnation.
+    /// </summary>
     public void Doubt(Member member)
     {
         _questions[member.Name] = new Question(member);
         _roster = -1;
     }
 
-    /// <summary>Adds the questions that are due to a list.</summary>
+    /// <summary>
+    /// Adds an empty offer to <paramref name="outgoing"/> for each member whose support for offers is unknown and whose next test is due.
+    /// The tests back off exponentially, and are rate-limited.
+    /// </summary>
     public void Ask(TimeSpan now, FeedSettings settings, List<(Member Receiver, List<byte[]> Messages)> outgoing)
     {
-        if (!_hasOthers || now < _nextRound)
+        if (!_needsGossip || now < _nextRound)
         {
             return;
         }
@@ -96,10 +116,12 @@ internal sealed class OfferSupport(NodeContext node, Lock gate)
         }
     }
 
-    /// <summary>Takes an answer, which may belong to a question.</summary>
+    /// <summary>
+    /// Marks a member as supporting offers, if <paramref name="token"/> from an answer is that of the empty offer with which it was tested.
+    /// </summary>
     public void Accept(ulong token)
     {
-        if (_hasOthers && _questions.Values.FirstOrDefault(each => each.Token == token) is { IsAnswered: false } question)
+        if (_needsGossip && _questions.Values.FirstOrDefault(each => each.Token == token) is { IsAnswered: false } question)
         {
             question.IsAnswered = true;
             Change();
@@ -108,7 +130,7 @@ internal sealed class OfferSupport(NodeContext node, Lock gate)
 
     private void Change()
     {
-        _hasOthers = _questions.Values.Any(question => !question.IsAnswered);
+        _needsGossip = _questions.Values.Any(question => !question.IsAnswered);
         Version++;
     }
 

@@ -5,8 +5,9 @@ using Gossip.Scheduling;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// The broadcasts that this node sends. Each is pushed to the members that answer offers, and gossiped if there are others. It leaves the
-/// queue when both have ended, and then stays in a history for repair. Callers hold <see cref="Gate"/>.
+/// Holds the broadcasts that this node sends or relays. Each is pushed to the members that acknowledge broadcasts, and also gossiped if
+/// some members do not. It leaves the queue when both have ended, and then stays in a history for retransmission. Callers hold
+/// <see cref="Gate"/>.
 /// </summary>
 internal sealed class Outbox
 {
@@ -31,10 +32,13 @@ internal sealed class Outbox
         Relayed = new BroadcastHistory(retention);
     }
 
-    /// <summary>The lock of the gossip queue, which calls back while it holds it.</summary>
+    /// <summary>
+    /// The lock that guards the outbox and its broadcasts. It is the gossip queue's lock, because that queue calls back into the outbox
+    /// while it holds it.
+    /// </summary>
     public Lock Gate => _gossip.Gate;
 
-    /// <summary>Wakes the <see cref="BroadcastPusher"/>.</summary>
+    /// <summary>Set when there may be something to send or complete. It wakes the sending loop, <see cref="BroadcastPusher"/>.</summary>
     public Signal Changed { get; } = new();
 
     public BroadcastHistory Own { get; }
@@ -45,7 +49,9 @@ internal sealed class Outbox
 
     public BroadcastBackpressure Backpressure { get; } = new();
 
-    /// <summary>The time since the start of the node, in which all parts of this folder count.</summary>
+    /// <summary>
+    /// The time since the node started. The outbox, its histories and the broadcast senders take their timestamps from this clock.
+    /// </summary>
     public TimeSpan Now => _options.TimeProvider.GetElapsedTime(_started);
 
     public int Count => _queued.Count + Backpressure.Count;
@@ -54,7 +60,9 @@ internal sealed class Outbox
 
     public bool IsEmpty => Count == 0 && Own.IsEmpty && Relayed.IsEmpty;
 
-    /// <summary>Queues a broadcast, which replaces the one with its key.</summary>
+    /// <summary>
+    /// Queues a broadcast for pushing, gossip or both. If it has a key, an earlier broadcast with that key is withdrawn as replaced.
+    /// </summary>
     /// <param name="broadcast">The broadcast.</param>
     /// <param name="needsGossip">Whether some members are reached only by gossip.</param>
     public void Add(KeptBroadcast broadcast, bool needsGossip)
@@ -83,14 +91,16 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Returns the queued broadcasts before one, with their encoded bytes.</summary>
+    /// <summary>Returns the broadcasts that are ahead of <paramref name="newer"/> in the queue, each with its encoded bytes.</summary>
     public List<(KeptBroadcast Broadcast, byte[] Message)> FindOlder(KeptBroadcast newer) =>
     [
         .. _queued.TakeWhile(older => older != newer && older.Added <= newer.Added)
             .Select(older => (older, older.Message ?? older.Gossiping!.Message)),
     ];
 
-    /// <summary>Stops sending and repairing a broadcast.</summary>
+    /// <summary>
+    /// Cancels a broadcast: frees its payload, stops its gossip and retransmission, and gives its caller <paramref name="outcome"/>.
+    /// </summary>
     public void Withdraw(KeptBroadcast broadcast, BroadcastOutcome outcome)
     {
         broadcast.IsWithdrawn = true;
@@ -104,7 +114,10 @@ internal sealed class Outbox
         EndPush(broadcast);
     }
 
-    /// <summary>Withdraws the oldest broadcasts until at most this many are queued.</summary>
+    /// <summary>
+    /// Shrinks the queue to at most <paramref name="maximum"/> entries. Callers that are only held back by backpressure are released first,
+    /// and then the oldest broadcasts are dropped.
+    /// </summary>
     /// <returns>How many of them were this node's own.</returns>
     public int Prune(int maximum)
     {
@@ -119,7 +132,10 @@ internal sealed class Outbox
         return own;
     }
 
-    /// <summary>Applies the limits. Pushes and gossip have a depth each, so that slow gossip costs the other members nothing.</summary>
+    /// <summary>
+    /// Enforces the queue's depth and the histories' limits of time and memory, by dropping the oldest broadcasts. The depth applies to
+    /// pushed and to gossiped broadcasts separately, so that slow gossip costs the members that get pushes nothing.
+    /// </summary>
     public void Trim()
     {
         int depth = _options.Limits.BroadcastQueueDepth;
@@ -145,10 +161,16 @@ internal sealed class Outbox
         Replacements.Trim(Math.Min(FirstReplacerOf(Own), FirstReplacerOf(Relayed)), Own.ExtraBytes + Relayed.ExtraBytes);
     }
 
-    /// <summary>Gives up the broadcasts of a history that no member confirms.</summary>
+    /// <summary>
+    /// Drops the broadcasts of a history that have waited for acknowledgements for longer than its retention time, unless they are still
+    /// being delivered to a member.
+    /// </summary>
     public void Expire(BroadcastHistory history) => history.Expire(Now, _release);
 
-    /// <summary>Frees the bytes of a broadcast. Members that lack it learn from an offer that it is gone.</summary>
+    /// <summary>
+    /// Frees the payload of a broadcast, and counts it as dropped if it still waited for acknowledgements. Members that lack it learn from
+    /// an offer that it is gone.
+    /// </summary>
     public void Release(KeptBroadcast broadcast)
     {
         if (broadcast.Pushing is not null)
@@ -160,7 +182,10 @@ internal sealed class Outbox
         EndPush(broadcast);
     }
 
-    /// <summary>Stops waiting for confirmations of a broadcast.</summary>
+    /// <summary>
+    /// Stops waiting for members to acknowledge a broadcast. Unless it is still being gossiped, it leaves the queue and its caller is
+    /// answered.
+    /// </summary>
     public void EndPush(KeptBroadcast broadcast)
     {
         HistoryOf(broadcast).EndPush(broadcast, Now);
@@ -177,7 +202,10 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Gossips the broadcasts from a position on, for a member that has turned out to answer no offers.</summary>
+    /// <summary>
+    /// Gossips the broadcasts of a history from position <paramref name="start"/> on, to reach a member that has turned out not to support
+    /// acknowledged delivery by offers.
+    /// </summary>
     public void GossipFrom(BroadcastHistory history, long start)
     {
         history.GossipStart = Math.Min(history.GossipStart, start);
@@ -187,7 +215,10 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Ends the gossip of confirmed broadcasts before a position, because all members answer offers by now.</summary>
+    /// <summary>
+    /// Stops the random gossip of acknowledged broadcasts before position <paramref name="end"/>. Called when all members are known to
+    /// support acknowledged delivery by offers, so that gossip is no longer needed.
+    /// </summary>
     public void EndGossipBefore(BroadcastHistory history, long end)
     {
         for (history.GossipStart = Math.Max(history.GossipStart, history.Start); history.GossipStart < end; history.GossipStart++)
@@ -246,7 +277,10 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Tells the caller once a broadcast is no longer sent, and forgets its key once it is no longer kept either.</summary>
+    /// <summary>
+    /// Finishes a broadcast that is neither pushed nor gossiped any more: removes it from the queue, and gives its caller the outcome,
+    /// subject to backpressure. Forgets its key once its payload is freed too.
+    /// </summary>
     private void Settle(KeptBroadcast broadcast)
     {
         Debug.Assert(Gate.IsHeldByCurrentThread, "The outbox is locked.");

@@ -4,12 +4,18 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>Asks the application's rule, beside the loops of the node, whether broadcasts that members want were replaced.</summary>
+/// <summary>
+/// Checks whether a newer broadcast has replaced an old one that a member asks for, and withdraws the old one if so. That calls the
+/// application's <see cref="BroadcastQueue.Replaces"/> rule, so it runs outside the node's loops.
+/// </summary>
 internal sealed class ReplacementCheck(NodeContext node, Outbox outbox, Errands errands)
 {
     private bool _isRunning;
 
-    /// <summary>Starts the comparisons that the <see cref="ReplacementLog"/> waits for.</summary>
+    /// <summary>
+    /// Starts a background run of the application's replacement rule, if old broadcasts are waiting in the <see cref="ReplacementLog"/> to
+    /// be compared with newer ones and no run is under way.
+    /// </summary>
     public void StartIfWanted()
     {
         if (!_isRunning && outbox.Replacements.HasWanted)
@@ -80,7 +86,10 @@ internal sealed class ReplacementCheck(NodeContext node, Outbox outbox, Errands 
         return comparable;
     }
 
-    /// <summary>Removes a replacer whose rule throws.</summary>
+    /// <summary>
+    /// Returns whether the application's rule says that one of the <paramref name="newer"/> broadcasts replaces <paramref name="payload"/>.
+    /// An entry whose rule throws is logged and set to <see langword="null"/>, so that this run does not call it again.
+    /// </summary>
     private bool IsReplaced(ReadOnlySpan<byte> payload, Span<Replacer?> newer)
     {
         foreach (ref Replacer? replacer in newer)

@@ -2,31 +2,41 @@ using System.Diagnostics;
 
 namespace Gossip.UserMessages.Broadcasts;
 
-/// <summary>A broadcast that was queued while the application had a rule for <see cref="BroadcastQueue.Replaces"/>.</summary>
+/// <summary>
+/// A broadcast that may make older ones obsolete, with the application's <see cref="BroadcastQueue.Replaces"/> rule that decides it, as
+/// that rule was set when the broadcast was queued.
+/// </summary>
 internal sealed record Replacer(BroadcastReplacement Rule, byte[] Message);
 
 /// <summary>
-/// Remembers which broadcasts may replace those that are kept for repair. Few of those are ever repaired, so the application's rule is
-/// asked about one only when a member wants it. Guarded by <see cref="Outbox.Gate"/>.
+/// A log of the broadcasts that may replace older ones by the application's rule ("replacers"), so that an obsolete broadcast is not
+/// retransmitted. Few old broadcasts are ever retransmitted, so the rule is asked about one only when a member wants it. Guarded by
+/// <see cref="Outbox.Gate"/>.
 /// </summary>
 internal sealed class ReplacementLog
 {
-    /// <summary>In bytes. The histories hold the same arrays, so this binds only if one of them turns over much faster.</summary>
+    /// <summary>
+    /// The memory limit of this log, in bytes. The broadcast histories hold the same arrays, so it is reached only if one of them turns
+    /// over much faster than the other.
+    /// </summary>
     private const int MostBytes = 4 * BroadcastHistory.MostBytes;
 
     private readonly Dictionary<long, Replacer> _replacers = [];
     private List<KeptBroadcast> _wanted = [];
     private long _bytes;
 
-    /// <summary>The index of the oldest replacer.</summary>
+    /// <summary>The index of the oldest entry that is still in the log.</summary>
     public long Start { get; private set; }
 
-    /// <summary>The index of the next replacer.</summary>
+    /// <summary>The index that the next entry of the log will get.</summary>
     public long End { get; private set; }
 
     public bool HasWanted => _wanted.Count > 0;
 
-    /// <summary>Records a new broadcast, and the rule by which it replaces others.</summary>
+    /// <summary>
+    /// Appends a new broadcast to the log if the application has a replacement rule. In any case, notes in the broadcast that only later
+    /// entries can replace it.
+    /// </summary>
     public void Add(KeptBroadcast broadcast, BroadcastReplacement? rule)
     {
         if (rule is not null)
@@ -58,7 +68,10 @@ internal sealed class ReplacementLog
         return false;
     }
 
-    /// <summary>Returns the broadcasts that wait for a comparison.</summary>
+    /// <summary>
+    /// Returns and clears the list of old broadcasts that members have asked for, and that must first be checked against newer ones which
+    /// may replace them.
+    /// </summary>
     public List<KeptBroadcast> TakeWanted()
     {
         List<KeptBroadcast> wanted = _wanted;
@@ -66,7 +79,7 @@ internal sealed class ReplacementLog
         return wanted;
     }
 
-    /// <summary>Returns the replacers from an index on.</summary>
+    /// <summary>Returns a copy of the log's entries from index <paramref name="start"/> to the end, for use outside the lock.</summary>
     public Replacer?[] CopyFrom(long start)
     {
         Debug.Assert(start >= Start, "The replacers are remembered.");
@@ -79,9 +92,13 @@ internal sealed class ReplacementLog
         return copy;
     }
 
-    /// <summary>Forgets the replacers before an index, and those beyond the limit of memory.</summary>
-    /// <param name="needed">The index.</param>
-    /// <param name="extraBytes">What the histories keep for members that are behind. Its repair needs the replacers too.</param>
+    /// <summary>
+    /// Removes the entries before index <paramref name="needed"/>, and further old ones while the log is beyond its memory limit.
+    /// </summary>
+    /// <param name="needed">The first index that a kept broadcast may still be compared with.</param>
+    /// <param name="extraBytes">
+    /// What the histories keep beyond their usual limit for members that are behind. Retransmitting that needs these entries too.
+    /// </param>
     public void Trim(long needed, long extraBytes)
     {
         while (Start < End && (Start < needed || _bytes > MostBytes + extraBytes))

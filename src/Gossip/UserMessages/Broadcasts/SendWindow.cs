@@ -1,35 +1,47 @@
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// How many bytes may be on their way to a member, and how long its answer may take. The window shrinks on loss, and already when round
-/// trips grow, as in LEDBAT (RFC 6817). So broadcasts do not fill the network's queues, in which probes would wait too.
-/// Round trips that also fall by themselves show jitter, which a smaller window would not cure.
+/// Congestion control for the broadcasts to one member: how many bytes may be in flight, and how long an answer may take. The window
+/// shrinks on loss, and already when round trips grow, as in LEDBAT (RFC 6817). So broadcasts do not fill the network's queues, in which
+/// probes would wait too. Round trips that also fall by themselves show jitter, which a smaller window would not reduce.
 /// </summary>
 internal sealed class SendWindow(TimeSpan probeTimeout)
 {
     private const int Smallest = 1024;
     private const int Largest = 64 << 10;
 
-    /// <summary>Above the resolution of Windows' timers.</summary>
+    /// <summary>The least time to wait for an answer before an offer is repeated. It is above the resolution of Windows' timers.</summary>
     private static readonly TimeSpan s_shortestTimeout = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan? _fastest;
     private TimeSpan _smoothed;
     private TimeSpan _latest;
 
-    /// <summary>By how much a round trip is shorter than the one before, on average. A growing queue makes them only longer.</summary>
+    /// <summary>
+    /// The estimated jitter: a moving average of how much shorter a round trip is than the one before. Only decreases count, because a
+    /// growing queue makes round trips only longer.
+    /// </summary>
     private TimeSpan _jitter;
 
-    /// <summary>Until then, shorter round trips come from a smaller window.</summary>
+    /// <summary>
+    /// Until when the network's queue is taken to drain after the window was halved. Packets sent earlier are left out of the jitter
+    /// estimate, because their round trips fall for that reason.
+    /// </summary>
     private TimeSpan _drainsUntil;
     private TimeSpan _shrunk = TimeSpan.MinValue;
 
     public int Bytes { get; private set; } = Smallest;
 
-    /// <summary>How long a broadcast's caller waits for the member.</summary>
+    /// <summary>
+    /// How long the member may make no progress before the callers of broadcasts stop waiting for its acknowledgement: a probe timeout plus
+    /// four smoothed round trips.
+    /// </summary>
     public TimeSpan Patience => probeTimeout + (4 * _smoothed);
 
-    /// <summary>Returns the wait for an answer. It grows slowly, so that about ten attempts fit into the patience.</summary>
+    /// <summary>
+    /// Returns the retransmission timeout: how long to wait for an answer before an offer is repeated. It grows slowly with the time
+    /// already waited, so that about ten attempts fit into <see cref="Patience"/>.
+    /// </summary>
     /// <param name="waited">The time since the first attempt.</param>
     public TimeSpan TimeoutAfter(TimeSpan waited) =>
         s_shortestTimeout + (2 * (_smoothed + _jitter)) + TimeSpan.FromTicks(Math.Min(waited.Ticks / 6, probeTimeout.Ticks));
@@ -58,7 +70,10 @@ internal sealed class SendWindow(TimeSpan probeTimeout)
         }
     }
 
-    /// <summary>Halves the window, once for all that was under way together.</summary>
+    /// <summary>
+    /// Halves the window after a loss or a delay. Does nothing if the affected packet was sent before the last halving, so that packets
+    /// which were in flight together count once.
+    /// </summary>
     public void Shrink(TimeSpan sent, TimeSpan now)
     {
         if (sent >= _shrunk)

@@ -5,38 +5,42 @@ using Gossip.Scheduling;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Finds members that answer pings but no offers, and leaves them to gossip. After a quick downgrade, an earlier version can have the
-/// name, the address and the incarnation with which its predecessor announced that it answers.
+/// Detects members that answer pings but no broadcast offers, and switches them to getting broadcasts by gossip. That happens after a quick
+/// downgrade: an earlier version can have the name, address and incarnation with which its predecessor announced support for offers.
 /// </summary>
-internal sealed class SilentFeeds(NodeContext node, Outbox outbox, Feeds feeds, OfferSupport support, Pinger pinger, Errands errands)
+internal sealed class SilentFeeds(
+    NodeContext node, Outbox outbox, Feeds routing, OfferSupport support, Pinger pinger, Errands errands)
 {
     private readonly HashSet<Feed> _checked = [];
 
-    /// <summary>Long enough for several offers.</summary>
+    /// <summary>
+    /// How long a member must leave broadcast offers unanswered before it is pinged, and again after the ping before it counts as not
+    /// supporting them. Long enough for several offers.
+    /// </summary>
     private TimeSpan Wait => 3 * node.Options.ProbeTimeout;
 
-    public void Check(Feed feed, TimeSpan now)
+    public void Check(Feed sender, TimeSpan now)
     {
-        if (now - feed.SilentSince > Wait && feed.Member.State == MemberState.Alive && _checked.Add(feed))
+        if (now - sender.SilentSince > Wait && sender.Member.State == MemberState.Alive && _checked.Add(sender))
         {
-            errands.Start("checking a member that confirms no broadcasts", stopping => CheckAsync(feed, stopping));
+            errands.Start("checking a member that confirms no broadcasts", stopping => CheckAsync(sender, stopping));
         }
     }
 
-    private async Task CheckAsync(Feed feed, CancellationToken cancellationToken)
+    private async Task CheckAsync(Feed sender, CancellationToken cancellationToken)
     {
         try
         {
-            TimeSpan? since = feed.SilentSince;
-            Member? member = node.Table.Find(feed.Member.ListedAddress);
+            TimeSpan? since = sender.SilentSince;
+            Member? member = node.Table.Find(sender.Member.ListedAddress);
             bool answers = member is not null && await pinger.AnswersAsync(member, thoroughly: false, cancellationToken);
             await node.Time.DelayAsync(Wait, cancellationToken);
-            if (answers && since is not null && feed.SilentSince == since && feeds.Own.Concat(feeds.Relayed).Contains(feed))
+            if (answers && since is not null && sender.SilentSince == since && routing.Own.Concat(routing.Relayed).Contains(sender))
             {
                 lock (outbox.Gate)
                 {
                     support.Doubt(member!);
-                    outbox.GossipFrom(feed.History, feed.Complete);
+                    outbox.GossipFrom(sender.History, sender.Complete);
                 }
 
                 outbox.Changed.Set();
@@ -44,7 +48,7 @@ internal sealed class SilentFeeds(NodeContext node, Outbox outbox, Feeds feeds, 
         }
         finally
         {
-            _checked.Remove(feed);
+            _checked.Remove(sender);
         }
     }
 }

@@ -6,13 +6,17 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Direct;
 
 /// <summary>
-/// Finds out what it means that a message's connection has ended without a receipt, by asking the receiver with a ping. Earlier receipts
-/// are no answer, because version 0.13 sends them for some messages. The answer of a member holds for its run. Until there is one, each
-/// call asks for itself, so that a bad connection fails only that call. Only for the loops of the node.
+/// Finds out whether a member is of a version that sends a receipt for every reliable message, by asking it with a ping. If it is, a
+/// connection that ended without a receipt means failure. Earlier receipts prove nothing, because version 0.13 sends them for some
+/// messages. An answer is cached until the member restarts. Until there is one, each call asks for itself, so that a bad connection fails
+/// only that call. Only for the loops of the node.
 /// </summary>
 internal sealed class Acknowledgers(NodeContext node, ITransport transport, StreamCodec codec)
 {
-    /// <summary>With this many answers, all members are asked again.</summary>
+    /// <summary>
+    /// The maximum number of members whose answers are cached. When it is reached, the cache is cleared, and each member is pinged again
+    /// when needed.
+    /// </summary>
     private const int Maximum = 16_384;
 
     private readonly Dictionary<NodeAddress, (Member Listed, Answer Answer)> _answers = [];
@@ -24,9 +28,12 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
         Acknowledges,
     }
 
-    /// <summary>Returns whether a member acknowledges every message, after one has had no receipt.</summary>
+    /// <summary>
+    /// Returns whether a member is of a version that sends a receipt for every message, from the cache or by a ping. Called after a
+    /// message's connection has ended without a receipt.
+    /// </summary>
     /// <param name="destination">Where that message was sent.</param>
-    /// <param name="member">The run that was listed there before.</param>
+    /// <param name="member">The member as it was listed at that address before the message was sent.</param>
     /// <param name="cancellationToken">Cancels the question.</param>
     /// <exception cref="WireException">It does not answer.</exception>
     public async ValueTask<bool> AcknowledgesAsync(NodeAddress destination, Member member, CancellationToken cancellationToken)
@@ -54,7 +61,10 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
         return answer == Answer.Acknowledges;
     }
 
-    /// <summary>Returns whether the destination says that it runs this library.</summary>
+    /// <summary>
+    /// Pings the destination over a new connection, and returns whether it runs this library and not, for example, memberlist. Returns
+    /// <see langword="false"/> if the ping fails.
+    /// </summary>
     public async ValueTask<bool> RunsGossipAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         try
@@ -82,7 +92,10 @@ internal sealed class Acknowledgers(NodeContext node, ITransport transport, Stre
         }
     }
 
-    /// <summary>A node with another name than that of the destination closes the connection without an answer.</summary>
+    /// <summary>
+    /// Pings the destination over a new connection, and reads from the ack whether it runs this library, and whether its version sends a
+    /// receipt for every message. A node with another name closes the connection without an answer, and this method then throws.
+    /// </summary>
     private async Task<Answer> AskAsync(NodeAddress destination, CancellationToken cancellationToken)
     {
         await using var connection = await MessageConnection.OpenAsync(node, transport, codec, destination, cancellationToken);

@@ -4,21 +4,27 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Direct;
 
-/// <summary>Reads the answer to a reliable message, and decides whether it means delivery. Only for the loops of the node.</summary>
-internal sealed class AnswerJudge(NodeContext node, Acknowledgers acknowledgers)
+/// <summary>
+/// Reads the receiver's answer to a reliable message (a receipt, a refusal or a closed connection), and decides whether the message counts
+/// as delivered. Only for the loops of the node.
+/// </summary>
+internal sealed class AnswerJudge(NodeContext node, Acknowledgers support)
 {
     private const string NoReceipt = "the connection ended without an acknowledgement.";
 
-    /// <summary>Reads whether the message was accepted. A node that refuses one sends the reason, or breaks the connection.</summary>
+    /// <summary>
+    /// Waits for the receipt of the message that was just sent on a connection, and throws unless the message counts as delivered. A node
+    /// that refuses a message sends the reason, or breaks the connection.
+    /// </summary>
     /// <returns>The receipt. It is empty if the receiver gives none.</returns>
     /// <exception cref="WireException">The message was refused, or it is not certain that it was accepted.</exception>
     public async Task<MessageReceipt> ReadReceiptAsync(
-        MessageConnection connection, Receiver receiver, SendLane lane, DirectHeader? sent, CancellationToken cancellationToken)
+        MessageConnection connection, Receiver receiver, SendLane limiter, DirectHeader? sent, CancellationToken cancellationToken)
     {
         MessageStreamReader reader = connection.Reader;
-        if (!await connection.HasAnswerAsync(node, lane, cancellationToken))
+        if (!await connection.HasAnswerAsync(node, limiter, cancellationToken))
         {
-            await JudgeOrderlyEndAsync(connection, receiver, cancellationToken);
+            await JudgeGracefulCloseAsync(connection, receiver, cancellationToken);
             return default;
         }
 
@@ -37,8 +43,11 @@ internal sealed class AnswerJudge(NodeContext node, Acknowledgers acknowledgers)
         }
     }
 
-    /// <summary>Throws unless an orderly end must do in place of a receipt.</summary>
-    private async Task JudgeOrderlyEndAsync(MessageConnection connection, Receiver receiver, CancellationToken cancellationToken)
+    /// <summary>
+    /// Decides about a connection that the receiver closed gracefully without a receipt. Returns if that counts as delivery, as with
+    /// memberlist and earlier versions. Throws if the receiver would have sent a receipt, or may have timed out.
+    /// </summary>
+    private async Task JudgeGracefulCloseAsync(MessageConnection connection, Receiver receiver, CancellationToken cancellationToken)
     {
         // A node that has offered its connection again, or has an instance, acknowledges every message.
         if (connection.IsReused || receiver.Instance != Instances.None)
@@ -50,20 +59,20 @@ internal sealed class AnswerJudge(NodeContext node, Acknowledgers acknowledgers)
         {
             await RuleOutTimeoutAsync(receiver.Address, node.Time.GetElapsedTime(connection.Dialled), cancellationToken);
         }
-        else if (await acknowledgers.AcknowledgesAsync(receiver.Address, member, cancellationToken))
+        else if (await support.AcknowledgesAsync(receiver.Address, member, cancellationToken))
         {
             throw new WireException(NoReceipt);
         }
     }
 
     /// <summary>
-    /// memberlist closes a connection when it has read the message. But it closes it in the same way when the time for the whole
-    /// connection is over.
+    /// Throws if a receiver that may be memberlist closed the connection only after the stream timeout. memberlist closes a connection when
+    /// it has read the message, but also when the time for the whole connection is over, so delivery is then not certain.
     /// </summary>
     private async Task RuleOutTimeoutAsync(NodeAddress destination, TimeSpan took, CancellationToken cancellationToken)
     {
         TimeSpan timeout = node.Options.StreamTimeout;
-        if (took >= timeout && !await acknowledgers.RunsGossipAsync(destination, cancellationToken))
+        if (took >= timeout && !await support.RunsGossipAsync(destination, cancellationToken))
         {
             throw new WireException(
                 $"it closed the connection after {took.TotalSeconds:0.#} s, and {nameof(GossipOptions.StreamTimeout)} is "

@@ -6,32 +6,38 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Direct;
 
-/// <summary>Sends a reliable message over a connection, in the form that its receiver reads. Only for the loops of the node.</summary>
+/// <summary>
+/// Sends one reliable message over a new or reused stream connection, and waits for its receipt. It chooses the header and the compression
+/// that the receiver's implementation understands. Only for the loops of the node.
+/// </summary>
 internal sealed class ConnectionSender(
     NodeContext node, ITransport transport, StreamCodec codec, Instances instances, Pinger pinger, MemberLinks links)
 {
     private readonly SendMemory _memory = new(node);
-    private readonly AnswerJudge _answers = new(node, new Acknowledgers(node, transport, codec));
+    private readonly AnswerJudge _receipts = new(node, new Acknowledgers(node, transport, codec));
     private readonly SlowReceivers _slow = new(node);
 
     /// <summary>Sends a message, and completes when the receiver has accepted it.</summary>
     /// <param name="destination">The receiver.</param>
     /// <param name="payload">The message.</param>
-    /// <param name="turn">Its turn. The connection that it holds is used. Afterwards it holds one if the receiver has offered that.</param>
+    /// <param name="permit">
+    /// Its permit, whose open connection is used if it has one. Afterwards it holds the connection if that may be reused.
+    /// </param>
     /// <param name="cancellationToken">Cancels sending.</param>
-    /// <returns>The <see cref="MessageReceipt.Share"/> if the receiver has told it, and the message's place on its connection.</returns>
+    /// <returns>The slots that the receiver grants, if it has told them, and how the message has used its connection.</returns>
     public async Task<(uint? Share, ConnectionUse Use)> SendAsync(
-        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, CancellationToken cancellationToken)
+        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn permit, CancellationToken cancellationToken)
     {
-        SendMemory.Reservation memory = await turn.WaitForAsync(_memory.TakeAsync(destination.EndPoint, payload.Length, cancellationToken));
+        SendMemory.Reservation memory =
+            await permit.WaitForAsync(_memory.TakeAsync(destination.EndPoint, payload.Length, cancellationToken));
         try
         {
-            Outcome outcome = await SendOnceAsync(destination, payload, turn, gone: Instances.None, cancellationToken);
+            Outcome outcome = await SendOnceAsync(destination, payload, permit, gone: Instances.None, cancellationToken);
             if (outcome.Gone is { } gone)
             {
                 // Another instance is there by now, and has said so.
                 instances.Forget();
-                outcome = await SendOnceAsync(destination, payload, turn, gone, cancellationToken);
+                outcome = await SendOnceAsync(destination, payload, permit, gone, cancellationToken);
             }
 
             return outcome.Gone is null
@@ -45,9 +51,9 @@ internal sealed class ConnectionSender(
     }
 
     private async Task<Outcome> SendOnceAsync(
-        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn turn, ulong gone, CancellationToken cancellationToken)
+        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn permit, ulong gone, CancellationToken cancellationToken)
     {
-        Receiver receiver = await turn.WaitForAsync(FindAsync(destination, cancellationToken));
+        Receiver receiver = await permit.WaitForAsync(FindAsync(destination, cancellationToken));
         if (receiver.Instance == gone && gone != Instances.None)
         {
             // An attacker on the path may have made another node refuse a copy. The message itself may have arrived, and must not arrive
@@ -55,18 +61,18 @@ internal sealed class ConnectionSender(
             throw new WireException("another node answered in its place.");
         }
 
-        MessageConnection? offered = turn.TakeConnection();
+        MessageConnection? offered = permit.TakeConnection();
         MessageConnection connection = offered ?? await MessageConnection.OpenAsync(node, transport, codec, destination, cancellationToken);
         MessageReceipt receipt = default;
         try
         {
-            receipt = await TransferAsync(connection, receiver, payload, turn.Lane, cancellationToken);
+            receipt = await TransferAsync(connection, receiver, payload, permit.Lane, cancellationToken);
         }
         finally
         {
             if (receipt.OffersMore)
             {
-                turn.Keep(connection);
+                permit.Keep(connection);
             }
             else
             {
@@ -85,13 +91,14 @@ internal sealed class ConnectionSender(
     }
 
     private async Task<MessageReceipt> TransferAsync(
-        MessageConnection connection, Receiver receiver, ReadOnlyMemory<byte> payload, SendLane lane, CancellationToken cancellationToken)
+        MessageConnection connection, Receiver receiver, ReadOnlyMemory<byte> payload, SendLane limiter,
+        CancellationToken cancellationToken)
     {
         if (receiver.Instance == Instances.None)
         {
-            PlainHeader(receiver.Address, payload.Length, lane).Write(connection.Message);
+            PlainHeader(receiver.Address, payload.Length, limiter).Write(connection.Message);
             await SendBodyAsync(connection, receiver.Address, payload, endsWithMore: false, cancellationToken);
-            return await _answers.ReadReceiptAsync(connection, receiver, lane, sent: null, cancellationToken);
+            return await _receipts.ReadReceiptAsync(connection, receiver, limiter, sent: null, cancellationToken);
         }
 
         DirectHeader header = instances.NextTo(receiver.Instance, Delivery.Reliable, payload.Length);
@@ -99,9 +106,9 @@ internal sealed class ConnectionSender(
         try
         {
             header.Write(connection.Message);
-            bool endsWithMore = lane.HasWaitingCalls && node.Layers.SealingKeys is not null;
+            bool endsWithMore = limiter.HasWaitingCalls && node.Layers.SealingKeys is not null;
             await SendBodyAsync(connection, receiver.Address, payload, endsWithMore, cancellationToken);
-            return await _answers.ReadReceiptAsync(connection, receiver, lane, header, cancellationToken);
+            return await _receipts.ReadReceiptAsync(connection, receiver, limiter, header, cancellationToken);
         }
         finally
         {
@@ -109,15 +116,18 @@ internal sealed class ConnectionSender(
         }
     }
 
-    /// <summary>Only an address that is a known member, with its name, excludes other nodes.</summary>
-    private UserMessageHeader PlainHeader(in NodeAddress destination, int length, SendLane lane) => new(length)
+    /// <summary>
+    /// Builds the memberlist-compatible header of a reliable message, which asks for a receipt. It names the receiver only if the
+    /// destination is a known member with its name; only then does another node at that address refuse the message.
+    /// </summary>
+    private UserMessageHeader PlainHeader(in NodeAddress destination, int length, SendLane limiter) => new(length)
     {
         Sender = instances.NameHash,
         Receiver = node.Table.Find(destination)?.Name,
         AsksAck = true,
         AsksWait = true,
-        AsksShare = lane.IsInDemand,
-        HasMore = lane.HasWaitingCalls,
+        AsksShare = limiter.IsInDemand,
+        HasMore = limiter.HasWaitingCalls,
     };
 
     private ValueTask SendBodyAsync(
@@ -165,9 +175,11 @@ internal sealed class ConnectionSender(
         return new Receiver(destination, instance);
     }
 
-    /// <summary>The answer to a message.</summary>
-    /// <param name="Gone">If it was not delivered, the instance that it was for and that no longer exists.</param>
-    /// <param name="Share">The <see cref="MessageReceipt.Share"/>.</param>
-    /// <param name="Use">The place of the message on its connection.</param>
+    /// <summary>
+    /// The result of one attempt to send a reliable message: it was accepted, or the process that it was addressed to is no longer there.
+    /// </summary>
+    /// <param name="Gone">If it was not delivered, the id of the process (instance) that it was for and that no longer exists.</param>
+    /// <param name="Share">The number of concurrency slots that the receiver grants this sender, if it has told one.</param>
+    /// <param name="Use">Whether the message was the only, the first or a later one on its connection.</param>
     private readonly record struct Outcome(ulong? Gone, uint? Share, ConnectionUse Use);
 }

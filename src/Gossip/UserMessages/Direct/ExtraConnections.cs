@@ -1,9 +1,15 @@
 namespace Gossip.UserMessages.Direct;
 
-/// <summary>The connections that all lanes of a node may have beyond their first <see cref="LaneWidth.Least"/>.</summary>
+/// <summary>
+/// A node-wide budget of outgoing connections for reliable messages. Each <see cref="SendLane"/> may always have
+/// <see cref="LaneWidth.Least"/> connections, and takes any beyond those from this budget.
+/// </summary>
 internal sealed class ExtraConnections
 {
-    /// <summary>A quarter of the 1,024 descriptors to which many processes are limited.</summary>
+    /// <summary>
+    /// The maximum number of connections, over all destinations together, beyond the 16 that each limiter may always open. It is a quarter
+    /// of the 1,024 file descriptors to which many processes are limited.
+    /// </summary>
     public const int Most = 256;
 
     public int Taken { get; set; }

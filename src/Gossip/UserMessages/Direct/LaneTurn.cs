@@ -1,19 +1,24 @@
 namespace Gossip.UserMessages.Direct;
 
-/// <summary>The turn of one message in a <see cref="SendLane"/>, with the connection that it was handed, or can hand on.</summary>
-internal sealed class LaneTurn(SendLane lane, int length) : IAsyncDisposable
+/// <summary>
+/// One reliable message's permit to be in flight, which a <see cref="SendLane"/> grants. It can also carry an open connection from
+/// one message to the next, so that the connection is reused.
+/// </summary>
+internal sealed class LaneTurn(SendLane limiter, int length) : IAsyncDisposable
 {
     private MessageConnection? _offered;
 
-    public SendLane Lane => lane;
+    public SendLane Lane => limiter;
 
-    /// <summary>The length of the message.</summary>
+    /// <summary>The length of the payload that this permit is for, in bytes.</summary>
     public int Length => length;
 
-    /// <summary>Holds a connection that its receiver has offered for another message, or none.</summary>
+    /// <summary>
+    /// Stores an open connection on which the receiver has agreed to take another message, or <see langword="null"/> for none.
+    /// </summary>
     public void Keep(MessageConnection? offered) => _offered = offered;
 
-    /// <summary>Returns the connection, if there is one. The caller then owns it.</summary>
+    /// <summary>Removes and returns the reusable connection that this permit holds, if there is one. The caller then owns it.</summary>
     public MessageConnection? TakeConnection()
     {
         MessageConnection? offered = _offered;
@@ -21,10 +26,13 @@ internal sealed class LaneTurn(SendLane lane, int length) : IAsyncDisposable
         return offered;
     }
 
-    /// <summary>Closes the connection, if there is one.</summary>
+    /// <summary>Closes the reusable connection that this permit still holds, if there is one.</summary>
     public ValueTask DisposeAsync() => TakeConnection()?.DeclineAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>Awaits something that the message needs. If that takes time, the connection is closed first: none is kept idle.</summary>
+    /// <summary>
+    /// Awaits something that the message needs before it can be sent, such as memory. If that is not ready immediately, the permit's
+    /// reusable connection is closed first, so that no connection is kept idle.
+    /// </summary>
     public async ValueTask<T> WaitForAsync<T>(ValueTask<T> needed)
     {
         if (!needed.IsCompleted)

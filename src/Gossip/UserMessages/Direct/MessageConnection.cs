@@ -20,16 +20,20 @@ internal sealed class MessageConnection : IAsyncDisposable
         Dialled = dialled;
     }
 
-    /// <summary>When this node began to connect. No clock of the other side has started earlier.</summary>
+    /// <summary>
+    /// The timestamp at which this node began to connect. No timeout of the other side for this connection can have started earlier.
+    /// </summary>
     public long Dialled { get; }
 
-    /// <summary>Whether another message came before the latest, and so has had a receipt.</summary>
+    /// <summary>
+    /// Whether more than one message has been sent on this connection. If so, the receiver has already sent a receipt on it.
+    /// </summary>
     public bool IsReused => _sent > 1;
 
     /// <inheritdoc cref="MessageStreamWriter.Message"/>
     public ArrayBufferWriter<byte> Message => _writer.Message;
 
-    /// <summary>Reads the answer to the latest message.</summary>
+    /// <summary>The reader for the receiver's answer to the message that was last sent on this connection.</summary>
     public MessageStreamReader Reader { get; }
 
     /// <inheritdoc cref="TransportExtensions.ConnectAsync"/>
@@ -49,13 +53,16 @@ internal sealed class MessageConnection : IAsyncDisposable
         return _writer.RequestAsync(_stream, Reader, compression, cancellationToken);
     }
 
-    /// <summary>Waits for the first byte of the answer, while the destination accepts other messages of the lane.</summary>
+    /// <summary>
+    /// Waits for the first byte of the receiver's answer. Times out only when the destination has accepted no message of
+    /// <paramref name="limiter"/> for a whole stream timeout.
+    /// </summary>
     /// <returns><see langword="false"/> if the connection has ended in an orderly way instead.</returns>
     /// <exception cref="TimeoutException">Neither happened in time.</exception>
-    public async ValueTask<bool> HasAnswerAsync(NodeContext node, SendLane lane, CancellationToken cancellationToken)
+    public async ValueTask<bool> HasAnswerAsync(NodeContext node, SendLane limiter, CancellationToken cancellationToken)
     {
         TimeSpan timeout = node.Options.StreamTimeout;
-        using var silence = new ReceiptTimeout(lane, timeout, node.Time, cancellationToken);
+        using var silence = new ReceiptTimeout(limiter, timeout, node.Time, cancellationToken);
         try
         {
             Reader.BeginNext(firstSteps: StreamDeadline.StepsInAll);
@@ -69,8 +76,8 @@ internal sealed class MessageConnection : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends a connection on which the receiver waits for another message. After an orderly end, the side that closes first keeps the port
-    /// for a minute (TIME_WAIT), and a busy sender would run out of ports.
+    /// Closes, with a reset, a connection on which the receiver waits for another message. After a graceful close, the side that closes
+    /// first keeps the port for a minute (TIME_WAIT), and a busy sender would run out of ports.
     /// </summary>
     public ValueTask DeclineAsync()
     {

@@ -15,7 +15,10 @@ internal sealed class MessageConversation(
 {
     private readonly StreamShares _shares = new(node.Options);
 
-    /// <summary>Receives a message whose type has been read, and each further one that the sender was offered to send.</summary>
+    /// <summary>
+    /// Serves an inbound connection: receives the application message whose type byte has been read, and sends its receipt if one is due.
+    /// Repeats that for further messages while both sides agree to reuse the connection.
+    /// </summary>
     public async Task ServeAsync(
         StreamConnection connection, MessageStreamReader reader, MessageType type, long accepted, CancellationToken cancellationToken)
     {
@@ -38,7 +41,11 @@ internal sealed class MessageConversation(
         }
     }
 
-    /// <summary>Joins and links must find room. A new connection has its address and its certificate checked again.</summary>
+    /// <summary>
+    /// Whether an inbound connection may be kept open for another message. Most inbound connections must be free, so that joins and links
+    /// find room. And it must be younger than the stream timeout, so that the sender's address and certificate are checked again on a new
+    /// one.
+    /// </summary>
     private bool MayStayOpen(StreamConnection connection, long accepted) =>
         admission.IsMostlyFree(connection.Source.Address) && node.Time.GetElapsedTime(accepted) < node.Options.StreamTimeout;
 
@@ -51,7 +58,10 @@ internal sealed class MessageConversation(
             _ => throw new WireException($"A message of type {type} cannot follow a message of the application."),
         };
 
-    /// <summary>Receives a message as memberlist sends it. Only a sender that has asked for a receipt gets one.</summary>
+    /// <summary>
+    /// Reads a reliable message in memberlist's format, and puts it into the inbox. Returns a receipt only if the sender has asked for one.
+    /// Throws if the message names another node as its receiver.
+    /// </summary>
     private async Task<MessageReceipt?> TakePlainAsync(
         StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)
     {
@@ -71,8 +81,8 @@ internal sealed class MessageConversation(
     }
 
     /// <summary>
-    /// Receives a message that is for this node only, once. The receipt repeats the header, which proves that this node could read it. If
-    /// the message was for another instance, the answer contains this node's.
+    /// Reads a reliable message that is addressed to one process by its instance id, and puts it into the inbox unless it is a replay. The
+    /// receipt repeats the header, which proves that this node could read it. A message for another process is refused with this node's id.
     /// </summary>
     private async Task<MessageReceipt?> TakeDirectAsync(
         StreamConnection connection, MessageStreamReader reader, CancellationToken cancellationToken)

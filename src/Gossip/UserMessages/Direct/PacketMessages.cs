@@ -10,12 +10,16 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Direct;
 
 /// <summary>
-/// Sends the application's best-effort messages. With a key, they wait here until the receiver has told its instance. A caller waits for
-/// at most a probe timeout. Its message waits longer for a live member, because a process that has just started can be slow.
+/// Sends the application's best-effort messages to one node, in packets. With an encryption key, they are addressed to the id of the
+/// receiving process (its instance), and wait here until a ping has found that out. A caller waits for at most a probe timeout. Its message
+/// waits longer for a live member, because a process that has just started can be slow.
 /// </summary>
 internal sealed class PacketMessages(NodeContext node, PacketSender sender, Instances instances, Pinger pinger, Errands errands)
 {
-    /// <summary>The maximum number of messages that are kept for one silent member. About what its socket would buffer.</summary>
+    /// <summary>
+    /// The maximum number of best-effort messages that stay queued for one member that has not answered the ping for its instance id. Newer
+    /// ones are dropped. It is about what the member's socket would buffer.
+    /// </summary>
     private const int MostKept = 256;
 
     private readonly Dictionary<NodeAddress, List<Waiting>> _waiting = [];
@@ -78,7 +82,11 @@ internal sealed class PacketMessages(NodeContext node, PacketSender sender, Inst
         }
     }
 
-    /// <summary>The answer counts for the messages from before the question. Later ones may be for a later run.</summary>
+    /// <summary>
+    /// Pings the destination for the id of its process (its instance), and sends the queued messages to that id. Messages queued after the
+    /// ping began may be for a restarted process, so they stay queued unless the id is still current. Without an answer, releases the
+    /// callers and trims the queue.
+    /// </summary>
     private async Task AskAndSendAsync(NodeAddress destination, List<Waiting> messages, CancellationToken stopping)
     {
         node.Strand.AssertCurrent();

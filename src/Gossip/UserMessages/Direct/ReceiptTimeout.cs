@@ -3,20 +3,21 @@ using Gossip.Scheduling;
 namespace Gossip.UserMessages.Direct;
 
 /// <summary>
-/// A token for the wait for a receipt. A message that is written may still lie in this machine's socket, behind the others of its lane. So
-/// the wait times out only when the destination has accepted none of them for a whole timeout.
+/// Provides the cancellation token that ends the wait for a reliable message's receipt. A message that is written may still lie in this
+/// machine's socket, behind others to the same destination. So the token is cancelled only when the destination has accepted no message of
+/// the same <see cref="SendLane"/> for a whole timeout.
 /// </summary>
 internal sealed class ReceiptTimeout : IDisposable
 {
     private readonly CancellationTokenSource _source;
-    private readonly SendLane _lane;
+    private readonly SendLane _limiter;
     private readonly TimeSpan _timeout;
     private readonly ITimer _timer;
 
-    public ReceiptTimeout(SendLane lane, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    public ReceiptTimeout(SendLane limiter, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         _source = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _lane = lane;
+        _limiter = limiter;
         _timeout = timeout;
         _timer = time.CreateGuardedTimer(static wait => ((ReceiptTimeout)wait!).Check(), this, timeout, Timeout.InfiniteTimeSpan);
     }
@@ -31,7 +32,7 @@ internal sealed class ReceiptTimeout : IDisposable
 
     private void Check()
     {
-        TimeSpan left = _timeout - _lane.SinceProgress;
+        TimeSpan left = _timeout - _limiter.SinceProgress;
         if (left > TimeSpan.Zero)
         {
             _timer.Change(left, Timeout.InfiniteTimeSpan);

@@ -6,69 +6,95 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Direct;
 
 /// <summary>
-/// Limits the connections that carry the short, or the long, reliable messages to one destination. Further messages wait for their turn.
-/// After a failure they go on waiting, until a message in flight is accepted or all have ended. If the destination accepts nothing by
-/// then, they fail together. Only for the loops of the node.
+/// Limits the concurrent connections that carry reliable messages to one destination; short and long messages have a limiter each. A
+/// message in flight holds a permit for one or more slots, and further messages wait in order. After a failure they go on waiting, until a
+/// message in flight is accepted or all have ended. If the destination accepts nothing by then, they fail together. Only for the loops of
+/// the node.
 /// </summary>
 /// <param name="streamTimeout">The node's timeout for streams.</param>
-/// <param name="extra">The connections for widening, which all lanes share.</param>
+/// <param name="extra">The budget of connections beyond the minimum, which all limiters of the node share.</param>
 /// <param name="time">The clock.</param>
 internal sealed class SendLane(TimeSpan streamTimeout, ExtraConnections extra, TimeProvider time)
 {
-    /// <summary>A longer message takes several places, so that one destination cannot use up the memory for sending.</summary>
+    /// <summary>
+    /// The payload bytes that one concurrency slot stands for. A longer message takes several slots, so that one destination cannot use up
+    /// the memory for sending.
+    /// </summary>
     public const int BytesOfPlace = 256 << 10;
 
-    /// <summary>More than one fault can cause, such as a reset of all open connections.</summary>
+    /// <summary>
+    /// After this many failed messages in a row, the destination counts as accepting nothing, and the waiting messages fail too. It is more
+    /// than a single fault can cause, such as a reset of all open connections.
+    /// </summary>
     private const int MostFailures = 2 * LaneWidth.Least;
 
-    /// <summary>In stream timeouts. A little less than the half for which a full inbox keeps a message waiting.</summary>
+    /// <summary>
+    /// How long a destination may accept nothing and still count as making progress, as a fraction of the stream timeout. It is a little
+    /// less than the half for which a receiver's full inbox keeps a message waiting.
+    /// </summary>
     private const double Patience = 0.4;
 
-    private readonly LinkedList<(LaneTurn Turn, TaskCompletionSource<Exception?> Admitted)> _waiting = [];
-    private readonly LaneWidth _width = new(longest: streamTimeout / 3);
-    private int _taken;
+    private readonly LinkedList<(LaneTurn Permit, TaskCompletionSource<Exception?> Admitted)> _waiting = [];
+    private readonly LaneWidth _limit = new(longest: streamTimeout / 3);
+    private int _takenSlots;
     private long _bytes;
     private long _lastProgress = time.GetTimestamp();
-    private long _lastAcceptedInAnyLane = long.MinValue;
+    private long _lastAcceptedByAnyRoute = long.MinValue;
     private int _failuresInRow;
 
-    /// <summary>The number of calls that use this lane. Its owner forgets it at zero.</summary>
+    /// <summary>
+    /// The number of send calls that are waiting in this limiter or in flight. Its owner discards the limiter when this reaches zero.
+    /// </summary>
     public int Calls { get; set; }
 
-    /// <summary>Whether the destination has accepted a message lately, or the lane is too new to tell.</summary>
+    /// <summary>
+    /// Whether the destination has accepted a message lately (or the limiter is too new to tell), and not too many have failed since. While
+    /// it has, one message's failure does not fail those that wait.
+    /// </summary>
     public bool IsMoving => _failuresInRow < MostFailures && SinceProgress < streamTimeout * Patience;
 
-    /// <summary>The time since the destination has accepted a message, or since the lane began. Any thread may read it.</summary>
+    /// <summary>
+    /// The time since the destination last accepted a message of this limiter, or since the limiter was created. Any thread may read it.
+    /// </summary>
     public TimeSpan SinceProgress => time.GetElapsedTime(Volatile.Read(ref _lastProgress));
 
-    /// <summary>The number of messages that have their turn.</summary>
+    /// <summary>The number of messages that hold a permit and are being sent now.</summary>
     public int InFlight { get; private set; }
 
     public bool HasWaitingCalls => _waiting.Count > 0;
 
-    /// <summary>Whether calls wait for places, or would in the narrowest lane.</summary>
-    public bool IsInDemand => HasWaitingCalls || _taken > LaneWidth.Least;
+    /// <summary>
+    /// Whether the minimum concurrency limit is too low for the load: calls wait for slots, or more slots than the minimum are in use. The
+    /// receiver is then asked how many it allows.
+    /// </summary>
+    public bool IsInDemand => HasWaitingCalls || _takenSlots > LaneWidth.Least;
 
     private bool IsIdle => InFlight == 0;
 
-    /// <summary>Short messages have a lane of their own, so that they never wait behind long ones.</summary>
+    /// <summary>
+    /// Whether a payload counts as long, which is too long for the persistent link between two members. Long and short messages have
+    /// separate limiters, so that short ones never wait behind long ones.
+    /// </summary>
     public static bool IsLong(int length) => length > LinkedMessages.Longest;
 
     public static int PlacesOf(int length) => Math.Clamp(length / BytesOfPlace, 1, LaneWidth.Least);
 
-    /// <summary>Waits for a message's turn, which <see cref="Accepted"/>, <see cref="Failed"/> or <see cref="Cancelled"/> ends.</summary>
+    /// <summary>
+    /// Waits until there are free slots for a message, and takes them. The caller must give them back with <see cref="Accepted"/>,
+    /// <see cref="Failed"/> or <see cref="Cancelled"/>.
+    /// </summary>
     /// <returns>Whether the message had to wait.</returns>
     /// <exception cref="IOException">The destination accepts nothing.</exception>
-    public async ValueTask<bool> EnterAsync(LaneTurn turn, CancellationToken cancellationToken)
+    public async ValueTask<bool> EnterAsync(LaneTurn permit, CancellationToken cancellationToken)
     {
-        if (!HasWaitingCalls && Fits(turn.Length))
+        if (!HasWaitingCalls && Fits(permit.Length))
         {
-            Take(turn.Length);
+            Take(permit.Length);
             return false;
         }
 
         TaskCompletionSource<Exception?> admitted = Completions.New<Exception?>();
-        LinkedListNode<(LaneTurn, TaskCompletionSource<Exception?>)> entry = _waiting.AddLast((turn, admitted));
+        LinkedListNode<(LaneTurn, TaskCompletionSource<Exception?>)> entry = _waiting.AddLast((permit, admitted));
         try
         {
             return await admitted.AwaitAsync(cancellationToken) is { } failure
@@ -85,42 +111,48 @@ internal sealed class SendLane(TimeSpan streamTimeout, ExtraConnections extra, T
         }
     }
 
-    /// <summary>Ends a turn. Its connection, if it holds one, passes to the next call that gets a turn now.</summary>
-    /// <param name="turn">The turn.</param>
-    /// <param name="transfer">What its connection has shown; <see langword="null"/> if it went over the link.</param>
-    public void Accepted(LaneTurn turn, Transfer? transfer)
+    /// <summary>
+    /// Frees the slots of a message that the destination has accepted, adapts the concurrency limit, and admits waiting messages. The first
+    /// of those inherits the open connection, if the permit holds one.
+    /// </summary>
+    /// <param name="permit">The message's permit.</param>
+    /// <param name="transfer">How long the message took; <see langword="null"/> if it went over the persistent link.</param>
+    public void Accepted(LaneTurn permit, Transfer? transfer)
     {
         if (transfer is { } shown)
         {
-            bool needsPlaces = _waiting.First is { } next && MayWidenFor(next.Value.Turn.Length);
-            _width.Accepted(turn.Length, shown, needsPlaces);
+            bool needsSlots = _waiting.First is { } next && MayGrowFor(next.Value.Permit.Length);
+            _limit.Accepted(permit.Length, shown, needsSlots);
         }
 
         _lastProgress = time.GetTimestamp();
         _failuresInRow = 0;
-        Free(turn.Length);
-        Admit(ended: turn);
+        Free(permit.Length);
+        Admit(ended: permit);
     }
 
-    /// <summary>The destination has accepted a message of this node, in any lane or over the link.</summary>
-    public void NoteAnyAccepted() => _lastAcceptedInAnyLane = time.GetTimestamp();
+    /// <summary>
+    /// Records that the destination has just accepted a message of this node by any route, also through another limiter or the link. A
+    /// later "inbox full" refusal then shows a slow reader, and not one that has stopped.
+    /// </summary>
+    public void NoteAnyAccepted() => _lastAcceptedByAnyRoute = time.GetTimestamp();
 
     public void Failed(int length, Exception failure)
     {
         // All messages share the inbox. If others have got its free places, its reader is only slow.
-        if (failure is WireException { Fault: WireFault.InboxFull } && _lastAcceptedInAnyLane > _lastProgress)
+        if (failure is WireException { Fault: WireFault.InboxFull } && _lastAcceptedByAnyRoute > _lastProgress)
         {
-            _lastProgress = _lastAcceptedInAnyLane;
+            _lastProgress = _lastAcceptedByAnyRoute;
             _failuresInRow = 0;
         }
 
-        // A wider lane has more messages that one fault can hit.
-        if (_taken <= LaneWidth.Least)
+        // Above the minimum limit, one fault can hit more messages.
+        if (_takenSlots <= LaneWidth.Least)
         {
             _failuresInRow++;
         }
 
-        _width.Failed();
+        _limit.Failed();
         Free(length);
         if (IsIdle && !IsMoving)
         {
@@ -143,15 +175,15 @@ internal sealed class SendLane(TimeSpan streamTimeout, ExtraConnections extra, T
 
     private bool Fits(int length)
     {
-        int places = _taken + PlacesOf(length);
-        return places <= LaneWidth.Least || (places <= _width.Places && MayWidenFor(length));
+        int slots = _takenSlots + PlacesOf(length);
+        return slots <= LaneWidth.Least || (slots <= _limit.Places && MayGrowFor(length));
     }
 
-    private bool MayWidenFor(int length) => _bytes + length <= LaneWidth.MostBytes && !extra.IsUsedUp;
+    private bool MayGrowFor(int length) => _bytes + length <= LaneWidth.MostBytes && !extra.IsUsedUp;
 
     private void Take(int length)
     {
-        _taken += PlacesOf(length);
+        _takenSlots += PlacesOf(length);
         _bytes += length;
         InFlight++;
         if (InFlight > LaneWidth.Least)
@@ -168,9 +200,9 @@ internal sealed class SendLane(TimeSpan streamTimeout, ExtraConnections extra, T
         }
 
         InFlight--;
-        _taken -= PlacesOf(length);
+        _takenSlots -= PlacesOf(length);
         _bytes -= length;
-        Debug.Assert(_taken >= 0, "Each turn ends once.");
+        Debug.Assert(_takenSlots >= 0, "Each permit is given back once.");
     }
 
     private void Admit(LaneTurn? ended = null)
@@ -180,15 +212,15 @@ internal sealed class SendLane(TimeSpan streamTimeout, ExtraConnections extra, T
             return;
         }
 
-        while (_waiting.First is { Value: var (turn, admitted) } && Fits(turn.Length))
+        while (_waiting.First is { Value: var (permit, admitted) } && Fits(permit.Length))
         {
             _waiting.RemoveFirst();
 
             // A call that was cancelled takes nothing.
             if (admitted.TrySetResult(null))
             {
-                Take(turn.Length);
-                turn.Keep(ended?.TakeConnection());
+                Take(permit.Length);
+                permit.Keep(ended?.TakeConnection());
             }
         }
     }

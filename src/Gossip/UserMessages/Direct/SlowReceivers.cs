@@ -6,15 +6,23 @@ namespace Gossip.UserMessages.Direct;
 /// <summary>Reports the nodes whose full inboxes keep this node's reliable messages waiting. Only for the loops of the node.</summary>
 internal sealed class SlowReceivers(NodeContext node)
 {
-    /// <summary>With this many receivers, the measuring starts again.</summary>
+    /// <summary>
+    /// The maximum number of receivers whose waiting times are tracked. When it is reached, all totals are cleared and start again.
+    /// </summary>
     private const int Maximum = 1024;
 
-    /// <summary>Waits that are at most this far apart add up. A sender may work between its messages.</summary>
+    /// <summary>
+    /// Waits for a receiver's full inbox that are at most this far apart add up to one total, since a sender may work between its messages.
+    /// After a longer gap, the total starts again.
+    /// </summary>
     private static readonly TimeSpan s_longestGap = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<IPEndPoint, (long Ended, TimeSpan Total)> _waits = [];
 
-    /// <summary>Records how long a message has waited for room, by the word of its receiver.</summary>
+    /// <summary>
+    /// Adds the time for which a message waited for room in a receiver's inbox, as its receipt states, to that receiver's total, and
+    /// reports the total to the diagnostics.
+    /// </summary>
     public void Add(in NodeAddress receiver, TimeSpan waited)
     {
         node.Strand.AssertCurrent();

@@ -4,13 +4,19 @@ using Gossip.Transports;
 
 namespace Gossip.UserMessages.Direct;
 
-/// <summary>Finds the member that sends a message over a connection, whose own port is temporary.</summary>
+/// <summary>
+/// Works out which member sent a message over an inbound connection. The connection's source address does not tell, because its port is
+/// ephemeral.
+/// </summary>
 internal static class StreamSenders
 {
-    /// <summary>Returns the hash that stands for a name in the header of a message.</summary>
+    /// <summary>Returns the 32-bit hash of a member's name, by which the header of a message identifies its sender.</summary>
     public static uint HashOf(string name) => (uint)WatchRings.PlacesOf(name);
 
-    /// <summary>Returns the address of the only live member that fits the hash, and otherwise the source of the connection.</summary>
+    /// <summary>
+    /// Returns the listed address of the member that sent a message: the only live one whose name has the header's hash, and matches the
+    /// connection's certificate if it has one. Without exactly one such member, returns the connection's source address.
+    /// </summary>
     public static IPEndPoint Find(MemberSnapshot members, StreamConnection connection, uint? hash)
     {
         string? certified = (connection.Stream as ICertifiedStream)?.PeerName;

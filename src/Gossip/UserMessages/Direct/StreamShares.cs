@@ -3,24 +3,32 @@ using Gossip.Transports;
 namespace Gossip.UserMessages.Direct;
 
 /// <summary>
-/// Divides a part of this node's connections and memory among the lanes that lately sent it messages. Each acknowledgement tells a sender
-/// its share, as TCP's do, because a connection beyond the limits is reset, and its message fails. Only for the loops of the node.
+/// Flow control on the receiving side: divides a part of this node's inbound connections and memory, counted in slots, equally among the
+/// nodes that lately sent it reliable messages. A node's short and long messages get a share each. Each receipt tells a sender its share,
+/// as TCP's acknowledgements do, because a connection beyond the limits is reset, and its message fails. Only for the loops of the node.
 /// </summary>
 internal sealed class StreamShares(GossipOptions options)
 {
     /// <summary>
-    /// The places for all lanes together: what a single address without a member may take of the connections and of the handshakes, and the
-    /// memory for messages that arrive. The other connections are for new senders, and for everything else.
+    /// The number of concurrent inbound messages (slots) that is divided among all senders. It is the least of what a single address
+    /// without a member may take of the connections and of the handshakes, and of what the memory for arriving messages allows. The other
+    /// connections are for new senders, and for everything else.
     /// </summary>
-    private readonly int _places = (int)Math.Min(
+    private readonly int _slots = (int)Math.Min(
         Math.Min(Math.Min(options.Limits.MaximumStreams, HandshakesOf(options)) / 4, options.Limits.MaximumStreamsOfOneSource / 2),
         options.Limits.MaximumStreamMemory / 2 / SendLane.BytesOfPlace);
 
-    /// <summary>When each lane was last heard of. With more lanes than places, none gets a share, so further ones need no entry.</summary>
-    private readonly Dictionary<(uint Sender, bool IsLong), long> _lanes = [];
+    /// <summary>
+    /// When each sender last sent a short, or a long, message. The slots are divided by the number of entries. With more entries than
+    /// slots, every share is zero, so further senders need no entry.
+    /// </summary>
+    private readonly Dictionary<(uint Sender, bool IsLong), long> _lastHeard = [];
     private long _swept = options.TimeProvider.GetTimestamp();
 
-    /// <summary>Returns the places that the sender of a message may use for messages like it.</summary>
+    /// <summary>
+    /// Records a sender as active, and returns its share: how many slots it may use for concurrent messages of this size class (short or
+    /// long) to this node.
+    /// </summary>
     /// <param name="sender">The hash of its name.</param>
     /// <param name="length">The length of the message.</param>
     public uint Grant(uint sender, int length)
@@ -32,13 +40,13 @@ internal sealed class StreamShares(GossipOptions options)
             Sweep(now);
         }
 
-        (uint, bool) lane = (sender, SendLane.IsLong(length));
-        if (_lanes.Count <= _places || _lanes.ContainsKey(lane))
+        (uint, bool) flow = (sender, SendLane.IsLong(length));
+        if (_lastHeard.Count <= _slots || _lastHeard.ContainsKey(flow))
         {
-            _lanes[lane] = now;
+            _lastHeard[flow] = now;
         }
 
-        return (uint)(_places / _lanes.Count);
+        return (uint)(_slots / _lastHeard.Count);
     }
 
     private static int HandshakesOf(GossipOptions options) => (options.Transport as ICertifiedTransport)?.MaximumHandshakes ?? int.MaxValue;
@@ -46,11 +54,11 @@ internal sealed class StreamShares(GossipOptions options)
     private void Sweep(long now)
     {
         _swept = now;
-        foreach (((uint, bool) lane, long heard) in _lanes)
+        foreach (((uint, bool) flow, long heard) in _lastHeard)
         {
             if (IsOld(heard, now))
             {
-                _lanes.Remove(lane);
+                _lastHeard.Remove(flow);
             }
         }
     }

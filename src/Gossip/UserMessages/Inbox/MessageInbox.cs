@@ -5,15 +5,19 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Inbox;
 
-/// <summary>What has become of broadcasts in the inbox.</summary>
+/// <summary>
+/// How many broadcasts one operation on the inbox has admitted or skipped, and which it has dropped. It is reported after the lock is
+/// released, for metrics and logs.
+/// </summary>
 /// <param name="Admitted">How many have got room.</param>
 /// <param name="Skipped">How many made way for a newer value of their key.</param>
 /// <param name="Dropped">Those that are lost, because the reader has stopped.</param>
 internal readonly record struct InboxChanges(int Admitted, int Skipped, List<UserMessage>? Dropped);
 
 /// <summary>
-/// The application's messages that wait to be received. When the inbox is full, broadcasts wait as the <see cref="InboxRule"/> says, and
-/// messages from streams until their callers give up. The two kinds take turns. Any other message is dropped, and overtakes none of them.
+/// The bounded queue of received messages that the application has yet to read. When it is full, broadcasts wait for room as the
+/// <see cref="InboxRule"/> says, and reliable messages from streams wait until their callers give up. The two kinds get free room in turn.
+/// Any other message is dropped then, and overtakes none that wait.
 /// </summary>
 internal sealed class MessageInbox(GossipOptions options)
 {
@@ -24,14 +28,19 @@ internal sealed class MessageInbox(GossipOptions options)
     private readonly Queue<(UserMessage Message, TimeSpan Arrived)> _held = [];
     private readonly LinkedList<(UserMessage Message, TaskCompletionSource Taken)> _streams = [];
 
-    /// <summary>Has an item while there are unread messages, and so wakes all readers.</summary>
+    /// <summary>
+    /// A channel that serves only as a signal: it holds one item while there are unread messages, and so wakes all waiting readers.
+    /// </summary>
     private readonly Channel<bool> _hasUnread = Channel.CreateBounded<bool>(1);
     private bool _isSignalled;
     private bool _streamWasLast;
     private bool _isCompleted;
     private TimeSpan? _firstRead;
 
-    /// <summary>Raised on any thread, without the lock.</summary>
+    /// <summary>
+    /// Raised when broadcasts were admitted to the inbox, skipped for a newer value, or dropped. It is raised on any thread, without the
+    /// lock.
+    /// </summary>
     public event Action<InboxChanges>? Changed;
 
     public int Count => _unread.Count;
@@ -50,7 +59,10 @@ internal sealed class MessageInbox(GossipOptions options)
         }
     }
 
-    /// <summary>The <see cref="OldestAge"/>, without the time before the application began to read.</summary>
+    /// <summary>
+    /// How far the application's reading is behind: the age of the oldest unread message, but at most the time since the application first
+    /// tried to read. It is zero before then.
+    /// </summary>
     public TimeSpan Lag
     {
         get
@@ -65,9 +77,11 @@ internal sealed class MessageInbox(GossipOptions options)
 
     private bool IsAnyWaiting => _held.Count > 0 || _streams.Count > 0;
 
-    /// <summary>Decides about a broadcast that has arrived.</summary>
+    /// <summary>
+    /// Returns whether an arriving broadcast is to be taken, held until there is room, refused or dropped. Does not add it to the inbox.
+    /// </summary>
     /// <param name="length">The length of its payload.</param>
-    /// <param name="undecided">The messages that are on their way here through the relay.</param>
+    /// <param name="undecided">The messages that wait for the application's relay policy, and will need room too.</param>
     public InboxVerdict Judge(int length, MessageLoad undecided)
     {
         lock (_gate)
@@ -76,10 +90,13 @@ internal sealed class MessageInbox(GossipOptions options)
         }
     }
 
-    /// <summary>Whether the sender of an offer must wait, because a broadcast of it has no room yet.</summary>
+    /// <summary>
+    /// Whether to answer a broadcast offer with "inbox full", so that its sender waits and repeats it. That is so while its broadcasts have
+    /// no room yet, unless the application has stopped reading. Asking counts as waiting time, and so can mark the reader as stopped.
+    /// </summary>
     /// <param name="offered">The broadcasts.</param>
     /// <param name="lacksSome">Whether some of them have not arrived.</param>
-    /// <param name="undecided">The messages that are on their way here through the relay.</param>
+    /// <param name="undecided">The messages that wait for the application's relay policy, and will need room too.</param>
     public bool MustWait(OfferedBroadcast[] offered, bool lacksSome, MessageLoad undecided)
     {
         InboxVerdict verdict;
@@ -102,7 +119,10 @@ internal sealed class MessageInbox(GossipOptions options)
         return verdict != InboxVerdict.Drop;
     }
 
-    /// <summary>Adds a broadcast that <see cref="Judge"/> has not refused. <see cref="Changed"/> tells what becomes of it.</summary>
+    /// <summary>
+    /// Adds a broadcast that <see cref="Judge"/> has not refused. It enters the inbox now or when there is room, or is dropped if the
+    /// application has stopped reading. <see cref="Changed"/> reports which.
+    /// </summary>
     public void PostBroadcast(UserMessage message)
     {
         InboxChanges changes;
@@ -127,7 +147,9 @@ internal sealed class MessageInbox(GossipOptions options)
         }
     }
 
-    /// <summary>Adds a message from a stream, and waits for room if necessary.</summary>
+    /// <summary>
+    /// Adds a reliable message that arrived over a stream connection. If the inbox is full, waits until there is room for it.
+    /// </summary>
     /// <exception cref="OperationCanceledException">There was no room in time.</exception>
     public async Task PostAsync(UserMessage message, CancellationToken cancellationToken)
     {
@@ -178,7 +200,10 @@ internal sealed class MessageInbox(GossipOptions options)
         return message;
     }
 
-    /// <summary>Accepts no more messages from callers. The remaining ones can still be taken.</summary>
+    /// <summary>
+    /// Closes the inbox when the node stops: it accepts no more messages, except broadcasts, and waiting readers are told of the end or the
+    /// error. The remaining messages can still be taken.
+    /// </summary>
     public void Complete(Exception? error)
     {
         lock (_gate)
@@ -220,7 +245,10 @@ internal sealed class MessageInbox(GossipOptions options)
         return false;
     }
 
-    /// <summary>Gives free room to the messages that wait, and drops the broadcasts that would wait for a stopped reader.</summary>
+    /// <summary>
+    /// Moves waiting messages into the inbox while they fit, taking broadcasts and messages from streams in turn. If the application has
+    /// stopped reading, drops the waiting broadcasts that do not fit.
+    /// </summary>
     private InboxChanges Advance(TimeSpan now)
     {
         Debug.Assert(_gate.IsHeldByCurrentThread, "The inbox is locked.");
@@ -275,7 +303,10 @@ internal sealed class MessageInbox(GossipOptions options)
         return true;
     }
 
-    /// <summary>Admits all broadcasts that fit, because one message from a stream can take the room of thousands.</summary>
+    /// <summary>
+    /// Moves waiting broadcasts into the inbox until one does not fit, and returns whether any moved. It moves many in one turn, because
+    /// one message from a stream, whose turn is next, can take the room of thousands.
+    /// </summary>
     private bool TryAdmitHeld()
     {
         int held = _held.Count;

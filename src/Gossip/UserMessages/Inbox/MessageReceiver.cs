@@ -7,8 +7,8 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Inbox;
 
 /// <summary>
-/// Receives the application's messages from packets and streams, and passes on broadcasts. The relay is called in a separate loop, so that
-/// it delays only messages.
+/// Takes the application's messages from packets, links and streams into the inbox, and relays broadcasts if the application's relay policy
+/// (<see cref="IMessageRelay"/>) says so. That policy is called in a separate loop, so that a slow one delays only messages.
 /// </summary>
 internal sealed class MessageReceiver
 {
@@ -18,7 +18,10 @@ internal sealed class MessageReceiver
     private readonly NodeDiagnostics _diagnostics;
     private readonly WaitingSpell _waiting;
 
-    /// <summary>Limited by <see cref="HasRoomAtRelay"/>.</summary>
+    /// <summary>
+    /// The messages from packets that wait for the application's relay policy to decide whether to deliver, relay or discard them. The
+    /// channel is unbounded, but <see cref="HasRoomAtRelay"/> limits what is written to it.
+    /// </summary>
     private readonly Channel<(UserMessage Message, bool MayWait)> _undecided =
         Channel.CreateUnbounded<(UserMessage, bool)>(new UnboundedChannelOptions { SingleReader = true });
 
@@ -38,12 +41,18 @@ internal sealed class MessageReceiver
     /// <summary>Raised on any thread when this node may have missed a broadcast, with the address of a node that had it.</summary>
     public event Action<IPEndPoint>? BroadcastMissed;
 
-    /// <summary>Includes the message that the relay is deciding.</summary>
+    /// <summary>
+    /// The number of received messages that wait for a decision of the application's relay policy, including the one that it is deciding
+    /// now.
+    /// </summary>
     public int UndecidedCount => Volatile.Read(ref _undecidedCount);
 
     private MessageLoad Undecided => new(UndecidedCount, Volatile.Read(ref _undecidedBytes));
 
-    /// <summary>Whether the sender of an offer must wait for the application. Only for the loops of the node.</summary>
+    /// <summary>
+    /// Whether to answer a broadcast offer with "inbox full", so that its sender waits until the application has read more. Records such a
+    /// wait for logs and metrics. Only for the loops of the node.
+    /// </summary>
     public bool MustWait(OfferedBroadcast[] offered, bool lacksSome)
     {
         bool mustWait = offered.Length > 0 && _inbox.MustWait(offered, lacksSome, Undecided);
@@ -57,7 +66,10 @@ internal sealed class MessageReceiver
 
     public void RequestState(IPEndPoint source) => BroadcastMissed?.Invoke(source);
 
-    /// <summary>Calls the relay for messages from packets. Ends immediately if there is no relay.</summary>
+    /// <summary>
+    /// The loop that asks the application's relay policy about each message from a packet, and then delivers, relays or discards it. Ends
+    /// immediately if there is no such policy.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (_options.MessageRelay is { } relay && await _undecided.Reader.WaitToReadAsync(cancellationToken))
@@ -71,7 +83,11 @@ internal sealed class MessageReceiver
         }
     }
 
-    /// <summary>Receives a message from a packet. Never waits. A broadcast may have a number, and then a key.</summary>
+    /// <summary>
+    /// Takes an application message from a packet, and passes it to the relay policy or the inbox, without ever waiting. A broadcast with
+    /// an id (a number other than 0) is ignored if it is a duplicate, or if there is no room and its sender will repeat it. Only such a
+    /// broadcast can have a key.
+    /// </summary>
     public void Receive(ReadOnlySpan<byte> payload, IPEndPoint source, ulong broadcastNumber, BroadcastKey? key, bool isDirect)
     {
         bool mayWait = false;
@@ -112,7 +128,10 @@ internal sealed class MessageReceiver
         }
     }
 
-    /// <summary>Receives a message from a link, if there is room. A link is shared, so nothing may wait on it.</summary>
+    /// <summary>
+    /// Puts a reliable message from the persistent link with a member into the inbox, or returns <see langword="false"/> if there is no
+    /// room. Other traffic shares the link, so nothing may wait on it.
+    /// </summary>
     public bool TryReceive(ReadOnlyMemory<byte> payload, IPEndPoint source)
     {
         if (!_inbox.TryPost(new UserMessage(payload.ToArray(), source, Delivery.Reliable)))
@@ -124,7 +143,10 @@ internal sealed class MessageReceiver
         return true;
     }
 
-    /// <summary>Receives a message from a stream. Waits for room, for as long as the sender can be expected to wait.</summary>
+    /// <summary>
+    /// Puts a reliable message from a stream connection into the inbox. If that is full, waits for room for up to half the stream timeout,
+    /// which is as long as the sender can be expected to wait.
+    /// </summary>
     /// <returns>How long it has waited; <see langword="null"/> if there was room.</returns>
     /// <exception cref="WireException">There was no room in time.</exception>
     public async Task<TimeSpan?> ReceiveAsync(
@@ -162,7 +184,10 @@ internal sealed class MessageReceiver
         }
     }
 
-    /// <summary>The relay has the limits of the inbox, and room for each broadcast that the inbox takes or holds.</summary>
+    /// <summary>
+    /// Whether another message fits into the queue for the application's relay policy. That queue has the inbox's limits of count and
+    /// bytes, and room for each broadcast that the inbox takes or holds.
+    /// </summary>
     private bool HasRoomAtRelay(bool mayWait)
     {
         (int count, long bytes) = Undecided;

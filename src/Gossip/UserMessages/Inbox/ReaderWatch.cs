@@ -3,10 +3,16 @@ using Gossip.Scheduling;
 
 namespace Gossip.UserMessages.Inbox;
 
-/// <summary>Warns of a reader that is far behind, long before the inbox is full. Sleeps while the inbox is empty.</summary>
+/// <summary>
+/// A loop that logs a warning when the application leaves a received message unread for 10 s, which can be long before the inbox is full.
+/// Sleeps while the inbox is empty.
+/// </summary>
 internal sealed class ReaderWatch(NodeContext node, MessageInbox inbox)
 {
-    /// <summary>The warning is repeated when the lag is this many times as long. A reader may have stopped for good.</summary>
+    /// <summary>
+    /// The warning about unread messages is repeated only when the lag has grown to this many times the last reported one. So an
+    /// application that has stopped reading for good does not flood the log.
+    /// </summary>
     private const int Growth = 6;
 
     private static readonly TimeSpan s_longestLag = TimeSpan.FromSeconds(10);

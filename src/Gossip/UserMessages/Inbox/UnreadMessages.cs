@@ -2,18 +2,27 @@ using Gossip.Wire;
 
 namespace Gossip.UserMessages.Inbox;
 
-/// <summary>A number of messages, and the bytes of their payloads.</summary>
+/// <summary>A number of messages and the total bytes of their payloads, for checking them against the inbox's limits.</summary>
 internal readonly record struct MessageLoad(int Count, long Bytes);
 
-/// <summary>The messages in the inbox, in the order of their arrival and within its limits. Its owner locks it.</summary>
+/// <summary>
+/// The inbox's storage: the messages that the application has not read yet, in the order of their arrival, within a limit of count and of
+/// bytes. Its owner locks it.
+/// </summary>
 internal sealed class UnreadMessages(int maximumCount, long maximumBytes)
 {
-    /// <summary>About what a message takes besides its payload, in bytes: its objects, its address and its place in the list.</summary>
+    /// <summary>
+    /// The estimated memory that a message takes besides its payload, in bytes: its objects, its address and its list node. It counts
+    /// against the inbox's limit of bytes.
+    /// </summary>
     public const int Overhead = 256;
 
     private readonly LinkedList<Entry> _entries = [];
 
-    /// <summary>The last value of each key, from <see cref="SkipOlderValues"/> until all messages are taken.</summary>
+    /// <summary>
+    /// The newest unread broadcast of each key, so that a newer one can replace it. It exists only while superseded values are skipped,
+    /// from <see cref="SkipOlderValues"/> until the inbox is empty, and is otherwise <see langword="null"/>.
+    /// </summary>
     private Dictionary<ulong, LinkedListNode<Entry>>? _lastValues;
     private long _bytes;
     private long _lastPlace;
@@ -24,7 +33,10 @@ internal sealed class UnreadMessages(int maximumCount, long maximumBytes)
 
     public TimeSpan? OldestArrival => _entries.First?.Value.Arrived;
 
-    /// <summary>Whether a message fits after some others. The longest message fits into the smallest inbox, despite its overhead.</summary>
+    /// <summary>
+    /// Whether a message of <paramref name="length"/> bytes fits within the limits, if <paramref name="others"/> are added first. Its own
+    /// overhead is not counted, so that the longest message fits into the smallest inbox.
+    /// </summary>
     public bool Fits(int length, MessageLoad others = default)
     {
         long count = (long)Count + others.Count;
@@ -33,7 +45,10 @@ internal sealed class UnreadMessages(int maximumCount, long maximumBytes)
         return !isFull && bytes + length <= maximumBytes;
     }
 
-    /// <summary>Adds a message, if it fits. While older values are skipped, it can use the room of the one that it replaces.</summary>
+    /// <summary>
+    /// Appends a message, and returns whether it fitted. While superseded values are being skipped, a keyed broadcast replaces the unread
+    /// one with its key, and can use that one's room.
+    /// </summary>
     /// <param name="message">The message.</param>
     /// <param name="arrived">When it arrived.</param>
     /// <param name="isRead">Whether the reader is reading, so that a value whose turn has come should stay.</param>
@@ -79,7 +94,10 @@ internal sealed class UnreadMessages(int maximumCount, long maximumBytes)
         return first.Value.Message;
     }
 
-    /// <summary>Removes the values of keys that have a newer one, now and until all messages are taken.</summary>
+    /// <summary>
+    /// Removes each unread broadcast for which a newer one with the same key is in the inbox, and goes on doing so for new arrivals until
+    /// the inbox is empty. This lets a lagging reader catch up.
+    /// </summary>
     public void SkipOlderValues()
     {
         if (_lastValues is null)
@@ -92,7 +110,10 @@ internal sealed class UnreadMessages(int maximumCount, long maximumBytes)
         }
     }
 
-    /// <summary>Returns how many values were skipped since the last call.</summary>
+    /// <summary>
+    /// Returns how many unread broadcasts were removed in favour of a newer one with the same key since the last call, and resets the
+    /// count.
+    /// </summary>
     public int TakeSkipped()
     {
         int skipped = _skipped;
@@ -131,9 +152,10 @@ internal sealed class UnreadMessages(int maximumCount, long maximumBytes)
         _bytes -= node.Value.Message.Payload.Length;
     }
 
+    /// <summary>An unread message, with its time of arrival and its sequence numbers.</summary>
     /// <param name="Message">The message.</param>
     /// <param name="Arrived">When it arrived.</param>
-    /// <param name="Place">Rises with each message.</param>
-    /// <param name="FirstPlace">The place of the first value that it stands for.</param>
+    /// <param name="Place">Its sequence number in the inbox.</param>
+    /// <param name="FirstPlace">The sequence number of the earliest message with its key that it has replaced, or else its own.</param>
     private readonly record struct Entry(UserMessage Message, TimeSpan Arrived, long Place, long FirstPlace);
 }

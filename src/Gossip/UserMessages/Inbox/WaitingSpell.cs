@@ -1,7 +1,10 @@
 namespace Gossip.UserMessages.Inbox;
 
-/// <summary>Measures for how long a member has been keeping senders waiting. Has no I/O or clock.</summary>
-/// <param name="longestGap">Waits that are at most this far apart are one spell.</param>
+/// <summary>
+/// Measures the length of the current period of backpressure, in which a receiver keeps senders waiting, by joining single waits that
+/// follow each other closely. Has no I/O or clock.
+/// </summary>
+/// <param name="longestGap">Waits that are at most this far apart belong to one period.</param>
 internal sealed class WaitingSpell(TimeSpan longestGap)
 {
     private TimeSpan _began;
@@ -9,7 +12,10 @@ internal sealed class WaitingSpell(TimeSpan longestGap)
 
     public TimeSpan Duration => (_ended ?? _began) - _began;
 
-    /// <summary>Records a wait. None may end before an earlier one.</summary>
+    /// <summary>
+    /// Records a wait, which extends the current period of backpressure, or begins a new one after a long gap. Waits must be recorded in
+    /// the order in which they end.
+    /// </summary>
     /// <returns>The time that it adds.</returns>
     public TimeSpan Add(TimeSpan from, TimeSpan to)
     {

@@ -101,11 +101,11 @@ public sealed class AcknowledgementTests
         using VirtualCluster cluster = Joined(1);
         InMemoryTransport transport = cluster.Network.CreateTransport();
         new PlayedReceiver(cluster, program: null) { EndsAfterOffer = true }.Listen(transport);
-        byte[] fillsTheLane = new byte[LaneWidth.Least * SendLane.BytesOfPlace];
+        byte[] takesAllSlots = new byte[LaneWidth.Least * SendLane.BytesOfPlace];
         var stranger = new NodeAddress("", transport.EndPoint);
 
         Cluster sender = cluster.Nodes[0].Cluster;
-        Task[] calls = [.. Enumerable.Range(0, 3).Select(_ => sender.SendAsync(stranger, fillsTheLane, Delivery.Reliable))];
+        Task[] calls = [.. Enumerable.Range(0, 3).Select(_ => sender.SendAsync(stranger, takesAllSlots, Delivery.Reliable))];
         Assert.That(cluster.RunUntil(() => calls.All(call => call.IsCompleted), Enough));
 
         Assert.That(calls.Select(call => call.IsCompletedSuccessfully), Is.EqualTo([true, false, true]));

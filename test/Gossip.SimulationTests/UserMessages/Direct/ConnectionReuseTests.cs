@@ -15,7 +15,7 @@ namespace Gossip.SimulationTests.UserMessages.Direct;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class ConnectionReuseTests(bool hasKey) : IDisposable
 {
-    /// <summary>Takes all places of a lane, so that one message is in flight.</summary>
+    /// <summary>Takes all slots of a connection limiter, so that one message is in flight.</summary>
     private static readonly byte[] s_filling = new byte[LaneWidth.Least * SendLane.BytesOfPlace];
     private static readonly byte[] s_long = Noise(17_000);
 

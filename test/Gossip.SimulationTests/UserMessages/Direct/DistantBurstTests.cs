@@ -7,7 +7,7 @@ using static Gossip.SimulationTests.UserMessages.MessagingFixture;
 
 namespace Gossip.SimulationTests.UserMessages.Direct;
 
-/// <summary>Bursts of long reliable messages on a distant line, where their lanes widen. The first node receives.</summary>
+/// <summary>Bursts of long reliable messages on a distant line, where the concurrency limit grows. The first node receives.</summary>
 [Category("Medium")]
 [TestFixture(true)]
 [TestFixture(false)]
@@ -33,7 +33,7 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
-    public void A_burst_ends_much_sooner_than_with_the_narrowest_lane()
+    public void A_burst_ends_much_sooner_than_with_the_lowest_concurrency_limit()
     {
         using VirtualCluster cluster = Start(senders: 1, new());
         TimeSpan began = cluster.Elapsed;
@@ -45,7 +45,7 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
-    public void A_wide_lane_waits_for_a_slow_reader_whose_inbox_has_filled()
+    public void Many_concurrent_calls_wait_for_a_slow_reader_whose_inbox_has_filled()
     {
         using VirtualCluster cluster = Start(senders: 1, new() { InboxDepth = 500 });
         int count = 0;
@@ -66,7 +66,7 @@ public sealed class DistantBurstTests(bool hasKey)
 
     [TestCase(CrashKind.MachineLost, 12)]
     [TestCase(CrashKind.ProcessLost, 2)]
-    public void All_calls_of_a_wide_lane_fail_together_when_the_receiver_ends(CrashKind kind, int seconds)
+    public void All_calls_under_a_high_limit_fail_together_when_the_receiver_ends(CrashKind kind, int seconds)
     {
         using VirtualCluster cluster = Start(senders: 1, new());
         Task[] sends = Burst(cluster, cluster.Nodes[1], 2000);
@@ -96,7 +96,7 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
-    public void Messages_that_shrink_well_do_not_widen_a_lane_beyond_what_others_need()
+    public void Messages_that_shrink_well_do_not_raise_the_limit_beyond_what_others_need()
     {
         using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, compresses: true);
         Member receiver = cluster.Nodes[0].Cluster.LocalMember;
@@ -109,7 +109,7 @@ public sealed class DistantBurstTests(bool hasKey)
     }
 
     [Test]
-    public void Short_messages_do_not_widen_a_lane_beyond_what_longer_ones_need()
+    public void Short_messages_do_not_raise_the_limit_beyond_what_longer_ones_need()
     {
         using VirtualCluster cluster = Start(senders: 1, new(), megabits: 10, milliseconds: 300);
         Member receiver = cluster.Nodes[0].Cluster.LocalMember;

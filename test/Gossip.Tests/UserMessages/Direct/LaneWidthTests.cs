@@ -11,71 +11,71 @@ internal sealed class LaneWidthTests
     [TestCase(4000, true, 100, LaneWidth.Least)]
     [TestCase(4, true, 100, LaneWidth.Least)]
     [TestCase(5, true, 100, 100)]
-    public void A_lane_widens_on_demand_up_to_its_share_unless_messages_are_slow_or_near(
-        int milliseconds, bool isInDemand, int allowed, int places)
+    public void The_limit_grows_on_demand_up_to_its_share_unless_messages_are_slow_or_near(
+        int milliseconds, bool isInDemand, int allowed, int slots)
     {
-        LaneWidth width = New();
+        LaneWidth limit = New();
 
-        Accept(width, 1000, _ => milliseconds, isInDemand, allowed);
+        Accept(limit, 1000, _ => milliseconds, isInDemand, allowed);
 
-        Assert.That(width.Places, Is.EqualTo(places));
+        Assert.That(limit.Places, Is.EqualTo(slots));
     }
 
     [Test]
-    public void A_lane_stops_widening_when_the_line_is_full()
+    public void The_limit_stops_growing_when_the_line_is_full()
     {
-        LaneWidth width = New();
+        LaneWidth limit = New();
 
-        Accept(width, 5000, places => Math.Max(100, places));
+        Accept(limit, 5000, slots => Math.Max(100, slots));
 
-        Assert.That(width.Places, Is.InRange(100, 125));
+        Assert.That(limit.Places, Is.InRange(100, 125));
     }
 
     [Test]
-    public void A_lane_widens_again_on_a_path_that_has_become_longer()
+    public void The_limit_grows_again_on_a_path_that_has_become_longer()
     {
-        LaneWidth width = New();
-        Accept(width, 100, _ => 10);
+        LaneWidth limit = New();
+        Accept(limit, 100, _ => 10);
 
-        Accept(width, 1000, _ => 240);
+        Accept(limit, 1000, _ => 240);
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Most));
+        Assert.That(limit.Places, Is.EqualTo(LaneWidth.Most));
     }
 
     [Test]
-    public void The_queue_of_a_wide_lane_is_not_taken_for_a_longer_path()
+    public void The_queue_that_a_high_limit_causes_is_not_taken_for_a_longer_path()
     {
-        LaneWidth width = New();
-        Accept(width, LaneWidth.Least, _ => 250);
+        LaneWidth limit = New();
+        Accept(limit, LaneWidth.Least, _ => 250);
 
-        Accept(width, 2 * LaneWidth.Least, _ => 500);
-        Accept(width, 1, _ => 500);
+        Accept(limit, 2 * LaneWidth.Least, _ => 500);
+        Accept(limit, 1, _ => 500);
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+        Assert.That(limit.Places, Is.EqualTo(LaneWidth.Least));
     }
 
     [Test]
-    public void A_wide_lane_goes_on_narrowing_while_its_messages_are_slow()
+    public void A_high_limit_goes_on_shrinking_while_its_messages_are_slow()
     {
-        LaneWidth width = New();
-        Accept(width, 100, _ => 250);
+        LaneWidth limit = New();
+        Accept(limit, 100, _ => 250);
 
-        Accept(width, 100, _ => 500);
+        Accept(limit, 100, _ => 500);
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+        Assert.That(limit.Places, Is.EqualTo(LaneWidth.Least));
     }
 
     [TestCase(2 * LaneWidth.Least, 0)]
     [TestCase((2 * LaneWidth.Least) + 1, 1)]
-    public void Only_more_slow_messages_in_a_row_than_two_lanes_hold_show_a_longer_path(int slow, int widening)
+    public void Only_more_slow_messages_in_a_row_than_twice_the_minimum_show_a_longer_path(int slow, int growth)
     {
-        LaneWidth width = New();
-        Accept(width, 100, _ => 10, isInDemand: false);
-        Accept(width, slow, _ => 240);
+        LaneWidth limit = New();
+        Accept(limit, 100, _ => 10, isInDemand: false);
+        Accept(limit, slow, _ => 240);
 
-        Accept(width, 1, _ => 240);
+        Accept(limit, 1, _ => 240);
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + widening));
+        Assert.That(limit.Places, Is.EqualTo(LaneWidth.Least + growth));
     }
 
     [TestCase(ConnectionUse.Only, 240, 1)]
@@ -88,34 +88,35 @@ internal sealed class LaneWidthTests
     [TestCase(ConnectionUse.Later, 121, -1)]
     public void A_message_is_compared_only_with_others_of_its_place_on_a_connection(ConnectionUse use, int milliseconds, int change)
     {
-        LaneWidth width = New();
-        width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(80), ConnectionUse.Later, LaneWidth.Most), isInDemand: true);
+        LaneWidth limit = New();
+        limit.Accepted(
+            20_000, new Transfer(TimeSpan.FromMilliseconds(80), ConnectionUse.Later, LaneWidth.Most), isInDemand: true);
 
-        width.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(milliseconds), use, LaneWidth.Most), isInDemand: true);
+        limit.Accepted(20_000, new Transfer(TimeSpan.FromMilliseconds(milliseconds), use, LaneWidth.Most), isInDemand: true);
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least + 1 + change));
+        Assert.That(limit.Places, Is.EqualTo(LaneWidth.Least + 1 + change));
     }
 
     [Test]
-    public void A_failure_narrows_the_lane()
+    public void A_failure_resets_the_limit_to_its_minimum()
     {
-        LaneWidth width = New();
-        Accept(width, 100, _ => 240);
+        LaneWidth limit = New();
+        Accept(limit, 100, _ => 240);
 
-        width.Failed();
+        limit.Failed();
 
-        Assert.That(width.Places, Is.EqualTo(LaneWidth.Least));
+        Assert.That(limit.Places, Is.EqualTo(LaneWidth.Least));
     }
 
     private static LaneWidth New() => new(longest: TimeSpan.FromSeconds(3));
 
     private static void Accept(
-        LaneWidth width, int count, Func<int, int> milliseconds, bool isInDemand = true, int allowed = LaneWidth.Most)
+        LaneWidth limit, int count, Func<int, int> milliseconds, bool isInDemand = true, int allowed = LaneWidth.Most)
     {
         for (int message = 0; message < count; message++)
         {
-            TimeSpan took = TimeSpan.FromMilliseconds(milliseconds(width.Places));
-            width.Accepted(20_000, new Transfer(took, ConnectionUse.Only, allowed), isInDemand);
+            TimeSpan took = TimeSpan.FromMilliseconds(milliseconds(limit.Places));
+            limit.Accepted(20_000, new Transfer(took, ConnectionUse.Only, allowed), isInDemand);
         }
     }
 }

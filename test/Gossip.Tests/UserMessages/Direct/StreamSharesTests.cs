@@ -34,7 +34,7 @@ internal sealed class StreamSharesTests
     }
 
     [Test]
-    public void Senders_and_their_lanes_divide_the_places_until_they_fall_silent()
+    public void Senders_and_their_size_classes_divide_the_slots_until_they_fall_silent()
     {
         StreamShares shares = New(new());
 
