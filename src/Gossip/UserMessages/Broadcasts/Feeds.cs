@@ -3,68 +3,138 @@ using Gossip.Members;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// Chooses the members that broadcasts go to. Relayed ones go to the next member in each of the <see cref="WatchRings"/>, which pass
-/// through all. This node's own go to further members, so that a small cluster needs no relay.
+/// Chooses the members that this node sends broadcasts to, and keeps a <see cref="Feed"/> for each. Relayed broadcasts go to
+/// this node's neighbours: the next member in each of the <see cref="WatchRings"/>, which pass through all members. This node's own
+/// broadcasts go to further members too, so that a small cluster needs no relay.
 /// </summary>
 internal sealed class Feeds(NodeContext node, Outbox outbox, OfferSupport support, FeedSettings settings)
 {
-    /// <summary>The number of members that get a broadcast from its origin.</summary>
+    /// <summary>
+    /// The maximum number of members to which a node sends a broadcast directly. In a cluster with more other members than this, the
+    /// rest get it from relays.
+    /// </summary>
     public const int MostReceivers = 32;
 
-    /// <summary>How many newcomers in a row a ring passes by in a large cluster, where hundreds can join together.</summary>
+    /// <summary>
+    /// How many newly joined members in a row a relay looks past in a ring, to reach a member that accepts its earlier broadcasts. This
+    /// limit is for large clusters, where hundreds can join together.
+    /// </summary>
     private const int MostNewcomers = 2;
 
     private readonly Random _random = node.NewRandom();
-    private (long Members, bool HasOwn, bool HasRelayed, int Newcomers) _chosenFor;
-    private TimeSpan _drawn;
+    private RoutingInputs _chosenFor;
+    private TimeSpan _lastRotation;
 
     public FeedSettings Settings => settings;
 
+    /// <summary>One sender for each member that gets this node's own broadcasts directly.</summary>
     public List<Feed> Own { get; private set; } = [];
 
+    /// <summary>One sender for each member to which this node relays the broadcasts of others.</summary>
     public List<Feed> Relayed { get; private set; } = [];
 
+    /// <summary>
+    /// Chooses the receivers of broadcasts again if the members have changed, a history has become empty or is no longer empty, or it is
+    /// time to rotate the random receivers.
+    /// </summary>
     public void Update(TimeSpan now)
     {
         support.Update();
-
-        // Without relays, only the receivers get a broadcast. They take turns, so that a repeated message reaches every member in the end.
-        bool drawsAgain = node.Options.MessageRelay is null && Own.Count == MostReceivers
-            && outbox.Own.Pushing.Count > 0 && now - _drawn > 2 * settings.ProbeTimeout;
-        int newcomers = 0;
-        for (int i = 0; i < Relayed.Count; i++)
+        foreach (Feed sender in Relayed)
         {
-            Relayed[i].CheckForRestart(now);
-            newcomers |= Relayed[i].IsNewcomer ? 1 << i : 0;
+            sender.CheckForRestart(now);
         }
 
-        (long, bool, bool, int) situation = (support.Version, !outbox.Own.IsEmpty, !outbox.Relayed.IsEmpty, newcomers);
-        if (situation == _chosenFor && !drawsAgain)
+        bool rotates = IsRotationDue(now);
+        var inputs = new RoutingInputs(support.Version, HasOwn: !outbox.Own.IsEmpty, HasRelayed: !outbox.Relayed.IsEmpty, NewcomerBits());
+        if (inputs == _chosenFor && !rotates)
         {
             return;
         }
 
-        _chosenFor = situation;
-        _drawn = drawsAgain ? now : _drawn;
+        _chosenFor = inputs;
+        if (rotates)
+        {
+            _lastRotation = now;
+        }
+
+        ChooseReceivers(rotates);
+    }
+
+    /// <summary>
+    /// Whether it is time to draw new random receivers for this node's own broadcasts. Without relays, only the direct receivers get a
+    /// broadcast. So in a large cluster they take turns, and a message that is repeated reaches every member in the end.
+    /// </summary>
+    private bool IsRotationDue(TimeSpan now)
+    {
+        bool mayMissMembers = node.Options.MessageRelay is null && Own.Count == MostReceivers;
+        return mayMissMembers && outbox.Own.Pushing.Count > 0 && now - _lastRotation > 2 * settings.ProbeTimeout;
+    }
+
+    /// <summary>Returns a bit mask of the senders in <see cref="Relayed"/> whose member joined after the oldest kept broadcast.</summary>
+    private int NewcomerBits()
+    {
+        int bits = 0;
+        for (int i = 0; i < Relayed.Count; i++)
+        {
+            bits |= Relayed[i].IsNewcomer ? 1 << i : 0;
+        }
+
+        return bits;
+    }
+
+    private void ChooseReceivers(bool rotates)
+    {
         List<Member> live = [.. node.Table.Snapshot.Where(member => !node.Local.IsHere(member) && support.Answers(member))];
         List<Member> alive = live.FindAll(member => member.State == MemberState.Alive);
-        bool isSmall = live.Count <= MostReceivers;
 
         // A suspect still gets broadcasts, but the rings do not rely on it.
         List<Member> neighbours = [.. WatchRings.NextAfter(settings.Name, live).Union(WatchRings.NextAfter(settings.Name, alive))];
-        List<Member> further = BeyondNewcomers(alive, neighbours, isSmall ? MostReceivers : MostNewcomers);
-        Relayed = Connect(Relayed, outbox.Relayed, [.. neighbours.Union(further)], others: []);
-        Relayed.ForEach(feed => feed.IsLazy = isSmall || !neighbours.Contains(feed.Member));
-
-        HashSet<string> staying = drawsAgain ? [] : [.. Own.Select(feed => feed.Member.Name)];
-        IEnumerable<Member> others = alive.Where(member => staying.Contains(member.Name)).Concat(alive.InRandomOrder(_random));
-        Own = Connect(Own, outbox.Own, isSmall ? live : neighbours, isSmall ? [] : others);
+        if (live.Count <= MostReceivers)
+        {
+            RouteInSmallCluster(live, alive, neighbours);
+        }
+        else
+        {
+            RouteInLargeCluster(alive, neighbours, rotates);
+        }
     }
 
-    /// <summary>Returns the members that follow newcomers in the rings, and would not get earlier broadcasts from them.</summary>
+    /// <summary>
+    /// Chooses the receivers in a cluster where each node sends its own broadcasts to every member directly. A relay therefore announces
+    /// only the id of a broadcast to its neighbours, and sends the payload if one asks for it.
+    /// </summary>
+    private void RouteInSmallCluster(List<Member> live, List<Member> alive, List<Member> neighbours)
+    {
+        List<Member> further = BeyondNewcomers(alive, neighbours, MostReceivers);
+        Relayed = SendersFor(Relayed, outbox.Relayed, [.. neighbours.Union(further)], others: []);
+        Relayed.ForEach(sender => sender.IsLazy = true);
+
+        Own = SendersFor(Own, outbox.Own, live, others: []);
+    }
+
+    /// <summary>
+    /// Chooses the receivers in a cluster that is too large to reach directly. This node's own broadcasts go to its ring neighbours and to
+    /// random members, which stay the same unless <paramref name="rotates"/> is set. Relayed ones are pushed to the neighbours.
+    /// </summary>
+    private void RouteInLargeCluster(List<Member> alive, List<Member> neighbours, bool rotates)
+    {
+        List<Member> further = BeyondNewcomers(alive, neighbours, MostNewcomers);
+        Relayed = SendersFor(Relayed, outbox.Relayed, [.. neighbours.Union(further)], others: []);
+        Relayed.ForEach(sender => sender.IsLazy = !neighbours.Contains(sender.Member));
+
+        HashSet<string> staying = rotates ? [] : [.. Own.Select(sender => sender.Member.Name)];
+        IEnumerable<Member> others = alive.Where(member => staying.Contains(member.Name)).Concat(alive.InRandomOrder(_random));
+        Own = SendersFor(Own, outbox.Own, neighbours, others);
+    }
+
+    /// <summary>
+    /// Returns the members that come after newly joined neighbours in the rings. A new member does not accept broadcasts from before it
+    /// joined, and so cannot relay them, and this node must offer them to those members itself.
+    /// </summary>
     private List<Member> BeyondNewcomers(List<Member> alive, IReadOnlyList<Member> next, int steps)
     {
-        HashSet<string> newcomers = [.. Relayed.Where(feed => feed.IsNewcomer).Select(feed => feed.Member.Name)];
+        HashSet<string> newcomers = [.. Relayed.Where(sender => sender.IsNewcomer).Select(sender => sender.Member.Name)];
         List<Member> further = [];
         for (int step = 0; step < steps && next.Any(member => newcomers.Contains(member.Name)); step++)
         {
@@ -76,20 +146,36 @@ internal sealed class Feeds(NodeContext node, Outbox outbox, OfferSupport suppor
         return further;
     }
 
-    /// <summary>Returns the feeds of a history. Only the members that depend on this node are offered its earlier broadcasts.</summary>
-    private List<Feed> Connect(List<Feed> present, BroadcastHistory history, List<Member> dependants, IEnumerable<Member> others)
+    /// <summary>
+    /// Returns a sender of a history's broadcasts for each chosen member, up to <see cref="MostReceivers"/>, and reuses the present
+    /// senders. Only the <paramref name="dependants"/>, which rely on this node, are also offered the history's earlier broadcasts.
+    /// </summary>
+    private List<Feed> SendersFor(
+        List<Feed> present, BroadcastHistory history, List<Member> dependants, IEnumerable<Member> others)
     {
-        List<Feed> feeds = [];
-        foreach (Member member in history.IsEmpty ? [] : dependants.Union(others).Take(MostReceivers))
+        List<Feed> senders = [];
+        if (history.IsEmpty)
         {
-            bool repairsEarlier = feeds.Count < dependants.Count;
-            Feed feed = present.Find(each => each.Member.ListedAddress == member.ListedAddress
-                    && (each.RepairsEarlier || !repairsEarlier))
-                ?? new Feed(member, history, settings, repairsEarlier);
-            feed.Member = member;
-            feeds.Add(feed);
+            return senders;
         }
 
-        return feeds;
+        foreach (Member member in dependants.Union(others).Take(MostReceivers))
+        {
+            bool repairsEarlier = senders.Count < dependants.Count;
+            Feed sender = present.Find(each => each.Member.ListedAddress == member.ListedAddress
+                    && (each.RepairsEarlier || !repairsEarlier))
+                ?? new Feed(member, history, settings, repairsEarlier);
+            sender.Member = member;
+            senders.Add(sender);
+        }
+
+        return senders;
     }
+
+    /// <summary>What the choice of the receivers of broadcasts depends on. They are chosen again when any part of it changes.</summary>
+    /// <param name="MembersVersion">Rises when the members that support broadcast offers may have changed.</param>
+    /// <param name="HasOwn">Whether there are broadcasts of this node to offer.</param>
+    /// <param name="HasRelayed">Whether there are relayed broadcasts to offer.</param>
+    /// <param name="Newcomers">A bit for each receiver of relayed broadcasts that joined after the oldest of them.</param>
+    private readonly record struct RoutingInputs(long MembersVersion, bool HasOwn, bool HasRelayed, int Newcomers);
 }
