@@ -10,7 +10,7 @@ namespace Gossip.UserMessages.Broadcasts;
 /// <param name="BatchLength">The number of broadcast ids that fit into one offer packet.</param>
 /// <param name="ProbeTimeout">The node's probe timeout, from which the senders' timeouts are derived.</param>
 /// <param name="NextToken">Returns a unique token, by which an answer is matched to its offer.</param>
-/// <param name="Replacements">Says whether a broadcast must be checked for a newer replacement before it is sent again.</param>
+/// <param name="Replacements">Takes the requests to check whether a newer broadcast has replaced one that a member wants.</param>
 internal sealed record FeedSettings(
     string Name, int BatchLength, TimeSpan ProbeTimeout, Func<ulong> NextToken, ReplacementLog Replacements);
 
@@ -185,9 +185,16 @@ internal sealed class Feed(Member member, BroadcastHistory history, FeedSettings
                 _window.Shrink(batch.Offered, now);
                 Offer(batch, now, messages);
             }
-            else if (batch.Due <= now && Room() is > 0 and int room && batch.IsCleared(settings.Replacements))
+            else if (batch.Due <= now && Room() is > 0 and int room)
             {
-                Push(batch, room, now, messages);
+                if (batch.IsCleared())
+                {
+                    Push(batch, room, now, messages);
+                }
+                else
+                {
+                    batch.RequestComparisons(settings.Replacements);
+                }
             }
         }
 

@@ -70,15 +70,39 @@ internal sealed class FeedBatch(ulong token, long start, List<KeptBroadcast> bro
         return needed;
     }
 
-    /// <summary>Whether it is known of each wanted broadcast that no newer one has replaced it.</summary>
-    public bool IsCleared(ReplacementLog replacements)
+    /// <summary>
+    /// Whether the broadcasts that the member has asked for may be sent now, because none of them still has to be compared with newer
+    /// broadcasts that may have replaced it.
+    /// </summary>
+    public bool IsCleared()
     {
-        bool isCleared = true;
         for (int i = 0; i < broadcasts.Count; i++)
         {
-            isCleared &= (Wanted & (1UL << i)) == 0 || replacements.IsCleared(broadcasts[i], Asked);
+            if (IsWanted(i) && StatusOf(i) != ReplacementStatus.Cleared)
+            {
+                return false;
+            }
         }
 
-        return isCleared;
+        return true;
     }
+
+    /// <summary>
+    /// Requests a check for a newer replacement, for each broadcast that the member has asked for and that needs one. A check that is
+    /// pending is not requested again.
+    /// </summary>
+    public void RequestComparisons(ReplacementLog replacements)
+    {
+        for (int i = 0; i < broadcasts.Count; i++)
+        {
+            if (IsWanted(i) && StatusOf(i) == ReplacementStatus.NeedsComparison)
+            {
+                replacements.RequestComparison(broadcasts[i]);
+            }
+        }
+    }
+
+    private bool IsWanted(int index) => (Wanted & (1UL << index)) != 0;
+
+    private ReplacementStatus StatusOf(int index) => ReplacementLog.StatusOf(broadcasts[index], Asked);
 }

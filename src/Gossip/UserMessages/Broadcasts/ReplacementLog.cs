@@ -8,6 +8,19 @@ namespace Gossip.UserMessages.Broadcasts;
 /// </summary>
 internal sealed record Replacer(BroadcastReplacement Rule, byte[] Message);
 
+/// <summary>Whether a broadcast that a member asks for may be sent, or must first be checked for a newer one that replaces it.</summary>
+internal enum ReplacementStatus
+{
+    /// <summary>The broadcast need not be compared with any newer one, so it does not hold up sending.</summary>
+    Cleared,
+
+    /// <summary>A newer broadcast may have replaced this one, and no comparison with it has been requested yet.</summary>
+    NeedsComparison,
+
+    /// <summary>A newer broadcast may have replaced this one. The comparison has been requested, and has no result yet.</summary>
+    AwaitsComparison,
+}
+
 /// <summary>
 /// A log of the broadcasts that may replace older ones by the application's rule ("replacers"), so that an obsolete broadcast is not
 /// retransmitted. Few old broadcasts are ever retransmitted, so the rule is asked about one only when a member wants it. Guarded by
@@ -49,23 +62,29 @@ internal sealed class ReplacementLog
         broadcast.NextReplacer = End;
     }
 
-    /// <summary>Whether a broadcast may be sent. If that is not known yet, <see cref="TakeWanted"/> returns it.</summary>
-    /// <param name="broadcast">The broadcast. While it is queued, each new one is compared with it.</param>
-    /// <param name="asked">What <see cref="End"/> was when a member asked for it.</param>
-    public bool IsCleared(KeptBroadcast broadcast, long asked)
+    /// <summary>Returns whether a broadcast may be sent, or must first be compared with newer ones that may replace it.</summary>
+    /// <param name="broadcast">The broadcast. One that is still queued is cleared, because each new one is compared with it.</param>
+    /// <param name="asked">What <see cref="End"/> was when the member asked for it. Later entries do not hold it up.</param>
+    public static ReplacementStatus StatusOf(KeptBroadcast broadcast, long asked)
     {
-        if (broadcast is not { Queued: null, Message: not null } || broadcast.NextReplacer >= asked)
+        bool isKeptOnlyForRepair = broadcast is { Queued: null, Message: not null };
+        if (!isKeptOnlyForRepair || broadcast.NextReplacer >= asked)
         {
-            return true;
+            return ReplacementStatus.Cleared;
         }
 
-        if (!broadcast.AwaitsComparison)
-        {
-            broadcast.AwaitsComparison = true;
-            _wanted.Add(broadcast);
-        }
+        return broadcast.AwaitsComparison ? ReplacementStatus.AwaitsComparison : ReplacementStatus.NeedsComparison;
+    }
 
-        return false;
+    /// <summary>
+    /// Queues an old broadcast to be compared with the newer ones that may replace it. The <see cref="ReplacementCheck"/> does that later,
+    /// outside the lock.
+    /// </summary>
+    public void RequestComparison(KeptBroadcast broadcast)
+    {
+        Debug.Assert(!broadcast.AwaitsComparison, "A comparison is requested once.");
+        broadcast.AwaitsComparison = true;
+        _wanted.Add(broadcast);
     }
 
     /// <summary>
